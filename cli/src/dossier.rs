@@ -1,7 +1,6 @@
 //! `comity dossier`: this member's evidence on an entry, for a prosecutor.
 
 mod list;
-mod received;
 mod verify;
 mod write;
 

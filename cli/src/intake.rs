@@ -7,12 +7,11 @@ use clap::Subcommand;
 use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_intake::{Delivery, Finding, Format, Problem, Report, Warning};
+use comity_verdict::ensure_intact;
 use serde::Serialize;
 
-use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::{Output, in_shell};
-use crate::page::clean;
 
 /// The verbs of `comity intake`.
 #[derive(Debug, Clone, Subcommand)]
@@ -78,7 +77,7 @@ pub(crate) fn run(command: &IntakeCommand, output: &mut Output) -> Result<(), Fa
         }
         None => problems(&report),
     })?;
-    ensure_intact(dir, &report, if out.is_some() { ", and no bag was made" } else { "" })
+    Ok(ensure_intact(dir, &report, if out.is_some() { ", and no bag was made" } else { "" })?)
 }
 
 /// The files of a folder, if they fit its manifest or it has none.
@@ -96,7 +95,8 @@ pub(crate) fn checked(output: &mut Output, dir: &Path, delivery: Delivery) -> Re
     if !report.is_intact() {
         output.note(&problems(&report));
     }
-    ensure_intact(dir, &report, "").map(|()| report)
+    ensure_intact(dir, &report, "")?;
+    Ok(report)
 }
 
 fn read(output: &mut Output, delivery: Delivery, out: Option<&Path>) -> Result<Report, Failure> {
@@ -114,18 +114,9 @@ fn read(output: &mut Output, delivery: Delivery, out: Option<&Path>) -> Result<R
     bar.finish_and_clear();
     let report = report.map_err(Failure::error)?;
     for finding in &report.warnings {
-        output.note(&format!("warning: {}", line(finding, warning(finding.code))));
+        output.note(&format!("warning: {}", finding.in_words()));
     }
     Ok(report)
-}
-
-fn ensure_intact(dir: &Path, report: &Report, consequence: &str) -> Result<(), Failure> {
-    if report.is_intact() {
-        return Ok(());
-    }
-    let message = format!("{}: NOT INTACT: {}{consequence}", dir.display(), counted(report.problems.len(), "problem"));
-    Err(Failure::new(Exit::VerificationFailed, message)
-        .next("keep the folder as it is, and ask its sender about these files"))
 }
 
 fn quoted(path: &Path) -> String {
@@ -133,50 +124,5 @@ fn quoted(path: &Path) -> String {
 }
 
 fn problems(report: &Report) -> String {
-    report.problems.iter().map(|finding| line(finding, problem(finding.code))).collect::<Vec<_>>().join("\n")
-}
-
-/// A file's name cannot add a line.
-fn line<T>(finding: &Finding<T>, words: &str) -> String {
-    let at = finding.line.map(|line| format!(", line {line}")).unwrap_or_default();
-    match finding.path.as_str() {
-        "." => words.to_owned(),
-        path => format!("{}{at}: {words}", clean(&path.replace('\n', "\\n").replace('\r', "\\r"))),
-    }
-}
-
-fn problem(problem: Problem) -> &'static str {
-    match problem {
-        Problem::Changed => "changed",
-        Problem::Missing => "missing",
-        Problem::Extra => "extra: no manifest has it",
-        Problem::ChangedWhileRead => "changed while it was read: try again when nothing writes to it",
-        Problem::NotAFile => "a symbolic link or a special file, which was not opened",
-        Problem::NameNotUtf8 => "its name is not UTF-8: unpack or mount it with the sender's encoding",
-        Problem::Outside => "a manifest has this path outside the delivered files; it was not opened",
-        Problem::ListedTwice => "a manifest has it twice",
-        Problem::NotInEveryManifest => "only some of the manifests have it",
-        Problem::InvalidLine => "invalid line",
-        Problem::OtherTotal => "its Payload-Oxum is not the size and number of the files",
-    }
-}
-
-fn warning(warning: Warning) -> &'static str {
-    match warning {
-        Warning::WeakHash => {
-            "files have only MD5 or SHA-1 hashes, which show accidents but not every forgery: ask for SHA-256"
-        }
-        Warning::UnknownHash => "not checked, because its algorithm is unknown",
-        Warning::OtherUnicodeForm => "a manifest has this name in another Unicode form",
-        Warning::SimilarName => {
-            "another name differs only in case or Unicode form: a copy on Windows or macOS may lose one file"
-        }
-        Warning::ListedTwice => "a manifest has it twice",
-        Warning::UnusualPath => "its paths begin with * or ./, which other BagIt tools may refuse",
-        Warning::NotFetched => "its addresses are never opened",
-        Warning::UnreadHashes => "seems to have hashes, but the files are UNCHECKED against them",
-        Warning::NotListed => "UNCHECKED: no list has its hash",
-        Warning::NotForWindows => "Windows cannot hold this name: a copy there may lose the file or rename it",
-        Warning::NotChecked => "not checked, and not part of the delivery's sha256",
-    }
+    report.problems.iter().map(|finding| finding.in_words()).collect::<Vec<_>>().join("\n")
 }

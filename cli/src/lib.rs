@@ -61,6 +61,7 @@ mod short_ids;
 mod tabled_page;
 mod tasks;
 mod typed;
+mod verdicts;
 mod when;
 mod wire;
 

@@ -3,6 +3,8 @@
 //! Much of the text comes from other states. [`clean`] escapes the characters that could control the reader's terminal.
 
 use comfy_table::{Attribute, Cell, ColumnConstraint, ContentArrangement, Table, Width, presets};
+use comity_core::shown_text::is_hidden;
+pub(crate) use comity_core::shown_text::{clean, one_line};
 
 /// The formatting that the output supports.
 #[derive(Debug, Clone, Copy)]
@@ -222,26 +224,6 @@ fn plain(value: &serde_json::Value) -> String {
         serde_json::Value::String(text) => clean(text),
         other => other.to_string(),
     }
-}
-
-/// Whether a character can move the cursor or invisibly reorder text.
-fn is_hidden(c: char) -> bool {
-    (c.is_control() && c != '\n')
-        || matches!(c, '\u{ad}' | '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
-}
-
-/// Escapes control characters and the invisible marks that reorder text, so that a name can neither move the cursor nor
-/// look like another name. Newlines stay.
-pub(crate) fn clean(text: &str) -> String {
-    if !text.contains(is_hidden) {
-        return text.to_owned();
-    }
-    text.chars().map(|c| if is_hidden(c) { c.escape_unicode().to_string() } else { c.to_string() }).collect()
-}
-
-/// Like [`clean`], but also escapes newlines, for table cells.
-pub(crate) fn one_line(text: &str) -> String {
-    clean(text).replace('\n', "\\u{a}")
 }
 
 /// Replaces terminal control characters in JSON by `\u` escapes, which keeps its meaning.

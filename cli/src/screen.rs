@@ -19,12 +19,11 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use comity_core::Timestamp;
 use comity_names::DEFAULT_MIN_SCORE;
-use comity_screen::{DecisionKind, LOWEST_MIN_SCORE, ListInfo, MaxAge, Screening};
+use comity_screen::{DecisionKind, Heading, LOWEST_MIN_SCORE, ListInfo, MaxAge, Screening};
 
 use self::customers::{CustomerOptions, FileOptions};
 use self::lists::ListOptions;
 use self::receipts::Receipts;
-use self::report::Heading;
 use crate::failure::Failure;
 use crate::known_voters::OlderOption;
 use crate::list::accept_as_current;
@@ -140,8 +139,8 @@ fn screen(options: &ScreenOptions, session: &mut Session<'_>) -> Result<(), Fail
     let receipt = receipts.map(|it| it.begin(&screening, baseline, (now, settings))).transpose()?;
     let warnings = screening.lists().iter().flat_map(ListInfo::warnings).collect();
     let screened = options.customers.in_words();
-    let heading = Heading { at: now, screened, warnings, too_old, is_strict: options.strict };
-    run::screen(customers, &screening, receipt, heading, session.output)
+    let heading = Heading { at: now, screened, warnings, too_old };
+    run::screen(customers, &screening, receipt, heading, options.strict, session.output)
 }
 
 /// The lists that are too old, in words.

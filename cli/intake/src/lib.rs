@@ -18,6 +18,7 @@ mod other_lists;
 mod report;
 mod sums;
 mod sums_format;
+mod words;
 
 pub use comity_core::bag::PayloadFile;
 

@@ -26,6 +26,9 @@ use crate::party::{Party, PartyField};
 /// The most notes about one file.
 const NOTES_MAX: usize = 100;
 
+/// What to do with a spreadsheet that cannot be read, where no option can explain it.
+pub const SPREADSHEET_ADVICE: &str = "save it as XLSX or CSV UTF-8, with the header “Name” above the names";
+
 /// Why a file has no customers.
 #[derive(Debug, thiserror::Error)]
 pub enum CustomersError {

@@ -5,16 +5,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
-use comity_core::Timestamp;
 use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, Identifier, Programme, SubjectKind, state_name};
 use comity_names::ANY_KIND;
 
 use crate::answer::{AlertStatus, Answer, ListHit};
+use crate::customers::FileSummary;
 use crate::lists::{Entry, ListInfo};
 use crate::party::Party;
 use crate::receipt::WrittenReceipt;
+use crate::screening::Screening;
+use crate::tally::{Heading, Tally};
 use crate::words::spaced;
 
 /// The most values of one field that are shown.
@@ -36,14 +38,11 @@ pub struct Findings {
 #[derive(Template)]
 #[template(path = "report.html")]
 pub struct ReportPage<'a> {
-    pub at: Timestamp,
-    /// The name of the file, or of the one customer.
-    pub screened: &'a str,
+    pub heading: &'a Heading,
+    pub screening: &'a Screening,
     pub outcome: &'a str,
-    pub summary: &'a [String],
-    pub warnings: &'a [String],
-    pub lists: &'a [ListInfo],
-    pub min_score: u8,
+    pub tally: &'a Tally,
+    pub file: &'a FileSummary,
     pub receipt: Option<&'a WrittenReceipt>,
     pub findings: &'a Findings,
 }
@@ -94,6 +93,16 @@ impl Findings {
             self.dismissed.push((customer(), said));
         }
         Ok(())
+    }
+}
+
+impl ReportPage<'_> {
+    fn summary(&self) -> Vec<String> {
+        [self.tally.summary(self.file, self.receipt), self.file.notes.clone()].concat()
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        [self.heading.warnings.clone(), self.tally.warnings(self.receipt)].concat()
     }
 }
 

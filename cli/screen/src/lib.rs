@@ -19,8 +19,11 @@ mod max_age;
 mod own_list;
 mod party;
 mod receipt;
+pub mod rows;
 mod screening;
+mod tally;
 mod typed;
+mod typed_customer;
 mod words;
 pub mod yente;
 
@@ -28,7 +31,7 @@ pub use self::alert::{Alert, InvalidAlert};
 pub use self::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
 pub use self::cell::{ColumnName, FurtherCell, RowKind};
 pub use self::customer_field::CustomerField;
-pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
+pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary, SPREADSHEET_ADVICE};
 pub use self::decisions::{Decision, DecisionKind, Decisions, DecisionsError};
 pub use self::key::{InvalidKey, ReceiptKey};
 pub use self::left_out::{FilePart, LeftOut};
@@ -40,5 +43,6 @@ pub use self::receipt::{
     Baseline, Changes, Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, WrittenReceipt,
     has_dwindled, has_receipts, unknown_alerts,
 };
-pub use self::screening::{LOWEST_MIN_SCORE, Screening};
-pub use self::typed::birth_dates;
+pub use self::screening::{LOWEST_MIN_SCORE, Screening, Unfinished};
+pub use self::tally::{Counts, Heading, Outcome, OutcomeKind, Tally};
+pub use self::typed_customer::{TypedCustomer, file_in_words};

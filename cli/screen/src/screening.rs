@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
+use comity_import::ImportError;
 use comity_names::{Hit, Namesake, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
@@ -12,12 +13,29 @@ use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
 use crate::cell::RowKind;
 use crate::cell_search::{self, CellSearch, PartyFindings};
 use crate::customer_field::CustomerField;
-use crate::customers::{CustomerRow, FileRow};
+use crate::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
 use crate::lists::{Entry, List, ListInfo};
 use crate::party::{Party, Role};
 
 /// Below this score, names have too little in common to be found by the index.
 pub const LOWEST_MIN_SCORE: u8 = 50;
+
+/// How many customers are in memory at once.
+const BATCH_ROWS: usize = 2_000;
+
+/// Why the screening of a file clears nobody, or not everybody.
+#[derive(Debug, thiserror::Error)]
+pub enum Unfinished<E> {
+    /// The answers could not be passed on.
+    #[error("{0}")]
+    Stopped(E),
+    /// The file is damaged.
+    #[error("{0}. The customers from there on were NOT screened")]
+    Read(ImportError),
+    /// It has no column of names, and no hit.
+    #[error("{0}")]
+    NoNames(CustomersError),
+}
 
 /// Lists that are ready for screening.
 pub struct Screening {
@@ -46,6 +64,11 @@ impl Screening {
     /// In the order in which they were given.
     pub fn lists(&self) -> &[ListInfo] {
         &self.lists
+    }
+
+    /// Their names and dates.
+    pub fn lists_in_words(&self) -> String {
+        Vec::from_iter(self.lists.iter().map(ListInfo::in_words)).join(", ")
     }
 
     /// The lowest score of a hit.
@@ -148,6 +171,34 @@ impl Screening {
             open_since: None,
             subject,
         })
+    }
+
+    /// Gives the answers for a file to `take`, some at a time and in their order.
+    pub fn of_file<E>(
+        &self,
+        mut file: CustomerFile,
+        mut take: impl FnMut(&mut [Answer<'_>]) -> Result<(), E>,
+    ) -> Result<FileSummary, Unfinished<E>> {
+        let mut has_hits = false;
+        loop {
+            let mut batch = Vec::new();
+            let read = file.by_ref().take(BATCH_ROWS).try_for_each(|row| row.map(|row| batch.push(row)));
+            let mut answers = self.answers(&batch);
+            take(&mut answers).map_err(Unfinished::Stopped)?;
+            read.map_err(Unfinished::Read)?;
+            has_hits |= answers.iter().any(|answer| !answer.hits.is_empty());
+            if batch.len() < BATCH_ROWS {
+                break;
+            }
+        }
+        let mut summary = file.finish();
+        // A file without a column of names can have hits, but it clears nobody.
+        match summary.no_names.take() {
+            Some(error) if !has_hits => return Err(Unfinished::NoNames(error)),
+            Some(error) => summary.notes.push(format!("warning: {error}, so all cells were searched only as texts")),
+            None => {}
+        }
+        Ok(summary)
     }
 
     /// Screens rows of a file on all processors, and keeps their order. A row that is no customer needs a hit.

@@ -11,7 +11,7 @@ use crate::customer_field::CustomerField;
 pub(crate) const VALUES_MAX: usize = 50;
 
 /// Reads a date of birth. `07/02/1961` gives both of its readings. `None` if it is no date.
-pub fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
+pub(crate) fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
     dates_in(&Grid::default(), None, text)
 }
 

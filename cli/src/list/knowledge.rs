@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::answer::ListStatus;
-use comity_client::known_lists::{StartingPoint, VerifiedPositions};
+use comity_client::known_lists::VerifiedPositions;
 use comity_client::read_genesis;
 use comity_core::canonical;
 use comity_core::export::ListDigest;
+use comity_core::export::StartingPoint;
 use serde::Serialize;
 
 use crate::exit::Exit;

@@ -11,6 +11,7 @@ use comity_core::genesis::Genesis;
 use comity_core::network::Network;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};
+use comity_verdict::list as verdict;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -46,7 +47,7 @@ pub(crate) fn run(
         known_voters::warn_if_old(session.output, file, folder.proven.list());
         let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
         (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
-        return session.output.show(&view, |style| page(style, folder.proven.list(), &view, shown));
+        return session.output.show(&view, |style| page(style, &genesis, folder.proven.list(), &view, shown));
     }
     let verified = proven_file(file, &genesis, &known)?;
     if require_pages {
@@ -59,7 +60,7 @@ pub(crate) fn run(
     known_voters::warn_if_old(session.output, file, &verified);
     known_voters::remember(session, &genesis, &verified);
     let view = VerifiedView::new(&verified, &genesis, None);
-    session.output.show(&view, |style| page(style, &verified, &view, shown))
+    session.output.show(&view, |style| page(style, &genesis, &verified, &view, shown))
 }
 
 /// Takes proven entries as today's list, and remembers them.
@@ -117,27 +118,15 @@ fn unproven_pages(dir: &Path, folder: &VerifiedFolder) -> Failure {
     Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {problem}", dir.display())).next(next)
 }
 
-fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usize) -> String {
+fn page(style: &Style, genesis: &Genesis, verified: &VerifiedList, view: &VerifiedView, shown: usize) -> String {
     let mut page = Page::new(style);
     let pages = view.pages.unwrap_or_default();
     let has_unproven_pages = pages > 0 && view.pages_proven != Some(true);
     let but = if has_unproven_pages { ", but its pages are not proven" } else { "" };
-    page.heading(&format!("PROVEN: the list of {}{but}", view.name));
-    page.field("federation", &view.federation);
-    page.field("publications", format!("{} under root {}", view.size, view.root));
-    page.field("cosigned by", format!("{} ({} are needed)", view.cosigners.join(", "), view.cosigners_needed));
-    page.field("known voters", known_voters::in_words(&view.known_voters));
-    let latest =
-        i64::try_from(verified.latest_cosignature_seconds).ok().and_then(|s| jiff::Timestamp::from_second(s).ok());
-    page.field("last cosigned", latest.map(when::local_instant).unwrap_or_default());
-    page.field(
-        "fresh as of",
-        view.fresh_as_of.map_or("unknown: it was cosigned in the future".into(), when::local_core),
-    );
-    page.fields("older", view.older.iter().map(ToString::to_string));
-    page.field("voters", view.voters.join(", "));
-    page.field("consents", "each publication is based on signed commands, all checked");
-    page.fields("annulled", view.withheld.iter().map(|id| format!("{id}: withheld, not yet agreed")));
+    page.heading(&format!("{}{but}", verdict::heading(genesis)));
+    for (label, lines) in verdict::fields(verified, genesis, comity_system::now(), when::local_core) {
+        page.fields(label, lines);
+    }
     page.field(
         "commands",
         match (view.replayed_commands, view.state_commands) {

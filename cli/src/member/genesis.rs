@@ -125,21 +125,14 @@ fn row_of<'a>(members: &'a mut [RosterMember], code: MemberId, option: &str) -> 
     row.ok_or_else(|| Failure::usage(format!("{option}: none of the files belongs to {code}")))
 }
 
-/// The bytes of a genesis file. Their hash is the federation's name.
-pub(crate) fn written(document: &GenesisDocument) -> Result<Vec<u8>, Failure> {
-    let mut bytes = serde_json::to_vec_pretty(document)
-        .map_err(|e| Failure::error(format!("the genesis cannot be written as JSON: {e}")))?;
-    bytes.push(b'\n');
-    Ok(bytes)
-}
-
 fn write_genesis(
     session: &mut Session<'_>,
     document: &GenesisDocument,
     out: &Path,
     force: bool,
 ) -> Result<(), Failure> {
-    let bytes = written(document)?;
+    let bytes =
+        document.indented().map_err(|e| Failure::error(format!("the genesis cannot be written as JSON: {e}")))?;
     let genesis = Genesis::from_bytes(&bytes).map_err(|violations| {
         Failure::new(Exit::Error, "the genesis would not be valid; nothing was written").fields(&violations)
     })?;

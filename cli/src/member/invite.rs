@@ -134,7 +134,7 @@ impl CommandsView {
     }
 
     pub(super) fn add_digests(&self, page: &mut Page) {
-        page.fields("known voters", self.known_voters.iter().map(known_voters::in_words));
+        page.fields("known voters", self.known_voters.iter().map(comity_verdict::list::signers_in_words));
         for (name, digest) in ["digest", "state digest"].into_iter().zip(&self.digests) {
             page.field(name, digest.to_string());
         }
@@ -153,7 +153,7 @@ pub(super) fn read(session: &mut Session<'_>, path: &Path, compared: &ComparedOp
         InvalidInvitation::Genesis(violations) => Failure::error(format!("{file}: {invalid}")).fields(violations),
         InvalidInvitation::Unproven(UnprovenExport::Io(_)) => Failure::error(format!("{file}: {invalid}")),
         InvalidInvitation::Unproven(unproven) => {
-            let next = if known_voters::needs_comparison(unproven) {
+            let next = if comity_verdict::list::comparison(unproven).is_some() {
                 "ask a second member for the digests that  comity member invite  prints there, and repeat this with --compared DIGEST for each"
             } else {
                 "ask another member for an invitation"

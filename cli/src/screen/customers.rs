@@ -1,25 +1,21 @@
 //! The customers of a screening: one in the options, or a file of them.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, SubjectKind};
 use comity_import::text::CodePage;
-use comity_import::{DayOrder, Grid, Hints, Progress, spreadsheet};
-use comity_names::{Customer, Screener};
+use comity_import::{DayOrder, Hints, Progress, spreadsheet};
 use comity_screen::{
-    Answer, CustomerField, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, Party, Screening,
+    Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, Screening, TypedCustomer, Unfinished,
+    file_in_words,
 };
 use indicatif::ProgressBar;
 
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::own_spreadsheet::{read_map, unreadable};
-
-/// How many customers are in memory at once.
-const BATCH_ROWS: usize = 2_000;
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("whom").required(true)))]
@@ -63,8 +59,7 @@ struct NameOptions {
 struct BirthDates(Vec<DateRange>);
 
 fn birth_dates(text: &str) -> Result<BirthDates, &'static str> {
-    let read = text.parse().ok().map(|date| vec![date]).or_else(|| comity_screen::birth_dates(text));
-    read.map(BirthDates).ok_or("expected a date such as 1961-03-04, 4 March 1961 or 1961")
+    TypedCustomer::birth_dates(text).map(BirthDates)
 }
 
 /// A country by its name or code. Other options take only the code.
@@ -72,7 +67,7 @@ fn birth_dates(text: &str) -> Result<BirthDates, &'static str> {
 struct Country(CountryCode);
 
 fn country(text: &str) -> Result<Country, &'static str> {
-    CountryCode::of_text(text).map(Country).ok_or("expected a country's name, or a code such as SY or SYR")
+    TypedCustomer::country(text).map(Country)
 }
 
 #[derive(Debug, Clone, Args)]
@@ -111,50 +106,29 @@ pub(super) enum Customers {
 }
 
 impl CustomerOptions {
-    /// One customer, from the filled fields of the page's form.
-    pub(super) fn of_form(typed: &BTreeMap<String, String>) -> Result<Self, Failure> {
-        let text = |field| typed.get(field).map(String::as_str);
-        let wrong = |label| move |problem| Failure::usage(format!("{label}: {problem}."));
-        let one = NameOptions {
-            id: typed.get("id").cloned(),
-            kind: text("kind").map(spreadsheet::subject_kind).transpose().map_err(Failure::usage)?,
-            birth_date: text("birth_date").map(birth_dates).transpose().map_err(wrong("Date of birth"))?,
-            country: Vec::from_iter(text("country").map(country).transpose().map_err(wrong("Country"))?),
-            identifier: Vec::from_iter(typed.get("identifier").cloned()),
-        };
-        let name = text("name").ok_or_else(|| Failure::usage("Enter a name, or choose a file."))?;
-        Ok(Self { name: Some(name.to_owned()), text: None, customers: None, one })
+    fn typed(&self) -> TypedCustomer {
+        let NameOptions { id, kind, birth_date, country, identifier } = self.one.clone();
+        TypedCustomer {
+            id,
+            name: self.name.clone().or_else(|| self.text.clone()).unwrap_or_default(),
+            is_text: self.text.is_some(),
+            kind,
+            birth_dates: birth_date.map(|dates| dates.0).unwrap_or_default(),
+            countries: country.into_iter().map(|country| country.0).collect(),
+            identifiers: identifier,
+        }
     }
 
     /// The name of the file, or all that is given of the one customer.
     pub(super) fn in_words(&self) -> String {
-        let file = self.customers.as_deref().and_then(Path::file_name).map(|name| name.display().to_string());
-        let NameOptions { id, kind, birth_date, country, identifier } = self.one.clone();
-        let mut parts = Vec::from_iter(id.into_iter().chain(file).chain(self.name.clone()).chain(self.text.clone()));
-        parts.extend(kind.map(|kind| kind.as_str().to_owned()));
-        parts.extend(birth_date.iter().flat_map(|dates| &dates.0).map(DateRange::in_words));
-        parts.extend(country.iter().map(|country| country.0.to_string()).chain(identifier));
-        // The left-to-right mark keeps a number apart from an Arabic name before it.
-        format!("\u{200e}{}", parts.join("\u{200e}; "))
+        self.customers.as_deref().map_or_else(|| self.typed().in_words(), file_in_words)
     }
 
     pub(super) fn open(&self, settings: &FileSettings, output: &mut Output) -> Result<Customers, Failure> {
-        if let Some(path) = &self.customers {
-            return open_file(path, settings, output);
+        match &self.customers {
+            Some(path) => open_file(path, settings, output),
+            None => Ok(Customers::One(self.typed().row())),
         }
-        let NameOptions { id, kind, birth_date, country, identifier: identifiers } = self.one.clone();
-        let is_unread = !identifiers.iter().all(|identifier| Screener::compares_identifier(identifier));
-        let unread = Vec::from_iter(is_unread.then_some(CustomerField::Identifier));
-        let name = Grid::as_read(self.name.as_deref().unwrap_or_default());
-        let birth_dates = birth_date.map(|dates| dates.0).unwrap_or_default();
-        let countries = country.into_iter().map(|country| country.0).collect();
-        let customer = Customer { name, kind, birth_dates, countries, identifiers, ..Customer::default() };
-        let id = id.as_deref().and_then(spreadsheet::known).map(str::to_owned);
-        let party = match &self.text {
-            Some(text) => Party::text(Grid::as_read(text)),
-            None => Party { customer, ..Party::default() },
-        };
-        Ok(Customers::One(CustomerRow { id, unread, parties: vec![party], ..CustomerRow::default() }))
     }
 }
 
@@ -182,16 +156,6 @@ fn refusal(path: &Path, error: CustomersError) -> Failure {
     }
 }
 
-/// A file without a column of names can have hits, but it clears nobody.
-fn summary(path: &Path, mut file: FileSummary, has_hits: bool) -> Result<FileSummary, Failure> {
-    match file.no_names.take() {
-        Some(error) if !has_hits => return Err(refusal(path, error)),
-        Some(error) => file.notes.push(format!("warning: {error}, so all cells were searched only as texts")),
-        None => {}
-    }
-    Ok(file)
-}
-
 impl Customers {
     /// Refuses a file without a column of names at once, and not only after its cells were searched.
     pub(super) fn ensure_names(self) -> Result<(), Failure> {
@@ -213,24 +177,19 @@ impl Customers {
         bar: &ProgressBar,
         mut take: impl FnMut(&mut [Answer<'_>]) -> Result<(), Failure>,
     ) -> Result<FileSummary, Failure> {
-        let (path, mut file, progress) = match self {
+        let (path, file, progress) = match self {
             Self::One(row) => return take(&mut [screening.answer(row)]).map(|()| FileSummary::default()),
             Self::File { path, file, progress, .. } => (path, file, progress),
         };
-        let mut has_hits = false;
-        loop {
-            let mut batch = Vec::new();
-            let read = file.by_ref().take(BATCH_ROWS).try_for_each(|row| row.map(|row| batch.push(row)));
-            let mut answers = screening.answers(&batch);
-            let taken = bar.suspend(|| take(&mut answers));
-            has_hits |= answers.iter().any(|answer| !answer.hits.is_empty());
+        let screened = screening.of_file(*file, |answers| {
             bar.set_position(progress.bytes());
-            if taken.is_err() || batch.len() < BATCH_ROWS {
-                bar.finish_and_clear();
-                let stopped = |error| Failure::error(format!("{error}. The customers from there on were NOT screened"));
-                taken.and(read.map_err(|error| stopped(error).next("correct the file, and repeat this")))?;
-                return summary(&path, file.finish(), has_hits);
-            }
-        }
+            bar.suspend(|| take(answers))
+        });
+        bar.finish_and_clear();
+        screened.map_err(|unfinished| match unfinished {
+            Unfinished::Stopped(failure) => failure,
+            Unfinished::NoNames(error) => refusal(&path, error),
+            Unfinished::Read(_) => Failure::error(unfinished).next("correct the file, and repeat this"),
+        })
     }
 }

@@ -9,7 +9,7 @@ use comity_core::Timestamp;
 use comity_core::export::Known;
 use comity_core::genesis::Genesis;
 use comity_import::ImportError;
-use comity_screen::{CustomersError, List, ListFile, ListFormat};
+use comity_screen::{CustomersError, List, ListFile, ListFormat, SPREADSHEET_ADVICE};
 use comity_system::parallel::map_in_parallel;
 
 use crate::failure::Failure;
@@ -17,9 +17,6 @@ use crate::known_voters::ComparedOption;
 use crate::list::ProvenEntries;
 use crate::output::in_shell;
 use crate::session::Session;
-
-/// What to do with a spreadsheet that cannot be read, where no option can explain it.
-pub(super) const SPREADSHEET_ADVICE: &str = "save it as XLSX or CSV UTF-8, with the header “Name” above the names";
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("lists").required(true).multiple(true)))]

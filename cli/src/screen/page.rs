@@ -13,16 +13,14 @@ use axum::http::StatusCode;
 use axum::middleware::from_fn_with_state;
 use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::get;
-use comity_screen::FileSettings;
 use comity_screen::html::{self, FormPage};
+use comity_screen::{FileSettings, Heading, SPREADSHEET_ADVICE, TypedCustomer};
 use tempfile::NamedTempFile;
 use tokio::sync::{Semaphore, watch};
 
 use self::form::{FILE_MAX_MB, Form};
-use super::customers::{CustomerOptions, Customers, open_file};
-use super::lists::SPREADSHEET_ADVICE;
+use super::customers::{Customers, open_file};
 use super::receipts::Receipts;
-use super::report::Heading;
 use super::routes::Served;
 use super::run;
 use crate::failure::Failure;
@@ -70,8 +68,8 @@ impl Page {
     fn answer(&self, form: &Form) -> Result<String, Failure> {
         let (settings, unseen) = (FileSettings::default(), &mut Output::captured().0);
         let Some((name, bytes)) = &form.file else {
-            let one = CustomerOptions::of_form(&form.typed)?;
-            return self.report(one.open(&settings, unseen)?, one.in_words());
+            let one = TypedCustomer::of_form(&form.typed).map_err(Failure::usage)?;
+            return self.report(Customers::One(one.row()), one.in_words());
         };
         // The readers open a file several times. Only this user can read it, and it is deleted on return.
         let file = NamedTempFile::new().and_then(|mut file| file.write_all(bytes).map(|()| file));
@@ -90,11 +88,14 @@ impl Page {
         let receipt =
             self.receipts.as_ref().map(|it| it.begin(service.screening(), None, (at, FileSettings::default())));
         let too_old = service.screening().lists().iter().filter_map(|list| list.overage(&[], at)).collect();
-        let heading = Heading { at, screened, warnings, too_old, is_strict: false };
+        let heading = Heading { at, screened, warnings, too_old };
         let (mut output, written) = Output::captured();
         output.set(Format::Html, false);
         // A report says itself how its screening has ended.
-        match (run::screen(customers, service.screening(), receipt.transpose()?, heading, &mut output), written.out()) {
+        match (
+            run::screen(customers, service.screening(), receipt.transpose()?, heading, false, &mut output),
+            written.out(),
+        ) {
             (Err(failure), report) if report.is_empty() => Err(failure),
             (_, report) => Ok(report),
         }

@@ -1,55 +1,35 @@
 //! Writes the answers of a screening as they come, and then its summary.
 
-mod tally;
-
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::{Timestamp, csv};
 use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, Findings, ReportPage};
+use comity_screen::rows::{CsvRows, results};
 use comity_screen::{
-    Alert, Answer, Changes, Decision, FileSummary, LeftOut, ListHit, ListInfo, ReceiptWriter, Screening, WrittenReceipt,
+    Alert, Answer, Changes, Counts, FileSummary, Heading, LeftOut, ListHit, ListInfo, Outcome, OutcomeKind,
+    ReceiptWriter, Screening, Tally, WrittenReceipt,
 };
 use serde::Serialize;
 
-use self::tally::{Counts, Tally};
+use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::{Format, Output, json_line, yaml};
 use crate::page::{one_line, table};
 
 const HEADINGS: [&str; 7] = ["CUSTOMER", "VERDICT", "SCORE", "ENTRY", "LISTED NAME", "REASONS", "MEASURES"];
-const CSV_HEADER: [&str; 10] =
-    ["id", "customer", "verdict", "score", "entry", "listed_name", "reasons", "measures", "requires", "primary_name"];
-/// The further columns with a receipt. The last two appear only with `--since`, for programs that count columns.
-const CSV_REVIEW: [&str; 4] = ["alert", "dismissal", "confirmation", "status"];
 /// After so many rows a new table begins, because a table is in memory until its last row.
 const TABLE_ROWS: usize = 1_000;
 const SHOWN_NAME_MAX_CHARS: usize = 120;
 const OWNERS: &str = "Owners are not checked: a measure can also cover what a listed subject owns or controls.";
 
-/// What is known of a screening before it begins.
-pub(super) struct Heading {
-    pub(super) at: Timestamp,
-    /// The name of the file, or of the one customer.
-    pub(super) screened: String,
-    /// About the lists.
-    pub(super) warnings: Vec<String>,
-    /// The lists that are older than they may be, in words.
-    pub(super) too_old: Vec<String>,
-    pub(super) is_strict: bool,
-}
-
 pub(super) struct Report<'a> {
     output: &'a mut Output,
-    /// The lists with their dates.
-    lists: String,
     screening: &'a Screening,
     heading: Heading,
     rows: Vec<Vec<String>>,
     duties: BTreeSet<String>,
     tally: Tally,
-    /// How many of [`CSV_REVIEW`] are written.
-    review_columns: usize,
+    csv: CsvRows,
     /// The code of each hit in the table, with its customer and entry. They are not in the table, where a code could be wrapped.
     alerts: String,
     findings: Findings,
@@ -84,22 +64,17 @@ impl<'a> Report<'a> {
     ) -> Result<Self, Failure> {
         heading.warnings.iter().for_each(|warning| output.note(&format!("warning: {}", one_line(warning))));
         let (lists, min_score) = (screening.lists(), f64::from(screening.min_score()) / 100.0);
-        let review_columns = receipt.map_or(0, |it| if it.has_baseline() { CSV_REVIEW.len() } else { 2 });
+        let csv = CsvRows::new(screening, receipt);
         let settings = Settings { lists, matcher: MATCHER_VERSION, min_score, owners_checked: false };
         let start = match output.format() {
             Format::Table | Format::Html | Format::Jsonl => String::new(),
-            // Excel reads a file as UTF-8 only if it begins with a byte order mark.
-            Format::Csv => {
-                let header = CSV_HEADER.into_iter().chain(CSV_REVIEW.into_iter().take(review_columns));
-                format!("\u{feff}{}\r\n", Vec::from_iter(header).join(","))
-            }
+            Format::Csv => csv.header(),
             Format::Json => format!("{{\"screening\":{},\"customers\":[", json_line(&settings)?),
             Format::Yaml => yaml(&BTreeMap::from([("screening", settings)]))? + "customers:\n",
         };
         output.bytes(start.as_bytes())?;
-        let lists = lists.iter().map(ListInfo::in_words).collect::<Vec<_>>().join(", ");
         let (rows, duties, tally, alerts, findings) = Default::default();
-        Ok(Self { output, screening, heading, lists, rows, duties, tally, review_columns, alerts, findings })
+        Ok(Self { output, screening, heading, rows, duties, tally, csv, alerts, findings })
     }
 
     pub(super) fn add(&mut self, answers: &[Answer<'_>]) -> Result<(), Failure> {
@@ -111,7 +86,7 @@ impl<'a> Report<'a> {
             match self.output.format() {
                 Format::Table => self.add_to_table(answer),
                 Format::Html => self.findings.add(answer).map_err(Failure::error)?,
-                Format::Csv => text.extend(self.csv_rows(answer)),
+                Format::Csv => text.extend(self.csv.of(answer)),
                 Format::Jsonl => text.extend([&json_line(answer)?, "\n"]),
                 Format::Json => {
                     text.extend([if self.tally.counts.customers == 0 { "\n" } else { ",\n" }, &json_line(answer)?])
@@ -158,37 +133,18 @@ impl<'a> Report<'a> {
         }
     }
 
-    fn csv_rows(&self, answer: &Answer<'_>) -> impl Iterator<Item = String> {
-        let is_clear = answer.hits.is_empty() && answer.dismissed.is_empty() && answer.not_checked.is_none();
-        let clear = is_clear.then(|| {
-            let namesakes = answer.namesakes_in_words().map(|words| format!("; {words}")).unwrap_or_default();
-            without_hit("nothing found", &format!("in {}; owners are not checked{namesakes}", self.lists))
-        });
-        let dismissed = answer.dismissed.iter().map(with_cells);
-        results(answer).chain(dismissed).chain(clear.map(|cells| (cells, None))).map(|(cells, hit)| {
-            let duties: BTreeSet<String> = hit.iter().flat_map(|hit| hit.entry.duties()).collect();
-            let more =
-                [Vec::from_iter(duties).join(" "), hit.map(|hit| hit.entry.primary_name.clone()).unwrap_or_default()];
-            let review = hit.map_or_else(|| review_of_unchecked(answer), review_cells);
-            let cells = [&answer.id, &answer.name].into_iter().chain(&cells).chain(&more);
-            let cells = cells.chain(review.iter().take(self.review_columns));
-            let cells: Vec<String> = cells.map(|cell| csv::guarded(&one_line(cell))).collect();
-            csv::row(cells.iter().map(String::as_str), ',') + "\r\n"
-        })
-    }
-
     /// `ended` is the receipt, or why the screening is not complete. A hit is returned as a failure, for its exit code.
     pub(super) fn finish(
         mut self,
         file: &FileSummary,
         ended: Result<Option<WrittenReceipt>, Failure>,
+        is_strict: bool,
     ) -> Result<(), Failure> {
         let (receipt, outcome) = match ended {
             Ok(receipt) => {
                 let since = receipt.as_ref().and_then(|it| it.changes.as_ref());
-                let Heading { too_old, is_strict, .. } = &self.heading;
-                let outcome = self.tally.outcome(file, self.screening.lists(), too_old, since, *is_strict);
-                (receipt, outcome)
+                let outcome = self.tally.outcome(file, self.screening.lists(), &self.heading.too_old, since);
+                (receipt, with_exit_code(outcome, is_strict))
             }
             Err(failure) => (None, Err(failure)),
         };
@@ -196,11 +152,10 @@ impl<'a> Report<'a> {
             receipt.as_ref().and_then(|it| it.changes.as_ref()),
             receipt.as_ref().map(|it| it.path.display().to_string()),
         );
-        let lines = [self.tally.summary(file), since.map(Changes::in_words).unwrap_or_default()].concat();
-        let warnings =
-            [self.tally.warnings(receipt.is_some()), since.map(|it| it.warnings.clone()).unwrap_or_default()].concat();
+        let lines = self.tally.summary(file, receipt.as_ref());
+        let warnings = self.tally.warnings(receipt.as_ref());
         let last = path.as_ref().map(|path| format!("\nReceipt: {path}")).unwrap_or_default();
-        let summary = format!("{}\nLists: {}.\n{OWNERS}{last}", lines.join("\n"), self.lists);
+        let summary = format!("{}\nLists: {}.\n{OWNERS}{last}", lines.join("\n"), self.screening.lists_in_words());
         let dismissed_certain = self.tally.dismissed_certain.keys().copied().collect();
         let ending =
             Ending { counts: self.tally.counts, left_out: &file.left_out, receipt: path, since, dismissed_certain };
@@ -213,13 +168,11 @@ impl<'a> Report<'a> {
             Format::Json => format!("\n],{}\n", json_line(&ending)?.trim_start_matches('{')),
             Format::Yaml => yaml(&ending)?,
             Format::Html => html::render(&ReportPage {
-                at: self.heading.at,
-                screened: &self.heading.screened,
+                heading: &self.heading,
+                screening: self.screening,
                 outcome: outcome.as_deref().unwrap_or_else(Failure::message),
-                summary: &[lines.as_slice(), &file.notes].concat(),
-                warnings: &[self.heading.warnings.as_slice(), &warnings].concat(),
-                lists: self.screening.lists(),
-                min_score: self.screening.min_score(),
+                tally: &self.tally,
+                file,
                 receipt: receipt.as_ref(),
                 findings: &self.findings,
             })
@@ -236,38 +189,20 @@ impl<'a> Report<'a> {
     }
 }
 
-/// The cells below [`CSV_REVIEW`].
-fn review_cells(hit: &ListHit<'_>) -> [String; 4] {
-    let [dismissal, confirmation] = [&hit.dismissal, &hit.confirmation].map(|it| it.as_ref().map(Decision::in_words));
-    let (alert, status) = (hit.alert.map(|it| it.to_string()), hit.status.map(|it| it.in_words().to_owned()));
-    [alert, dismissal, confirmation, status].map(Option::unwrap_or_default)
-}
-
-/// The same for a row without a hit.
-fn review_of_unchecked(answer: &Answer<'_>) -> [String; 4] {
-    let alert = answer.not_checked_alert.map(|it| it.to_string());
-    [alert, answer.not_checked_dismissal.as_ref().map(Decision::in_words), None, None].map(Option::unwrap_or_default)
-}
-
-/// The cells from the verdict to the measures: for each hit, and for a customer that was not checked.
-fn results<'a>(answer: &'a Answer<'a>) -> impl Iterator<Item = ([String; 6], Option<&'a ListHit<'a>>)> {
-    let hits = answer.hits.iter().map(with_cells);
-    let verdict = if answer.is_unchecked() { "not checked" } else { "dismissed" };
-    hits.chain(answer.not_checked_in_words().map(|cause| (without_hit(verdict, &cause), None)))
-}
-
-fn with_cells<'a>(hit: &'a ListHit<'a>) -> ([String; 6], Option<&'a ListHit<'a>>) {
-    let cells = [
-        hit.verdict_in_words().to_owned(),
-        format!("{:.0}", hit.score * 100.0),
-        format!("{}:{}", hit.entry.list, hit.entry.record),
-        hit.matched_name.as_ref().unwrap_or(&hit.entry.primary_name).clone(),
-        hit.reasons_in_words(),
-        hit.entry.measures_in_words(),
-    ];
-    (cells, Some(hit))
-}
-
-fn without_hit(verdict: &str, reason: &str) -> [String; 6] {
-    [verdict, "", "", "", reason, ""].map(str::to_owned)
+/// A hit is a failure, for its exit code.
+fn with_exit_code(Outcome { kind, words }: Outcome, is_strict: bool) -> Result<String, Failure> {
+    match kind {
+        OutcomeKind::Hit => Err(Failure::new(Exit::Hit, words)),
+        OutcomeKind::NobodyChecked => Err(Failure::error(words)),
+        OutcomeKind::Incomplete { is_too_old, has_losses, has_gaps } if is_strict => {
+            let next = [
+                (is_too_old, "fetch that list again, or give --max-age LIST=DAYS if it is the newest"),
+                (has_losses, "bring back what is missing, or add --accept-losses once if it is right"),
+                (has_gaps, "correct what is named above, and repeat this"),
+            ];
+            let next = Vec::from_iter(next.into_iter().filter(|(applies, _)| *applies).map(|(_, next)| next));
+            Err(Failure::new(Exit::Incomplete, words).next(next.join("; ")))
+        }
+        OutcomeKind::Incomplete { .. } | OutcomeKind::Clear => Ok(words),
+    }
 }

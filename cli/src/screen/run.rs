@@ -1,9 +1,9 @@
 //! One screening, from its customers to its receipt and report, for the command and for the page.
 
-use comity_screen::{FileSummary, ReceiptWriter, Screening};
+use comity_screen::{FileSummary, Heading, ReceiptWriter, Screening};
 
 use super::customers::Customers;
-use super::report::{Heading, Report};
+use super::report::Report;
 use crate::failure::Failure;
 use crate::output::Output;
 
@@ -13,6 +13,7 @@ pub(super) fn screen(
     screening: &Screening,
     mut receipt: Option<ReceiptWriter>,
     heading: Heading,
+    is_strict: bool,
     output: &mut Output,
 ) -> Result<(), Failure> {
     let (bar, folder) =
@@ -28,8 +29,8 @@ pub(super) fn screen(
     match screened {
         Ok(file) => {
             let receipt = receipt.map(|receipt| receipt.finish(&file.left_out)).transpose();
-            report.finish(&file, receipt.map_err(Failure::unwritable(&folder)))
+            report.finish(&file, receipt.map_err(Failure::unwritable(&folder)), is_strict)
         }
-        Err(failure) => report.finish(&FileSummary::default(), Err(failure)),
+        Err(failure) => report.finish(&FileSummary::default(), Err(failure), is_strict),
     }
 }

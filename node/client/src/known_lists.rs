@@ -8,12 +8,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
-use comity_core::canonical::{self, Hex32};
-use comity_core::export::{Known, ListDigest, Memory};
+use comity_core::canonical::Hex32;
+use comity_core::export::{InvalidStartingPoint, Known, ListDigest, Memory, StartingPoint};
 use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
 use comity_core::unicode::in_utf_8;
-use serde::{Deserialize, Serialize};
 
 use crate::file::write_whole;
 
@@ -65,53 +64,21 @@ impl VerifiedPositions {
     }
 }
 
-/// A recent position of the list, which a member hands out with the genesis.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct StartingPoint {
-    format: String,
-    federation: Hex32,
-    pub digest: ListDigest,
+/// The file of the starting point, given that of the genesis.
+pub fn starting_point_file(genesis: &Path) -> PathBuf {
+    with_ending(genesis, ".start")
 }
 
-/// Why the file beside a genesis is of no use.
-#[derive(Debug, thiserror::Error)]
-pub enum InvalidStartingPoint {
-    #[error("cannot be read: {0}")]
-    Read(#[from] io::Error),
-    #[error("not a starting point in the format {}", StartingPoint::FORMAT)]
-    Format,
-    #[error("it is the starting point of another federation")]
-    OtherFederation,
-}
-
-impl StartingPoint {
-    const FORMAT: &str = "comity-starting-point/1";
-
-    pub fn new(genesis: &Genesis, digest: ListDigest) -> Self {
-        Self { format: Self::FORMAT.to_owned(), federation: genesis.federation(), digest }
-    }
-
-    /// Its file, given that of the genesis.
-    pub fn file(genesis: &Path) -> PathBuf {
-        with_ending(genesis, ".start")
-    }
-
-    /// The position in a file. `None` if there is no such file.
-    pub fn read(file: &Path, genesis: &Genesis) -> Result<Option<ListDigest>, InvalidStartingPoint> {
-        let Some(bytes) = read_if_any(file)? else { return Ok(None) };
-        let read = canonical::from_slice::<Self>(&bytes).ok().filter(|it| it.format == Self::FORMAT);
-        match read.ok_or(InvalidStartingPoint::Format)? {
-            start if start.federation == genesis.federation() => Ok(Some(start.digest)),
-            _ => Err(InvalidStartingPoint::OtherFederation),
-        }
-    }
+/// The position in such a file. `None` if there is no file.
+pub fn read_starting_point(file: &Path, genesis: &Genesis) -> Result<Option<ListDigest>, InvalidStartingPoint> {
+    read_if_any(file)?.map(|bytes| StartingPoint::read(&bytes, genesis)).transpose()
 }
 
 /// What a person at a desk knows of the list. A damaged starting point is left out: the commands that are given a list
 /// report it.
 pub fn known_at_desk(state_folder: Option<&Path>, genesis_file: &Path, genesis: &Genesis) -> Known {
     let memory = state_folder.map(|state| VerifiedPositions::of(state, genesis).read()).unwrap_or_default();
-    let starting_point = StartingPoint::read(&StartingPoint::file(genesis_file), genesis).ok().flatten();
+    let starting_point = read_starting_point(&starting_point_file(genesis_file), genesis).ok().flatten();
     Known { memory, starting_point, ..Known::FOUNDERS }
 }
 

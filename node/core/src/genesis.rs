@@ -145,6 +145,15 @@ pub struct GenesisDocument {
     pub members: Vec<RosterMember>,
 }
 
+impl GenesisDocument {
+    /// The bytes of the file that founders write. Their hash is the federation's name.
+    pub fn indented(&self) -> serde_json::Result<Vec<u8>> {
+        let mut bytes = serde_json::to_vec_pretty(self)?;
+        bytes.push(b'\n');
+        Ok(bytes)
+    }
+}
+
 pub(crate) fn first_version() -> u32 {
     1
 }

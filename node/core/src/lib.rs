@@ -70,6 +70,7 @@ pub mod rpc;
 pub mod rule;
 pub mod same_subject;
 pub mod scope;
+pub mod shown_text;
 pub mod spiffe;
 pub mod subject;
 pub mod tabled_together;

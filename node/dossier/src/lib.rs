@@ -26,4 +26,4 @@ pub use self::exhibit::{Exhibit, is_ending, material_path};
 pub use self::files::named_entries;
 pub use self::history::ListHistory;
 pub use self::verify::{Signed, Unproven};
-pub use self::zipped::{UnreadableZip, Unzipped, ZIP_MAX_BYTES, zipped};
+pub use self::zipped::{UnreadableZip, Unzipped, ZIP_MAX_BYTES, is_zipped_dossier, zipped};

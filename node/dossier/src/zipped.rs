@@ -8,6 +8,8 @@ use zip::result::ZipError;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
+use crate::contents::STATEMENT;
+
 /// Packed, and also unpacked.
 pub const ZIP_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 const PAYLOAD: &str = "data/";
@@ -44,6 +46,14 @@ pub enum UnreadableZip {
     Inconsistent,
     #[error("it has more than 1 GiB: unpack it, and check the folder")]
     TooLarge,
+    #[error("there is too little memory for it: unpack it, and check the folder")]
+    NoMemory,
+}
+
+/// Whether a ZIP file is meant to be a dossier, by the names in it. It may be a damaged one.
+pub fn is_zipped_dossier(file: impl io::Read + io::Seek) -> bool {
+    let is_of_dossier = |name: &str| ["bagit.txt", STATEMENT].iter().any(|last| name.ends_with(last));
+    ZipArchive::new(file).is_ok_and(|archive| archive.file_names().any(is_of_dossier))
 }
 
 /// The bag in a ZIP file, at its top or in its only folder.
@@ -100,6 +110,7 @@ fn files_in(bytes: &[u8]) -> Result<BTreeMap<String, Vec<u8>>, UnreadableZip> {
         let size = file.size();
         room = room.checked_sub(size).ok_or(UnreadableZip::TooLarge)?;
         let mut contents = Vec::new();
+        contents.try_reserve_exact(size as usize).map_err(|_| UnreadableZip::NoMemory)?;
         if file.take(size + 1).read_to_end(&mut contents).map_err(ZipError::Io)? as u64 != size {
             return Err(UnreadableZip::Inconsistent);
         }

@@ -24,6 +24,8 @@ pub enum Need<'a> {
     FollowTheMoney,
     /// The path of `axe.min.js`, from `COMITY_TEST_AXE`.
     Axe,
+    /// The path of `comity-checker.html`, from `COMITY_TEST_CHECKER`.
+    Checker,
     /// The test runs as root. The text is empty.
     Root,
     /// The test may mount a tmpfs. The text is empty.
@@ -57,6 +59,7 @@ impl Need<'_> {
             Self::Python => variable("COMITY_TEST_PYTHON"),
             Self::FollowTheMoney => variable("COMITY_TEST_FOLLOWTHEMONEY"),
             Self::Axe => variable("COMITY_TEST_AXE"),
+            Self::Checker => variable("COMITY_TEST_CHECKER"),
             Self::Root => is_root().then(String::new),
             Self::Mount => (is_root() && can_mount()).then(String::new),
         }
@@ -69,6 +72,9 @@ impl Need<'_> {
             Self::Data(name) => return data::describe(name),
             Self::Postgres => {
                 "PostgreSQL (apt-get install postgresql, and set COMITY_TEST_POSTGRES to the postgres:// URL of an empty database)"
+            }
+            Self::Checker => {
+                "the checker (run deploy/build-checker, and set COMITY_TEST_CHECKER to the path it prints)"
             }
             Self::PgBouncer => {
                 "PgBouncer (apt-get install pgbouncer, configure it as .ci/postgres does, and set COMITY_TEST_PGBOUNCER to its postgres:// URL)"

@@ -48,7 +48,7 @@ fn proxy(folder: &Path, port: u16, service: u16) -> Server {
     Server::start(nginx.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(folder), port)
 }
 
-fn workbook(path: &Path, rows: &[[&str; 4]]) {
+pub(crate) fn workbook(path: &Path, rows: &[[&str; 4]]) {
     let rows: Vec<Vec<String>> = rows.iter().map(|row| row.map(str::to_owned).into()).collect();
     let columns = ["ID", "Name", "Date of birth", "Country"].map(|header| (header, 20)).into();
     fs::write(path, comity_publish::text_workbook(vec![("Names", columns, &rows)]).unwrap()).unwrap();

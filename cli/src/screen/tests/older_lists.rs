@@ -1,7 +1,6 @@
 //! A list that is not today's.
 
-use comity_client::known_lists::StartingPoint;
-use comity_core::export::ListDigest;
+use comity_core::export::{ListDigest, StartingPoint};
 
 use super::*;
 

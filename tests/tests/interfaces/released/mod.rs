@@ -11,7 +11,7 @@ mod erased;
 mod handed_out;
 pub mod interface;
 mod keep;
-mod kept;
+pub(crate) mod kept;
 mod published;
 mod raised;
 mod suspended;

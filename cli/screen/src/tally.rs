@@ -1,26 +1,61 @@
-//! Sums up the answers of a screening, and decides its exit code.
+//! Sums up the answers of a screening, and decides its outcome.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::collections::BTreeMap;
 
-use comity_core::counted;
+use comity_core::shown_text::one_line;
+use comity_core::{Timestamp, counted};
 use comity_names::Verdict;
-use comity_screen::{Alert, AlertStatus, Answer, Changes, CustomerField, FileSummary, ListInfo};
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::one_line;
+use crate::alert::Alert;
+use crate::answer::{AlertStatus, Answer};
+use crate::customer_field::CustomerField;
+use crate::customers::FileSummary;
+use crate::lists::ListInfo;
+use crate::receipt::{Changes, WrittenReceipt};
+
+/// What is known of a screening before it begins.
+pub struct Heading {
+    pub at: Timestamp,
+    /// The name of the file, or of the one customer.
+    pub screened: String,
+    /// About the lists.
+    pub warnings: Vec<String>,
+    /// The lists that are older than they may be, in words.
+    pub too_old: Vec<String>,
+}
+
+/// The result of a screening that has reached the end of its file.
+pub struct Outcome {
+    pub kind: OutcomeKind,
+    pub words: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OutcomeKind {
+    Hit,
+    Clear,
+    /// There is no hit, but that does not clear everybody.
+    Incomplete {
+        is_too_old: bool,
+        has_losses: bool,
+        has_gaps: bool,
+    },
+    NobodyChecked,
+}
 
 #[derive(Default)]
-pub(super) struct Tally {
-    pub(super) counts: Counts,
+pub struct Tally {
+    pub counts: Counts,
     /// The customers with a hit that an earlier screening has not reported.
     to_review: u64,
     confirmed: u64,
     /// Whether a party was not checked, also of a customer with a hit.
     has_unchecked: bool,
     /// What is said of each certain hit that is dismissed.
-    pub(super) dismissed_certain: BTreeMap<Alert, String>,
+    pub dismissed_certain: BTreeMap<Alert, String>,
     has_hits_without_id: bool,
     /// How many customers have a listed namesake, and what is said of the first.
     namesakes: Option<(u64, String)>,
@@ -30,8 +65,8 @@ pub(super) struct Tally {
 
 /// Each customer is counted once.
 #[derive(Clone, Copy, Default, Serialize)]
-pub(super) struct Counts {
-    pub(super) customers: u64,
+pub struct Counts {
+    pub customers: u64,
     certain: u64,
     possible: u64,
     not_checked: u64,
@@ -40,7 +75,7 @@ pub(super) struct Counts {
 }
 
 impl Tally {
-    pub(super) fn add(&mut self, answer: &Answer<'_>) {
+    pub fn add(&mut self, answer: &Answer<'_>) {
         self.counts.customers += 1;
         let has_dismissal = !answer.dismissed.is_empty() || answer.not_checked_dismissal.is_some();
         *match (answer.verdict, answer.is_unchecked()) {
@@ -68,7 +103,7 @@ impl Tally {
     }
 
     /// The counts, and what a reader must know about them.
-    pub(super) fn summary(&self, file: &FileSummary) -> Vec<String> {
+    pub fn summary(&self, file: &FileSummary, receipt: Option<&WrittenReceipt>) -> Vec<String> {
         let Counts { customers, certain, possible, not_checked, dismissed, nothing_found } = self.counts;
         let counts = [
             (certain, "certain"),
@@ -90,27 +125,28 @@ impl Tally {
         lines.extend(self.namesakes.iter().map(|(count, first)| {
             format!("Namesakes: {} with a listed name. For {first}.", counted(count, "customer"))
         }));
-        lines.iter().map(|line| one_line(line)).collect()
+        let since = receipt.and_then(|it| it.changes.as_ref()).map(Changes::in_words).unwrap_or_default();
+        lines.iter().map(|line| one_line(line)).chain(since).collect()
     }
 
-    pub(super) fn warnings(&self, has_receipt: bool) -> Vec<String> {
+    pub fn warnings(&self, receipt: Option<&WrittenReceipt>) -> Vec<String> {
         let unread = self.unread.iter().map(|(field, (count, first))| {
             let (field, customers) = (field.as_str(), counted(count, "customer"));
             format!("{field}: a value of {customers} is not usable and was left out, first at id {first}")
         });
         let no_id = "hits of customers without an id cannot be dismissed, and always count as new: give each an id";
-        unread.chain((has_receipt && self.has_hits_without_id).then(|| no_id.to_owned())).collect()
+        let no_id = (receipt.is_some() && self.has_hits_without_id).then(|| no_id.to_owned());
+        let since = receipt.and_then(|it| it.changes.as_ref()).map(|it| it.warnings.clone()).unwrap_or_default();
+        unread.chain(no_id).chain(since).collect()
     }
 
-    /// The result in words. A hit is returned as a failure, for its exit code.
-    pub(super) fn outcome(
+    pub fn outcome(
         &self,
         file: &FileSummary,
         lists: &[ListInfo],
         too_old: &[String],
         since: Option<&Changes>,
-        is_strict: bool,
-    ) -> Result<String, Failure> {
+    ) -> Outcome {
         let Counts { customers, not_checked, .. } = self.counts;
         let is_whole = !self.has_unchecked
             && lists.iter().all(|list| list.left_out == 0)
@@ -119,21 +155,19 @@ impl Tally {
         let losses = since.map(|it| it.losses.as_slice()).unwrap_or_default();
         let gaps = (!is_whole).then(|| "not all was checked".to_owned());
         let faults = Vec::from_iter(too_old.iter().chain(losses).cloned().chain(gaps));
-        let incomplete = format!("{no_hit}, but {}", faults.join("; "));
-        let next = [
-            (!too_old.is_empty(), "fetch that list again, or give --max-age LIST=DAYS if it is the newest"),
-            (!losses.is_empty(), "bring back what is missing, or add --accept-losses once if it is right"),
-            (!is_whole, "correct what is named above, and repeat this"),
-        ];
-        let next = Vec::from_iter(next.into_iter().filter(|(applies, _)| *applies).map(|(_, next)| next));
-        match self.to_review {
-            0 if customers == 0 => Err(Failure::error("the file has no rows below its header")),
-            0 if not_checked == customers => Err(Failure::error("no customer could be checked")),
-            0 if faults.is_empty() => Ok(no_hit),
-            0 if is_strict => Err(Failure::new(Exit::Incomplete, incomplete).next(next.join("; "))),
-            0 => Ok(incomplete),
-            hits => Err(Failure::new(Exit::Hit, format!("{} to review", counted(hits, "customer")))),
-        }
+        let incomplete = OutcomeKind::Incomplete {
+            is_too_old: !too_old.is_empty(),
+            has_losses: !losses.is_empty(),
+            has_gaps: !is_whole,
+        };
+        let (kind, words) = match self.to_review {
+            0 if customers == 0 => (OutcomeKind::NobodyChecked, "the file has no rows below its header".to_owned()),
+            0 if not_checked == customers => (OutcomeKind::NobodyChecked, "no customer could be checked".to_owned()),
+            0 if faults.is_empty() => (OutcomeKind::Clear, no_hit),
+            0 => (incomplete, format!("{no_hit}, but {}", faults.join("; "))),
+            hits => (OutcomeKind::Hit, format!("{} to review", counted(hits, "customer"))),
+        };
+        Outcome { kind, words }
     }
 }
 

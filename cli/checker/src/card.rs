@@ -1,0 +1,85 @@
+//! A verdict as the page shows it, with the page's words for what to do next.
+
+use std::fmt::Display;
+
+use comity_core::Timestamp;
+use comity_core::shown_text::one_line;
+use comity_verdict::{Advice, Caveat, Field, Refusal};
+use serde::Serialize;
+
+const COMPARE: &str =
+    "ask a second member for the digest of today's list, and enter it under “Compare with a second member”";
+
+/// Tells what is being done, and which share of it is done if that is known.
+pub(crate) type Progress = fn(&str, Option<f64>);
+
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct Card {
+    pub(crate) tone: Tone,
+    pub(crate) heading: String,
+    /// What it means, or what to do.
+    pub(crate) text: String,
+    pub(crate) warnings: Vec<String>,
+    pub(crate) fields: Vec<Field>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Tone {
+    Good,
+    Caution,
+    Bad,
+}
+
+impl Card {
+    pub(crate) fn new(tone: Tone, heading: &str, text: &str) -> Self {
+        Self { tone, heading: one_line(heading), text: one_line(text), warnings: Vec::new(), fields: Vec::new() }
+    }
+
+    pub(crate) fn not_checked(problem: impl Display) -> Self {
+        Self::new(Tone::Caution, &format!("NOT CHECKED: {problem}"), "")
+    }
+
+    pub(crate) fn with_fields(mut self, fields: Vec<Field>) -> Self {
+        for (label, lines) in fields.into_iter().filter(|(_, lines)| !lines.is_empty()) {
+            self.fields.push((label, lines.iter().map(|line| one_line(line)).collect()));
+        }
+        self
+    }
+
+    pub(crate) fn warn(&mut self, caveats: impl IntoIterator<Item = Caveat>) {
+        self.warnings.extend(caveats.into_iter().map(|caveat| one_line(&caveat.in_words(advised))));
+    }
+}
+
+impl From<Refusal> for Card {
+    fn from(refusal: Refusal) -> Self {
+        match refusal {
+            Refusal::Unproven { message, advice } => {
+                Self::new(Tone::Bad, &message, &format!("Do not rely on it. Please {}.", advised(&advice)))
+            }
+            Refusal::Unreadable(message) => Self::not_checked(message),
+        }
+    }
+}
+
+fn advised(advice: &Advice) -> String {
+    match advice {
+        Advice::Plain(words) => (*words).to_owned(),
+        Advice::AskForStartingPoint => "ask a member for a starting point, and add it".to_owned(),
+        Advice::Compare => COMPARE.to_owned(),
+        Advice::CompareOrForget | Advice::ForgetAfter(_) => {
+            format!("{COMPARE}. If that member's own list is refused, too, stop using your memory file")
+        }
+        Advice::FetchFromAnotherMember => "fetch proof.json from another member".to_owned(),
+        Advice::FetchTodaysList => "fetch proof.json again from a member. If a second member says that this one is \
+            today's, your memory file or starting point is wrong"
+            .to_owned(),
+        Advice::AddTodaysList => "add proof.json of today's published list".to_owned(),
+        Advice::TakeFolder(folder) => format!("add the dossier's own folder instead: {}", folder.display()),
+    }
+}
+
+pub(crate) fn in_utc(time: Timestamp) -> String {
+    time.to_jiff().strftime("%F %T UTC").to_string()
+}

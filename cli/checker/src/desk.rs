@@ -1,0 +1,163 @@
+//! All files on the page, and what follows from them.
+
+use std::path::{Path, PathBuf};
+
+use comity_core::Timestamp;
+use comity_core::shown_text::one_line;
+use comity_dossier::PROOF;
+use comity_names::DEFAULT_MIN_SCORE;
+use comity_publish::Proven;
+use comity_screen::{List, ListFile, Screening};
+use serde::{Deserialize, Serialize};
+
+use crate::card::{Card, Progress};
+use crate::proofs::{NO_MEMORY, Trust};
+use crate::role::Role;
+use crate::screening::{self, Screened, Whom};
+
+/// Lists grow old and measures begin while the page is open, so the lists are read again after this time.
+const INDEX_MAX_AGE_S: u64 = 600;
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct Given {
+    /// The files and folders, as they were dropped.
+    pub(crate) paths: Vec<PathBuf>,
+    pub(crate) compared: String,
+}
+
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Overview {
+    /// In the order in which they were given.
+    pub(crate) files: Vec<Recognised>,
+    pub(crate) verdicts: Vec<Card>,
+    /// The memory file, with the proven list in it.
+    pub(crate) memory: Option<String>,
+    /// Why nobody can be screened.
+    pub(crate) obstacle: Option<&'static str>,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Recognised {
+    pub(crate) words: String,
+    is_usable: bool,
+    has_customers: bool,
+}
+
+pub(crate) struct Desk {
+    pub(crate) overview: Overview,
+    agreed: Option<Proven>,
+    /// About the agreed list, for the report.
+    warnings: Vec<String>,
+    official: Vec<ListFile>,
+    index: Option<(Timestamp, Screening)>,
+    progress: Progress,
+}
+
+struct Files<'a>(Vec<(&'a Path, Role)>);
+
+impl<'a> Files<'a> {
+    fn all(&self, roles: &[Role]) -> Vec<&'a Path> {
+        self.0.iter().filter(|(_, role)| roles.contains(role)).map(|(path, _)| *path).collect()
+    }
+
+    /// The page never chooses between two files, because the reader could mean the other.
+    fn only(&self, roles: &[Role]) -> Result<Option<&'a Path>, Card> {
+        match self.all(roles).as_slice() {
+            [first, second, ..] => {
+                let both = format!("{} and {}", first.display(), second.display());
+                Err(Card::not_checked(format!("{both} are of the same kind. Remove one of them")))
+            }
+            found => Ok(found.first().copied()),
+        }
+    }
+}
+
+const AGREED: &[Role] = &[Role::Proof, Role::PublishedFolder];
+
+impl Desk {
+    pub(crate) fn new(given: &Given, now: Timestamp, progress: Progress) -> Self {
+        let mut overview = Overview::default();
+        let mut files = Files(Vec::new());
+        for path in &given.paths {
+            progress(&format!("Reading {}", path.display()), None);
+            let role = Role::of(path);
+            let words = role.as_ref().map_or_else(|problem| format!("NOT CHECKED: {problem}"), Role::in_words);
+            let has_customers = role == Ok(Role::Customers);
+            overview.files.push(Recognised { words: one_line(&words), is_usable: role.is_ok(), has_customers });
+            files.0.extend(role.map(|role| (path.as_path(), role)));
+        }
+        let official = files.0.iter().flat_map(|(_, role)| role.official_lists()).collect();
+        let mut desk = Self { overview, agreed: None, warnings: Vec::new(), official, index: None, progress };
+        if let Err(card) = desk.prove(&files, &given.compared, now) {
+            desk.overview.verdicts.push(card);
+            for dossier in files.all(&[Role::Dossier]) {
+                let problem = format!("the dossier {}, for the reason above", dossier.display());
+                desk.overview.verdicts.push(Card::not_checked(problem));
+            }
+        }
+        // INVARIANT: nobody is cleared while a file that may be a list is left out.
+        desk.overview.obstacle = if files.0.len() < given.paths.len() {
+            Some("First remove the files that are not checked: one of them could be a list.")
+        } else if desk.agreed.is_none() && !files.all(AGREED).is_empty() {
+            Some("Nobody is screened against a list that is not proven as today's.")
+        } else if desk.agreed.is_none() && desk.official.is_empty() {
+            Some("Add a list first: proof.json with the genesis, or an official list.")
+        } else {
+            None
+        };
+        desk
+    }
+
+    fn prove(&mut self, files: &Files<'_>, compared: &str, now: Timestamp) -> Result<(), Card> {
+        let list = files.only(AGREED)?;
+        let dossiers = files.all(&[Role::Dossier]);
+        if list.is_none() && dossiers.is_empty() {
+            return Ok(());
+        }
+        let no_genesis =
+            || Card::not_checked("add the genesis that a member gave you. One inside a folder is never used");
+        let genesis = files.only(&[Role::Genesis])?.ok_or_else(no_genesis)?;
+        let mut trust =
+            Trust::read(genesis, files.only(&[Role::StartingPoint])?, files.only(&[Role::Memory])?, compared)?;
+        if let Some(path) = list {
+            (self.progress)("Verifying the list", None);
+            let file = if comity_system::fs::is_dir(path) { path.join(PROOF) } else { path.to_owned() };
+            self.warnings.extend((!trust.has_memory()).then(|| NO_MEMORY.to_owned()));
+            let (proven, card) = trust.list(&file, now)?;
+            self.agreed = Some(proven);
+            self.overview.verdicts.push(card);
+            self.overview.memory = Some(trust.memory_file());
+        }
+        // They stand first, so that a proven list is not taken for a proven dossier.
+        let cards = dossiers.into_iter().map(|path| trust.dossier(path, self.agreed.as_ref(), now, self.progress));
+        self.overview.verdicts.splice(..0, cards);
+        Ok(())
+    }
+
+    pub(crate) fn screen(&mut self, whom: &Whom, now: Timestamp) -> Screened {
+        let refused = |problem| Screened { card: Card::not_checked(problem), html: None, csv: None };
+        self.try_to_screen(whom, now).unwrap_or_else(refused)
+    }
+
+    fn try_to_screen(&mut self, whom: &Whom, now: Timestamp) -> Result<Screened, String> {
+        self.overview.obstacle.map_or(Ok(()), Err)?;
+        let recent =
+            self.index.take().filter(|(made, _)| now.as_seconds().abs_diff(made.as_seconds()) < INDEX_MAX_AGE_S);
+        let index = match recent {
+            Some(index) => index,
+            None => (now, self.read_lists(now)?),
+        };
+        let (_, screening) = self.index.insert(index);
+        screening::screen(screening, whom, &self.warnings, now, self.progress)
+    }
+
+    fn read_lists(&self, now: Timestamp) -> Result<Screening, String> {
+        let mut lists = Vec::from_iter(self.agreed.as_ref().map(|proven| List::agreed(proven, now)));
+        for file in &self.official {
+            (self.progress)(&format!("Reading {}", file.path.display()), None);
+            lists.push(List::read(file, now).map_err(|error| format!("the list {}: {error}", file.path.display()))?);
+        }
+        (self.progress)("Indexing the lists", None);
+        Ok(Screening::new(lists, DEFAULT_MIN_SCORE, now))
+    }
+}

@@ -1,0 +1,168 @@
+//! Proves the list and the dossiers, as `comity list verify` and `comity dossier verify` do.
+
+use std::io::{self, Read as _};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use comity_core::export::{Known, PublishedStatus, StartingPoint, VerifiedList};
+use comity_core::genesis::Genesis;
+use comity_core::subject::state_name;
+use comity_core::{MemberId, Timestamp, counted};
+use comity_publish::Proven;
+use comity_system::fs::{self, File};
+use comity_system::gzip;
+use comity_verdict::{Caveat, ProvenDossier, Received, Refusal, list};
+
+use crate::card::{Card, Progress, Tone, in_utc};
+use crate::memory_file;
+use crate::role::{FILE_MAX_BYTES, too_large};
+
+pub(crate) const NO_MEMORY: &str = "a rollback was not checked: without your memory file, this may be an older list \
+    than one that you verified before";
+/// The most files that are named as changed, missing or extra.
+const FINDINGS_MAX: usize = 200;
+
+/// What the reader trusts.
+pub(crate) struct Trust {
+    genesis: Arc<Genesis>,
+    known: Known,
+    contradiction: Option<Caveat>,
+}
+
+impl Trust {
+    /// `compared` has digests, as the reader typed them.
+    pub(crate) fn read(
+        genesis: &Path,
+        start: Option<&Path>,
+        memory: Option<&Path>,
+        compared: &str,
+    ) -> Result<Self, Card> {
+        let genesis = Genesis::from_bytes(&text(genesis)?)
+            .map_err(|problems| invalid(genesis, &format!("it is no valid genesis: {problems}")))?;
+        let compared: Result<Vec<_>, _> = compared.split_whitespace().map(str::parse).collect();
+        let compared = compared.map_err(|error| Card::not_checked(format!("the compared digest: {error}")))?;
+        let mut known = Known::compared(compared);
+        if let Some(file) = memory {
+            known.memory = memory_file::read(&text(file)?, &genesis).map_err(|problem| invalid(file, problem))?;
+        }
+        if let Some(file) = start {
+            let read = StartingPoint::read(&text(file)?, &genesis);
+            known.starting_point = Some(read.map_err(|problem| invalid(file, &problem.to_string()))?);
+        }
+        let contradiction = start.and_then(|file| list::contradiction(file, &known));
+        Ok(Self { genesis: Arc::new(genesis), known, contradiction })
+    }
+
+    pub(crate) fn has_memory(&self) -> bool {
+        !self.known.memory.positions.is_empty()
+    }
+
+    pub(crate) fn memory_file(&self) -> String {
+        memory_file::write(&self.known.memory, &self.genesis)
+    }
+
+    /// Proves a list as today's, and remembers it.
+    pub(crate) fn list(&mut self, file: &Path, now: Timestamp) -> Result<(Proven, Card), Card> {
+        let bytes = unpacked(file).map_err(Refusal::unreadable(file))?;
+        let proven = Proven::after(&bytes, &self.genesis, &self.known, None)
+            .map_err(|unproven| list::refusal(file, &self.genesis, &unproven))?;
+        let verified = proven.list();
+        let age = list::age(file, verified, now);
+        let is_sound = age.is_none() && verified.fresh_as_of(now).is_some() && verified.unmet_start().is_none();
+        let tone = if is_sound && self.contradiction.is_none() { Tone::Good } else { Tone::Caution };
+        let card = match list::ensure_todays(file, verified) {
+            Ok(()) => Card::new(tone, &list::heading(&self.genesis), &list_in_words(verified, now)),
+            Err(older) => older.into(),
+        };
+        let mut card = card.with_fields(list::fields(verified, &self.genesis, now, in_utc));
+        card.warn(self.contradiction.take().into_iter().chain(list::caveats(file, verified)).chain(age));
+        if verified.older.is_some() {
+            return Err(card);
+        }
+        card.warnings.extend((!self.has_memory()).then(|| NO_MEMORY.to_owned()));
+        self.known.memory.remember(verified);
+        Ok((proven, card))
+    }
+
+    /// `newer` is today's list.
+    pub(crate) fn dossier(&self, path: &Path, newer: Option<&Proven>, now: Timestamp, progress: Progress) -> Card {
+        let mut findings = Vec::new();
+        let work = format!("Checking {}", path.display());
+        progress(&work, None);
+        let received = Received::open(path, |delivery| {
+            let all_bytes = delivery.bytes().max(1) as f64;
+            let read_bytes = AtomicU64::new(0);
+            let count = |more| progress(&work, Some(read_bytes.fetch_add(more, Ordering::Relaxed) as f64 / all_bytes));
+            let report = delivery.check(&count).map_err(|error| Refusal::Unreadable(error.to_string()))?;
+            findings.extend(report.problems.iter().map(|problem| problem.in_words()));
+            findings.extend(report.warnings.iter().map(|warning| warning.in_words()));
+            Ok(report)
+        });
+        let mut card = received.and_then(|it| self.prove_dossier(path, &it, newer, now)).unwrap_or_else(Card::from);
+        if findings.len() > FINDINGS_MAX {
+            let more = findings.drain(FINDINGS_MAX..).count();
+            findings.push(format!("and {more} more"));
+        }
+        card.warnings.extend(findings);
+        card
+    }
+
+    fn prove_dossier(
+        &self,
+        path: &Path,
+        received: &Received<'_>,
+        newer: Option<&Proven>,
+        now: Timestamp,
+    ) -> Result<Card, Refusal> {
+        let signed = received.signed(&self.genesis)?;
+        let dossier = ProvenDossier::new(received, &signed, &self.genesis, self.known.clone(), newer, now)?;
+        let mut text = format!(
+            "The dossier {} is from {}, and unchanged since it was written at {}.",
+            path.display(),
+            name_of(&dossier.member),
+            in_utc(dossier.cover.written)
+        );
+        if dossier.is_outdated() {
+            text.push_str(" But the list has CHANGED SINCE: see below.");
+        }
+        let tone = if dossier.is_outdated() || !dossier.caveats.is_empty() { Tone::Caution } else { Tone::Good };
+        let mut card = Card::new(tone, &dossier.heading(), &text).with_fields(dossier.fields(in_utc));
+        card.warn(self.contradiction.clone().into_iter().chain(dossier.caveats));
+        Ok(card)
+    }
+}
+
+fn list_in_words(list: &VerifiedList, now: Timestamp) -> String {
+    let signers = Vec::from_iter(list.cosigners.iter().map(name_of)).join(", ");
+    let listed = list.list.entries().filter(|entry| entry.status == PublishedStatus::Listed).count();
+    let current = match list.fresh_as_of(now) {
+        Some(time) => format!("It was current as of {}", in_utc(time)),
+        None => "Its age is unknown: check this computer's clock".to_owned(),
+    };
+    format!(
+        "This list of {} is signed by {signers}. {current}. The pages and tables that are published with it were not \
+         checked.",
+        counted(listed, "name")
+    )
+}
+
+fn name_of(member: &MemberId) -> &str {
+    state_name(member.as_str()).unwrap_or(member.as_str())
+}
+
+fn invalid(file: &Path, problem: &str) -> Card {
+    Card::not_checked(format!("{}: {problem}. Remove it, and add the right one", file.display()))
+}
+
+fn text(file: &Path) -> Result<Vec<u8>, Refusal> {
+    fs::read_text(file, FILE_MAX_BYTES).map_err(Refusal::unreadable(file))
+}
+
+fn unpacked(file: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    if gzip::text_of(File::open(file)?)?.take(FILE_MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > FILE_MAX_BYTES {
+        return Err(io::Error::other(too_large(FILE_MAX_BYTES)));
+    }
+    Ok(bytes)
+}

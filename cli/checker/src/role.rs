@@ -1,0 +1,174 @@
+//! Recognises a dropped file or folder.
+
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+use comity_core::export::{ListExport, StartingPoint};
+use comity_core::genesis::Genesis;
+use comity_dossier::{PROOF, STATEMENT, is_zipped_dossier};
+use comity_import::spreadsheet::ColumnMap;
+use comity_import::{Format, Hints, Progress, ofac_csv};
+use comity_screen::{CustomerFile, CustomersError, ListFile, ListFormat, SPREADSHEET_ADVICE};
+use comity_system::fs::{self, File};
+use comity_system::gzip;
+
+use crate::memory_file;
+
+/// WebAssembly has at most 4 GiB of memory. The files in a dossier's folder have no limit: they are hashed in pieces.
+pub(crate) const FILE_MAX_BYTES: u64 = 300_000_000;
+/// The results for all customers are in memory until they are saved.
+const CUSTOMERS_MAX_BYTES: u64 = 30_000_000;
+/// comity's files name their format within so many bytes.
+const START_BYTES: u64 = 200;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Role {
+    Genesis,
+    StartingPoint,
+    Memory,
+    Proof,
+    /// INVARIANT: only its proof is read. A genesis, starting point or memory in it would be the forger's, too.
+    PublishedFolder,
+    Dossier,
+    /// A folder can have both of OFAC's lists.
+    Official(Format, Vec<PathBuf>),
+    /// It is read with the main file of its set.
+    PartOfSet(&'static str),
+    Customers,
+}
+
+impl Role {
+    /// The error says why it is of no use, and what to do.
+    pub(crate) fn of(path: &Path) -> Result<Self, String> {
+        if fs::is_dir(path) {
+            return of_folder(path);
+        }
+        if !fs::is_file(path) {
+            return Err("it has no files".to_owned());
+        }
+        ensure_size(path, FILE_MAX_BYTES)?;
+        if let Some(role) = of_own_file(path).map_err(|error| format!("it cannot be read: {error}"))? {
+            return Ok(role);
+        }
+        match (ofac_csv::main_name(path), Format::of_file(path).map_err(|error| error.to_string())?) {
+            (Some(main), None) if main_files(path).iter().any(|it| it != path && is_named(it, main)) => {
+                Ok(Self::PartOfSet(main))
+            }
+            (main, Some(format)) if format == Format::OFAC_CSV => of_set(path, main),
+            (_, Some(format)) => Ok(Self::Official(format, vec![path.to_owned()])),
+            (_, None) => of_customers(path),
+        }
+    }
+
+    pub(crate) fn in_words(&self) -> String {
+        match self {
+            Self::Genesis => "The genesis. Every proof rests on it, so it must come from a member".to_owned(),
+            Self::StartingPoint => "A starting point. It must come with the genesis, and not with the list".to_owned(),
+            Self::Memory => "Your memory of verified lists. Use only one that you saved yourself".to_owned(),
+            Self::Proof => "The agreed list, with its proof".to_owned(),
+            Self::PublishedFolder => format!("A published list. Only its {PROOF} is read"),
+            Self::Dossier => "A dossier".to_owned(),
+            Self::Official(format, _) => format!("A list without a proof: {}", format.title()),
+            Self::PartOfSet(main) => format!("A part of OFAC's list, which is read with {main}"),
+            Self::Customers => "Customers to screen".to_owned(),
+        }
+    }
+
+    pub(crate) fn official_lists(&self) -> Vec<ListFile> {
+        let Self::Official(format, paths) = self else { return Vec::new() };
+        paths.iter().map(|path| ListFile { format: ListFormat::Official(*format), path: path.clone() }).collect()
+    }
+}
+
+fn of_folder(folder: &Path) -> Result<Role, String> {
+    let mut below = fs::read_dir(folder).into_iter().flatten().flatten();
+    // Unpacking often adds a folder. The verdict then names the right one.
+    if is_dossier(folder) || below.any(|entry| is_dossier(&entry.path())) {
+        return Ok(Role::Dossier);
+    }
+    // It has a proof, too, whose verdict would pass for the dossier's.
+    if fs::is_file(&folder.join(STATEMENT)) {
+        return Err("it is only a part of a dossier: add the folder above it".to_owned());
+    }
+    if fs::is_file(&folder.join(PROOF)) {
+        return ensure_size(&folder.join(PROOF), FILE_MAX_BYTES).map(|()| Role::PublishedFolder);
+    }
+    let of_sets = Format::OFAC_CSV.files_at(folder);
+    of_sets.iter().try_for_each(|file| ensure_size(file, FILE_MAX_BYTES))?;
+    let lists = main_files(folder);
+    // Another list in the folder would be left out unseen.
+    let mut others = fs::read_dir(folder).into_iter().flatten().flatten().filter(|it| !of_sets.contains(&it.path()));
+    if lists.is_empty() || others.any(|other| !other.file_name().to_string_lossy().starts_with('.')) {
+        return Err("this folder is neither a dossier nor one list: open it, and add the files".to_owned());
+    }
+    Ok(Role::Official(Format::OFAC_CSV, lists))
+}
+
+fn is_dossier(folder: &Path) -> bool {
+    fs::is_file(&folder.join("bagit.txt")) || fs::is_file(&folder.join("data").join(STATEMENT))
+}
+
+/// A file that comity wrote. A damaged one is known by its name, so that it is refused and not just left out.
+fn of_own_file(path: &Path) -> io::Result<Option<Role>> {
+    let mut start = Vec::new();
+    gzip::text_of(File::open(path)?)?.take(START_BYTES).read_to_end(&mut start)?;
+    if start.starts_with(b"PK") {
+        return Ok(is_zipped_dossier(File::open(path)?).then_some(Role::Dossier));
+    }
+    let start = String::from_utf8_lossy(&start);
+    let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    let kinds = [
+        (Genesis::FORMAT, "genesis.json", Role::Genesis),
+        (StartingPoint::FORMAT, ".start", Role::StartingPoint),
+        (memory_file::FORMAT, "comity-memory.json", Role::Memory),
+        (ListExport::FORMAT, PROOF, Role::Proof),
+    ];
+    // In any version, so that the reader of the format can name it.
+    let by_format = kinds.iter().find(|(format, ..)| start.contains(format.trim_end_matches(char::is_numeric)));
+    let by_name = kinds.iter().find(|(_, ending, _)| name.ends_with(ending));
+    Ok(by_format.or(by_name).map(|(.., role)| role.clone()))
+}
+
+/// A file of OFAC's CSV set, whose main file has this name.
+fn of_set(path: &Path, main: Option<&'static str>) -> Result<Role, String> {
+    match main {
+        Some(main) if is_named(path, main) => Ok(Role::Official(Format::OFAC_CSV, vec![path.to_owned()])),
+        Some(main) if main_files(path).iter().any(|file| is_named(file, main)) => Ok(Role::PartOfSet(main)),
+        Some(main) => Err(format!("it is a part of OFAC's list: add it together with {main}")),
+        None => Err("it is a part of OFAC's list: give the files OFAC's own names, such as sdn.csv".to_owned()),
+    }
+}
+
+/// The main files of OFAC's sets in a folder, or beside a file of a set.
+fn main_files(path: &Path) -> Vec<PathBuf> {
+    let mut files = Format::OFAC_CSV.files_at(path);
+    files.retain(|file| ofac_csv::main_name(file).is_some_and(|main| is_named(file, main)));
+    files
+}
+
+fn is_named(file: &Path, name: &str) -> bool {
+    file.file_name().is_some_and(|found| found.eq_ignore_ascii_case(name))
+}
+
+fn of_customers(path: &Path) -> Result<Role, String> {
+    ensure_size(path, CUSTOMERS_MAX_BYTES)?;
+    match open_customers(path, &Progress::default()).and_then(CustomerFile::ensure_names) {
+        Ok(()) => Ok(Role::Customers),
+        Err(error) => {
+            Err(format!("it is no known list or dossier. If it has customers, {SPREADSHEET_ADVICE} ({error})"))
+        }
+    }
+}
+
+pub(crate) fn open_customers(path: &Path, progress: &Progress) -> Result<CustomerFile, CustomersError> {
+    CustomerFile::open(path, &[], &ColumnMap::default(), &Hints::default(), progress)
+}
+
+fn ensure_size(file: &Path, max_bytes: u64) -> Result<(), String> {
+    if fs::metadata(file).is_ok_and(|file| file.len() > max_bytes) { Err(too_large(max_bytes)) } else { Ok(()) }
+}
+
+pub(crate) fn too_large(max_bytes: u64) -> String {
+    let advice = "Unpack a dossier and add its folder, divide a file of customers, or use the comity command";
+    format!("it has more than {} MB. {advice}", max_bytes / 1_000_000)
+}

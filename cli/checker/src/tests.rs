@@ -1,0 +1,108 @@
+//! Which files lead to which verdicts. These tests read the disk: `interfaces::checker` has those in a browser.
+
+use std::fs;
+
+use comity_core::export::{ListDigest, StartingPoint};
+use comity_core::testing::{Depth, Federation, History, member};
+use comity_core::{Timestamp, canonical};
+use tempfile::TempDir;
+
+use crate::desk::{Desk, Given};
+use crate::proofs::NO_MEMORY;
+use crate::screening::Whom;
+
+const OFAC: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../import/samples/ofac-csv");
+
+/// A genesis, the lists of two days, and the starting point of the second.
+fn files() -> TempDir {
+    let home = tempfile::tempdir().unwrap();
+    let mut history = History::new(Federation::new(3));
+    for day in ["monday", "tuesday"] {
+        history.list(member("FR"));
+        write(&home, day, history.export(Depth::Public, &history.federation.voters()).to_bytes());
+    }
+    let genesis = &history.federation.genesis;
+    let log = history.state.public_log();
+    write(&home, "genesis", canonical::to_vec(genesis.document()));
+    write(
+        &home,
+        "start",
+        canonical::to_vec(&StartingPoint::new(genesis, ListDigest { size: log.size(), root: log.root() })),
+    );
+    home
+}
+
+fn write(home: &TempDir, name: &str, bytes: impl AsRef<[u8]>) {
+    let path = home.path().join(name);
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, bytes).unwrap();
+}
+
+fn copy(home: &TempDir, from: &str, to: &str) {
+    write(home, to, fs::read(home.path().join(from)).unwrap());
+}
+
+fn desk(home: &TempDir, names: &[&str]) -> Desk {
+    let paths = names.iter().map(|name| home.path().join(name)).collect();
+    Desk::new(&Given { paths, compared: String::new() }, Timestamp::MAX, |_, _| ())
+}
+
+fn screens(mut desk: Desk) -> bool {
+    desk.screen(&Whom::One([("name".to_owned(), "Ada Tern".to_owned())].into()), Timestamp::MAX).html.is_some()
+}
+
+#[test]
+fn a_rollback_is_refused_with_a_memory_and_called_unchecked_without() {
+    let home = files();
+    let first = desk(&home, &["tuesday", "genesis"]).overview;
+    assert_eq!(first.verdicts[0].warnings.last().unwrap(), NO_MEMORY);
+    write(&home, "memory", first.memory.unwrap());
+    let again = desk(&home, &["tuesday", "genesis", "memory"]);
+    assert!(!again.overview.verdicts[0].warnings.contains(&NO_MEMORY.to_owned()));
+    assert!(screens(again));
+    for known in ["memory", "start"] {
+        let older = desk(&home, &["monday", "genesis", known]);
+        assert!(older.overview.verdicts[0].heading.contains("NOT TODAY'S LIST"), "{known}");
+        assert_eq!(older.overview.memory, None);
+        assert!(!screens(older));
+    }
+}
+
+#[test]
+fn nothing_is_proven_or_screened_if_the_trusted_files_are_in_doubt() {
+    let home = files();
+    copy(&home, "tuesday", "list/proof.json");
+    copy(&home, "genesis", "list/genesis.json");
+    write(&home, "genesis.json.start", "14");
+    write(&home, "comity-memory.json", "");
+    assert!(screens(desk(&home, &["list", "genesis", OFAC])));
+    for names in [
+        &["list"][..],
+        &["list", "genesis", "list/genesis.json"],
+        &["list", "genesis", "monday"],
+        &["list", "genesis", "genesis.json.start"],
+        &["list", "genesis", "comity-memory.json"],
+    ] {
+        let desk = desk(&home, &[names, &[OFAC]].concat());
+        assert!(desk.overview.verdicts[0].heading.starts_with("NOT CHECKED"), "{names:?}");
+        assert!(!screens(desk), "{names:?}");
+    }
+}
+
+#[test]
+fn a_file_that_could_be_a_list_is_never_left_out() {
+    let home = files();
+    write(&home, "list.pdf", "%PDF-1.7");
+    write(&home, "data/statement.json", "{}");
+    copy(&home, "tuesday", "data/proof.json");
+    copy(&home, &format!("{OFAC}/alt.csv"), "alt.csv");
+    copy(&home, &format!("{OFAC}/sdn.csv"), "sdn (1).csv");
+    copy(&home, &format!("{OFAC}/sdn.csv"), "lists/sdn.csv");
+    write(&home, "lists/un.xml", "<CONSOLIDATED_LIST>");
+    fs::File::create(home.path().join("large.xml")).unwrap().set_len(300_000_001).unwrap();
+    for name in ["list.pdf", "data", "alt.csv", "sdn (1).csv", "lists", "large.xml"] {
+        let desk = desk(&home, &[name, OFAC]);
+        assert!(desk.overview.files[0].words.starts_with("NOT CHECKED"), "{name}");
+        assert!(!screens(desk), "{name}");
+    }
+}

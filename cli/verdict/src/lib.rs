@@ -1,0 +1,14 @@
+//! What a reader without a node is told of a list or a dossier. The commands and the checker in the browser show the
+//! same verdicts, and differ only in their words for what to do next.
+//!
+//! May use files through `comity_system::fs`, but no node, no network and no clock.
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+mod dossier;
+pub mod list;
+mod received;
+mod remark;
+
+pub use self::dossier::ProvenDossier;
+pub use self::received::{Received, ensure_intact};
+pub use self::remark::{Advice, Caveat, Field, Refusal, TimeFormat};
