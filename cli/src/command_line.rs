@@ -13,7 +13,7 @@ use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, importing, intake, list, matching,
+    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, help, importing, intake, list, matching,
     measure, member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
@@ -28,7 +28,7 @@ const EXIT_CODES: &str = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not
 5 permission denied, 6 conflict, 7 no quorum, 8 verification failed, 9 different,
 10 a screening has a hit, 11 a strict screening left something out";
 
-/// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
+/// Share cases, agree on sanctions, and screen customers against the proven list
 ///
 /// A ministry drafts a proposal, shares it with the partners it chooses, and tables it for decision. If it is adopted,
 /// it becomes an entry on a list that every member holds and anybody can verify offline. Every action that releases a
@@ -56,7 +56,7 @@ impl CommandLine {
     /// # Errors
     /// A usage error, or a request for help.
     pub(crate) fn of(args: impl IntoIterator<Item = OsString>, short: &ShortIds) -> Result<Self, clap::Error> {
-        let mut command = typed::command(Self::command(), short);
+        let mut command = help::grouped(typed::command(Self::command(), short));
         let mut matches = command.try_get_matches_from_mut(args)?;
         Self::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command))
     }
@@ -103,6 +103,7 @@ pub(crate) enum Noun {
     #[command(subcommand)]
     Match(matching::MatchCommand),
     /// Gaps between official lists and the agreed list: report, draft, dismiss
+    #[command(mut_args(gaps::hide_marking))]
     Gaps(gaps::GapsCommand),
     /// Approval by a second person: list pending actions, approve, refuse
     #[command(subcommand)]
@@ -113,7 +114,7 @@ pub(crate) enum Noun {
     /// The agreed list: show, follow, compare, export, verify offline
     #[command(subcommand)]
     List(list::ListCommand),
-    /// Check whether customers are on the agreed list or on official lists, without a node or a network
+    /// Check whether customers are on the agreed list or on official lists, offline
     #[command(after_long_help = screen::HELP)]
     Screen(Box<screen::ScreenOptions>),
     /// Requests for assistance: ask partners for records, answer, decline
@@ -143,13 +144,13 @@ pub(crate) enum Noun {
     /// Saved connections: which node to call, and as which person
     #[command(subcommand)]
     Context(context::ContextCommand),
-    /// Work in the browser instead of with these commands; the pages are served from this machine, only to you
+    /// Work in the browser, on pages that this machine serves only to you
     ///
     /// The link to the pages is passed to your browser in a file that only you can read. It works once, within a
     /// minute.
     #[command(after_long_help = "Examples:\n  comity console\n  comity console --no-open")]
     Console(console::ConsoleOptions),
-    /// Run a demonstration on this machine: four members take one designation through all its steps
+    /// Run four invented ministries on this machine, with a tour in the browser
     #[command(after_long_help = "Examples:\n  comity demo\n  comity demo --once\n  comity demo --keep /tmp/federation")]
     Demo(DemoOptions),
     /// Print a completion script for a shell

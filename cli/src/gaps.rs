@@ -32,10 +32,17 @@ pub(crate) struct GapsCommand {
     #[arg(long, conflicts_with = "apply")]
     all: bool,
     /// Like `comity gaps draft`, but with one approval for each measure
-    #[arg(long, value_enum, requires = "tier", value_name = "WHAT")]
+    #[arg(long, value_enum, requires = "tier", value_name = "WHAT", hide = true)]
     apply: Option<Apply>,
     #[command(flatten)]
     marking: MarkingOptions,
+}
+
+/// `--apply` and its marking stay for scripts. People use `gaps draft`.
+pub(crate) fn hide_marking(option: clap::Arg) -> clap::Arg {
+    let marking = MarkingOptions::augment_args(clap::Command::new("marking"));
+    let is_of_marking = marking.get_arguments().any(|it| it.get_id() == option.get_id());
+    if is_of_marking { option.hide(true) } else { option }
 }
 
 /// What can be done about gaps in bulk.
@@ -106,9 +113,9 @@ pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Resu
         }
         (None, Some(Apply::Drafts), Some(marking)) => drafting::singly(&filter, &marking, session).await,
         (None, Some(Apply::Drafts), None) => Err(Failure::usage("--tier: a record without a marking is refused")
-            .next("comity gaps --apply drafts --tier official")),
-        (None, None, Some(_)) => Err(Failure::usage("--tier is the marking of drafts: it goes with --apply drafts")
-            .next("comity gaps --apply drafts --tier official")),
+            .next("comity gaps draft --tier official")),
+        (None, None, Some(_)) => Err(Failure::usage("--tier is the marking of drafts: it goes with `gaps draft`")
+            .next("comity gaps draft --tier official")),
         (None, None, None) => report::run(&filter, all, session).await,
     }
 }

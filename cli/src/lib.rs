@@ -27,6 +27,7 @@ mod following;
 mod gaps;
 mod hints;
 mod id_file;
+mod help;
 mod importing;
 mod intake;
 mod known_voters;

@@ -24,15 +24,16 @@ const TIMEOUT_DEFAULT_MS: u64 = 30_000;
 #[derive(Debug, Clone, Args)]
 pub(crate) struct GlobalOptions {
     /// Which node to call, and as whom: a name from the contexts file
-    #[arg(long, global = true, env = "COMITY_CONTEXT", value_name = "NAME", help_heading = "Global options")]
+    #[arg(long, global = true, hide_short_help = true, env = "COMITY_CONTEXT", value_name = "NAME", help_heading = "Global options")]
     pub(crate) context: Option<String>,
     /// The contexts file [default: ~/.config/comity/contexts.toml]
-    #[arg(long, global = true, env = "COMITY_CONFIG", value_name = "FILE", help_heading = "Global options")]
+    #[arg(long, global = true, hide_short_help = true, env = "COMITY_CONFIG", value_name = "FILE", help_heading = "Global options")]
     pub(crate) config: Option<PathBuf>,
     /// Where verified checkpoints and format versions are remembered [default: ~/.local/state/comity]
     #[arg(
         long,
         global = true,
+        hide_short_help = true,
         env = "COMITY_STATE",
         value_parser = state_folder,
         value_name = "DIR",
@@ -44,6 +45,7 @@ pub(crate) struct GlobalOptions {
         short,
         long,
         global = true,
+        hide_short_help = true,
         value_enum,
         default_value_t,
         value_name = "FORMAT",
@@ -54,6 +56,7 @@ pub(crate) struct GlobalOptions {
     #[arg(
         long,
         global = true,
+        hide_short_help = true,
         default_value_t = TIMEOUT_DEFAULT_MS,
         value_parser = clap::value_parser!(u64).range(1..=3_600_000),
         value_name = "MS",
@@ -61,10 +64,10 @@ pub(crate) struct GlobalOptions {
     )]
     pub(crate) timeout_ms: u64,
     /// Use this node's current data, without asking the other nodes whether it is up to date
-    #[arg(long, global = true, help_heading = "Global options")]
+    #[arg(long, global = true, hide_short_help = true, help_heading = "Global options")]
     pub(crate) stale_ok: bool,
     /// Do not use colour, even on a terminal; NO_COLOR does the same
-    #[arg(long, global = true, help_heading = "Global options")]
+    #[arg(long, global = true, hide_short_help = true, help_heading = "Global options")]
     pub(crate) no_color: bool,
 }
 

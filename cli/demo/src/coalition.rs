@@ -1,6 +1,7 @@
 //! After the story: fills the federation with the work of a coalition, so that every page of the console has something to show.
 
 mod entries;
+mod guide;
 mod ministry;
 mod subjects;
 mod tasks;
@@ -11,6 +12,7 @@ use comity_console::{Records, Tour};
 use comity_core::{Tier, Timestamp};
 use futures::future::try_join_all;
 
+pub(crate) use self::guide::Guide;
 use self::ministry::Ministry;
 use crate::federation::Federation;
 use crate::runner::{CommandRunner, StepError};
@@ -23,8 +25,6 @@ const NAMES: [[&str; 5]; 4] = [
     ["Maya Thibodeau", "Graham Okafor", "Élise Gauvreau", "Daniel Whitlow", "Priya Lamont"],
     ["Tom Hallaran", "Ngaire Prescott", "Oliver Tranter", "Grace Mulvany", "Sam Delaney"],
 ];
-/// It has links, attacks and measures.
-const TOUR_ENTRY: &str = "HADREN, Sulim Torak";
 /// Soon enough for a task on the policy officer's start page.
 const POLICY_EXPIRES_IN: Duration = Duration::from_secs(10 * 24 * 3600);
 
@@ -36,11 +36,9 @@ pub(crate) async fn fill(
     federation: &Federation,
     story: &Created,
     printer: &mut StepPrinter<'_>,
-) -> Result<Tour, StepError> {
+) -> Result<(Tour, Guide), StepError> {
     let runner = CommandRunner::new(&federation.folder);
-    let ministries: Vec<Ministry> = federation.hosts.iter().map(|host| Ministry::new(&runner, host)).collect();
-    let all: &[Ministry; 4] =
-        ministries.as_slice().try_into().map_err(|_| StepError::Broken("the demonstration has four members"))?;
+    let all = &Ministry::all(&runner, federation)?;
 
     printer.step("The coalition goes on working");
     try_join_all(all.iter().zip(NAMES).map(|(ministry, names)| Box::pin(set_up(ministry, names, all)))).await?;
@@ -54,14 +52,16 @@ pub(crate) async fn fill(
     let invalid = || StepError::Broken("a command gave an invalid id");
     let entry = |name| entries::id_of(&entries, name)?.parse().map_err(|_| invalid());
     let [tellban, _] = &subjects::ATTACKS;
-    Ok(Tour {
-        proposal: proposal.parse().map_err(|_| invalid())?,
-        entry: entry(TOUR_ENTRY)?,
+    let (guide, requests) = tokio::sync::mpsc::channel(1);
+    let tour = Tour {
+        guide,
+        customer: subjects::MISSPELT_SUSPECT,
         attack: serde_json::from_value(tellban.mention()).map_err(|_| StepError::Broken("an attack is invalid"))?,
         unit: entry(subjects::UNIT)?,
         commander: entry(subjects::COMMANDER)?,
         public_site: String::new(),
-    })
+    };
+    Ok((tour, Guide { proposal, requests }))
 }
 
 async fn set_up(ministry: &Ministry<'_>, names: [&str; 5], all: &[Ministry<'_>; 4]) -> Result<(), StepError> {

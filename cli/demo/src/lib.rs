@@ -18,6 +18,7 @@ pub mod steps;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use coalition::Guide;
 use comity_cli::{DemoOptions, Demonstrating, Failure, NODE_PROCESS, Output, stopped};
 use comity_console::Tour;
 use comity_core::Role;
@@ -54,11 +55,8 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
     let begin = Instant::now();
     output
         .note("comity demo: four member states, each with its own authority, node, folder and people, on this machine");
-    let mut rules = Rules::uniform("quorum(4/4)".parse().map_err(Failure::error)?);
-    if !options.once && !options.story_only {
-        // Only the silence procedure has holds.
-        rules.amend = "no_objection".parse().map_err(Failure::error)?;
-    }
+    // No silence procedure: what a visitor starts can then finish at once.
+    let rules = Rules::uniform("quorum(4/4)".parse().map_err(Failure::error)?);
     let plan = Plan {
         name: "Demonstration Partnership".into(),
         members: ["FR", "DE", "CA", "AU"].iter().filter_map(|m| m.parse().ok()).collect(),
@@ -91,6 +89,7 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
     };
     output.note(&format!("\nThe whole story took {:.1} s.", begin.elapsed().as_secs_f64()));
     if let Some(site) = site {
+        let (tour, guide) = tour.unzip();
         let serving = Box::pin(console::serve(&federation, tour, output)).await;
         output.note(&format!("\nThe public site, as a bank sees it:\n\n    {}", site.address()));
         output.note(&match site.screening(&federation) {
@@ -98,8 +97,15 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
             Err(error) => format!("\nThe file of invented customers could not be written: {error}"),
         });
         print_next_commands(&federation, &created, output);
+        let guiding = async {
+            if let Some(guide) = guide {
+                Box::pin(guide.serve(&federation, &site, output)).await;
+            }
+            std::future::pending::<()>().await;
+        };
         tokio::select! {
             () = &mut stop => {}
+            () = guiding => {}
             Err(error) = Box::pin(site.serve()) => {
                 output.note(&format!("\nThe public site is no longer served: {error}"));
                 stop.await;
@@ -143,7 +149,7 @@ async fn run_steps(
     federation: &mut Federation,
     options: &DemoOptions,
     output: &mut Output,
-) -> Result<(Created, Option<Site>, Option<Tour>), Failure> {
+) -> Result<(Created, Option<Site>, Option<(Tour, Guide)>), Failure> {
     let begin = Instant::now();
     federation.start(START).await.map_err(Failure::error)?;
     output.note(&format!(
@@ -161,7 +167,7 @@ async fn run_steps(
         tour = Some(Box::pin(coalition::fill(federation, &created, &mut printer)).await.map_err(Failure::error)?);
     }
     let site = Box::pin(Site::publish(federation)).await.map_err(Failure::error)?;
-    let tour = tour.map(|tour| Tour { public_site: site.address(), ..tour });
+    let tour = tour.map(|(tour, guide)| (Tour { public_site: site.address(), ..tour }, guide));
     Ok((created, Some(site), tour))
 }
 

@@ -160,3 +160,13 @@ fn no_demonstration(_: DemoOptions, _: &mut Output) -> Demonstrating<'_> {
 pub fn shown(context: &str, arguments: &[&str]) -> String {
     format!("comity --context {context} {}", arguments.join(" "))
 }
+
+/// The rows of a list in an answer.
+pub(crate) fn rows<'a>(answer: &'a Value, list: &str) -> &'a [Value] {
+    answer.get(list).and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default()
+}
+
+/// A text in an answer. Empty if it is missing.
+pub(crate) fn text<'a>(answer: &'a Value, field: &str) -> &'a str {
+    answer.get(field).and_then(Value::as_str).unwrap_or_default()
+}

@@ -21,7 +21,7 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
         }
         (GapStep::DecideMatch, _) => "comity match review".to_owned(),
         (GapStep::Draft | GapStep::Amend | GapStep::Attach, _) => {
-            format!("comity gaps --apply drafts --gap {id} --tier official")
+            format!("comity gaps draft --gap {id} --tier official")
         }
         (GapStep::Review, _) if gap.remedy == Some(Remedy::Review) => {
             format!("comity list review {entry}, or  {}", delist("criteria_no_longer_met"))

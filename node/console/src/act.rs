@@ -186,7 +186,7 @@ impl Visit {
 }
 
 /// Describes an approval.
-pub(crate) async fn named(language: Language, node: &Node, approval: &Approval) -> String {
+async fn named(language: Language, node: &Node, approval: &Approval) -> String {
     with_titles(language, approval, &Titles::get(node, record_of(approval)).await.unwrap_or_default())
 }
 

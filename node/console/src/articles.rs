@@ -12,10 +12,6 @@ const PLURAL: &str =
     "AE AS AX BM BQ BS CC CK FJ FK FO HM KM KY MH MP MV NL PH PN PW SB SC TC TF TK TO TV UM US VG VI WS";
 const MASCULINE: &str = "BZ IO KH MX MZ SR ZW";
 const FEMININE: &str = "GW SL";
-/// The codes of the exceptions to "en France, au Canada, à Malte".
-const IN_WITH_A: &str = "BB BV CX DM GD IM NF";
-const IN_WITH_DANS: &str = "EU IO OPCW TF VA";
-const IN_WITH_EN: &str = "HT IL";
 
 /// The French definite article.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -85,17 +81,6 @@ impl Language {
         }
     }
 
-    /// The state as a place: "in France", "au Canada".
-    pub(crate) fn in_state(self, code: &str) -> String {
-        let takes_en = matches!(Article::of(code), Article::La | Article::Elided) && !has(IN_WITH_A, code);
-        match self {
-            Self::English => format!("in {}", self.the(code)),
-            Self::French if has(IN_WITH_DANS, code) => format!("dans {}", self.the(code)),
-            Self::French if takes_en || has(IN_WITH_EN, code) => format!("en {}", self.member(code)),
-            Self::French => self.to_state(code),
-        }
-    }
-
     /// Whether the verb after the name is plural: "les États-Unis ont", but "the United States has".
     pub(crate) fn is_plural(self, code: &str) -> bool {
         self == Self::French && Article::of(code) == Article::Les
@@ -151,18 +136,18 @@ mod tests {
     #[test]
     fn states_have_their_articles_and_prepositions() {
         let forms = |language: Language, code| {
-            [language.the(code), language.of_state(code), language.to_state(code), language.in_state(code)].join(", ")
+            [language.the(code), language.of_state(code), language.to_state(code)].join(", ")
         };
         for (code, french) in [
-            ("FR", "la France, de la France, à la France, en France"),
-            ("DE", "l’Allemagne, de l’Allemagne, à l’Allemagne, en Allemagne"),
-            ("GB", "le Royaume-Uni, du Royaume-Uni, au Royaume-Uni, au Royaume-Uni"),
-            ("US", "les États-Unis, des États-Unis, aux États-Unis, aux États-Unis"),
-            ("MX", "le Mexique, du Mexique, au Mexique, au Mexique"),
-            ("HU", "la Hongrie, de la Hongrie, à la Hongrie, en Hongrie"),
-            ("MT", "Malte, de Malte, à Malte, à Malte"),
-            ("IL", "Israël, d’Israël, à Israël, en Israël"),
-            ("XYZ", "XYZ, de XYZ, à XYZ, à XYZ"),
+            ("FR", "la France, de la France, à la France"),
+            ("DE", "l’Allemagne, de l’Allemagne, à l’Allemagne"),
+            ("GB", "le Royaume-Uni, du Royaume-Uni, au Royaume-Uni"),
+            ("US", "les États-Unis, des États-Unis, aux États-Unis"),
+            ("MX", "le Mexique, du Mexique, au Mexique"),
+            ("HU", "la Hongrie, de la Hongrie, à la Hongrie"),
+            ("MT", "Malte, de Malte, à Malte"),
+            ("IL", "Israël, d’Israël, à Israël"),
+            ("XYZ", "XYZ, de XYZ, à XYZ"),
         ] {
             assert_eq!(forms(Language::French, code), french);
         }

@@ -18,8 +18,9 @@ use crate::person::Person;
 use crate::problem::Problem;
 use crate::secrets::FormOf;
 use crate::shared::Shared;
-use crate::story::{self, Step};
 use crate::texts::{fill, texts};
+use crate::tour_bar::Bar;
+use crate::tour_stops::Arrival;
 use crate::visit::{Visit, is_within};
 
 texts! { pub(crate) struct Words {
@@ -47,7 +48,6 @@ texts! { pub(crate) struct Words {
     kept: "Your answers have been kept.", "Votre saisie a été conservée.";
     again: "Submit my answers again", "Envoyer de nouveau ma saisie";
     undecided: "Awaiting approval by a second person", "En attente d’approbation par une seconde personne";
-    next_step: "The next step of the story", "Prochaine étape du scénario";
     account: "Account", "Compte";
     not_found: "Page not found", "Page introuvable";
 } }
@@ -56,6 +56,8 @@ texts! { pub(crate) struct Words {
 const PUBLIC_TITLES: [&str; 2] = ["/list/", "/partners/"];
 /// The address of the form for signing out.
 pub(crate) const SIGN_OUT: &str = "/sign-out";
+/// The address of a demonstration's tour.
+pub(crate) const TOUR: &str = "/tour";
 /// How many characters of an id a tab shows: the whole id of a record.
 const TAB_ID_CHARS: usize = 21;
 
@@ -85,6 +87,8 @@ pub(crate) struct Frame {
     address: String,
     session: Option<String>,
     other_roles: Vec<Role>,
+    /// The scene of the tour, while the visitor is its person.
+    arrival: Option<Arc<Arrival>>,
 }
 
 #[derive(Template)]
@@ -146,10 +150,8 @@ struct Page<'a> {
     wrong: Option<Wrong>,
     /// Whether the node has left out something that is damaged.
     misses_damaged: bool,
-    step: Option<Step>,
+    tour_bar: Option<Bar>,
     undecided: &'a [Cell],
-    /// The form with which a person of the demonstration is chosen.
-    people_form: Form,
     /// `None` until a person of the demonstration is chosen.
     search: Option<Form>,
     /// `None` on a node, where the certificate signs the person in again at once.
@@ -160,7 +162,9 @@ struct Page<'a> {
 
 impl Frame {
     pub(crate) fn of(shared: &Arc<Shared>, asked: &CheckedRequest, person: Option<&Person>) -> Self {
+        let arrival = asked.session.as_ref().and_then(|session| session.arrival.clone());
         Self {
+ arrival: arrival.filter(|arrival| arrival.person.as_ref() == person.map(|person| &person.id)),
             language: asked.language,
             shared: Arc::clone(shared),
             person: person.cloned(),
@@ -188,14 +192,15 @@ impl Frame {
 
             page.tab = self.tab(&self.section().map_or_else(|| id.clone(), |(name, _)| format!("{name} – {id}")));
         }
-        // After a request, the story goes on with another person.
-        let has_asked = page.done.is_some() && !shown.undecided.is_empty();
-        let step = if self.path == "/" || has_asked { self.step().await } else { None };
-        self.render(status, Page { wrong, step, misses_damaged: visit.node().misses_damaged(), ..page })
+        self.render(status, Page { wrong, misses_damaged: visit.node().misses_damaged(), ..page })
     }
 
     /// A page that is not in the table of pages.
-    pub(crate) async fn plain_page(&self, shown: PageContent) -> Response {
+    pub(crate) async fn plain_page(&self, shown: Result<PageContent, Problem>) -> Response {
+        let shown = match shown {
+            Ok(shown) => shown,
+            Err(problem) => return self.problem(&problem, None),
+        };
         if let Some(person) = self.shared.people.first()
             && let Ok(node) = self.shared.connections.of(person).await
         {
@@ -206,13 +211,6 @@ impl Frame {
             who.name = self.shared.display_names(person).await.of(&person.name).unwrap_or(&person.name).to_owned();
         }
         self.render(StatusCode::OK, page)
-    }
-
-    async fn step(&self) -> Option<Step> {
-        match self.shared.is_demonstration() {
-            true => Box::pin(story::next_step(&self.shared, self.language)).await,
-            false => None,
-        }
     }
 
     /// An error page, if the page itself could not be made. The text that was typed into its form can be sent again from here.
@@ -265,6 +263,11 @@ impl Frame {
     /// The form with which a person of the demonstration is chosen.
     pub(crate) fn people_form(&self) -> Form {
         self.form("", "/people")
+    }
+
+    /// The form that leads to a scene of the tour.
+    pub(crate) fn tour_form(&self) -> Form {
+        self.form("", TOUR)
     }
 
     /// Without a person's id, the form belongs to the whole session.
@@ -347,9 +350,8 @@ impl Frame {
             done: done.map(|(message, _)| message),
             wrong: None,
             misses_damaged: false,
-            step: None,
+            tour_bar: self.arrival.as_ref().map(|arrival| Bar::at(arrival, language, self.tour_form())),
             undecided: &shown.undecided,
-            people_form: self.people_form(),
             search: self.person.as_ref().map(|person| self.form(&person.id, pages::search::PATH)),
             sign_out: (!self.shared.is_served_by_node()).then(|| self.form("", SIGN_OUT)),
             kept: None,

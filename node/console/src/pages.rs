@@ -56,7 +56,3 @@ pub(crate) fn is_in_header(page: &Page, role: Role) -> bool {
     navigation::is_in_header(page, role)
 }
 
-/// Whether there is a page with this address pattern.
-pub(crate) fn has(path: &str) -> bool {
-    all().any(|page| page.path == path)
-}

@@ -21,13 +21,16 @@ use crate::problem::Problem;
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::texts::texts;
+use crate::tour_bar;
 use crate::visit::{REQUEST_ID, TOKEN};
 
 texts! { struct Words {
     title: "Agree on sanctions and keep your secrets", "Des sanctions décidées ensemble, des secrets préservés";
     what: "comity lets the members of a sanctions coalition share cases and evidence with the partners they choose, vote on who is designated, and publish one list that anybody can verify.", "comity permet aux membres d’une coalition de sanctions de partager dossiers et preuves avec les partenaires de leur choix, de voter les désignations et de publier une liste unique, vérifiable par tous.";
     intro: "This is a demonstration. Four ministries run on this machine, and every person, company and attack is invented.", "Ceci est une démonstration. Quatre ministères fonctionnent sur cette machine ; les personnes, les sociétés et les attaques sont fictives.";
-    tour: "Take the three-minute tour", "Suivre la visite de trois minutes";
+    tour: "Take the five-minute tour", "Suivre la visite de cinq minutes";
+    stops: "One man in five stops", "Un homme en cinq étapes";
+    all: "All officials of the four ministries", "Tous les agents des quatre ministères";
     site: "Open the public site", "Ouvrir le site public";
     choose: "Choose an official", "Choisissez un agent";
     two_people: "One official makes a request and a second approves it. You can switch at any time.", "Un agent fait la demande, un second l’approuve. Vous pouvez changer de rôle à tout moment.";
@@ -38,14 +41,18 @@ texts! { struct Words {
     admin: "runs the node", "exploite le nœud";
 } }
 
+/// The officials who are shown at once.
+const FIRST: [(&str, Role); 4] = [("FR", Role::Operator), ("FR", Role::Approver), ("FR", Role::Auditor), ("DE", Role::Operator)];
+
 #[derive(Template)]
 #[template(path = "people.html")]
 struct Page {
     words: &'static Words,
-    form: Form,
+    people_form: Form,
+    tour_form: Form,
     /// Set if there is a tour.
     public_site: Option<String>,
-    stops: [&'static str; 7],
+    stops: [&'static str; 5],
     /// Each ministry with its people.
     ministries: Vec<(String, Vec<Entry>)>,
 }
@@ -57,6 +64,7 @@ struct Entry {
     /// Name and role.
     name: String,
     does: &'static str,
+    is_first: bool,
 }
 
 impl Entry {
@@ -70,7 +78,8 @@ impl Entry {
             Role::Admin | Role::Node => words.admin,
         };
         let name = names.of(&person.name).unwrap_or(&person.name);
-        Self { id: person.id.clone(), name: format!("{name}, {}", language.role(person.role)), does }
+        let is_first = FIRST.contains(&(person.member.as_str(), person.role));
+        Self { id: person.id.clone(), name: format!("{name}, {}", language.role(person.role)), does, is_first }
     }
 }
 
@@ -89,12 +98,15 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
     }
     let words = Words::of(asked.language);
     let public_site = shared.tour.get().map(|tour| tour.public_site.clone());
-    let page =
-        Page { words, public_site, stops: crate::tour::titles(asked.language), form: frame.people_form(), ministries };
-    match PageContent::new(words.title, HighestMarking::default(), &page) {
-        Ok(shown) => frame.plain_page(shown).await,
-        Err(problem) => frame.problem(&problem, None),
-    }
+    let page = Page {
+        words,
+        public_site,
+        stops: tour_bar::titles(asked.language),
+        people_form: frame.people_form(),
+        tour_form: frame.tour_form(),
+        ministries,
+    };
+    frame.plain_page(PageContent::new(words.title, HighestMarking::default(), &page)).await
 }
 
 /// Carries out the choice. The form has the person's id, and may have the address of the next page.

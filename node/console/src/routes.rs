@@ -12,7 +12,8 @@ use comity_core::Role;
 
 use crate::answer::{answer, missing};
 use crate::fields::is_own;
-use crate::frame::{Frame, SIGN_OUT};
+use crate::frame::{Frame, SIGN_OUT, TOUR};
+use crate::tour_stops::Tour;
 use crate::guard::{CheckedRequest, LANGUAGE, ROLE};
 use crate::language::Language;
 use crate::notices::Notice;
@@ -32,7 +33,8 @@ pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
         .route("/sign-in", post(invite))
         .route(SIGN_OUT, post(leave))
         .route("/people", get(people::show).post(people::choose))
-        .route("/tour", get(tour::show))
+        .route(TOUR, get(tour::show).post(tour::go_on))
+.route(Tour::BANK, get(tour::bank))
 }
 
 /// For a node, where a certificate or a card signs people in.

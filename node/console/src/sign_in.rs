@@ -1,11 +1,12 @@
 //! Sessions, and the links that open them.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use crate::marking::HighestMarking;
 use crate::moment::Moment;
 use crate::secrets::Secrets;
+use crate::tour_stops::Arrival;
 
 /// How long a link for one use is valid.
 const LINK: Duration = Duration::from_secs(60);
@@ -45,6 +46,8 @@ pub(crate) struct Session {
     pub(crate) id: String,
     /// The context name of the person. `None` until a person of the demonstration is chosen.
     pub(crate) person: Option<String>,
+    /// Where the visitor of a demonstration is in its tour.
+    pub(crate) arrival: Option<Arc<Arrival>>,
     begun: Moment,
     used: Moment,
     /// The result of a form, for the next page.
@@ -52,6 +55,12 @@ pub(crate) struct Session {
 }
 
 impl Session {
+    /// The result of the last person's form may name what the next one must not see.
+    fn become_person(&mut self, person: Option<String>) {
+        self.person = person;
+        self.done = None;
+    }
+
     fn is_over(&self, now: Moment) -> bool {
         now.since(self.used) >= IDLE || now.since(self.begun) >= LONGEST
     }
@@ -120,7 +129,7 @@ impl SignIn {
                 state.sessions.iter().enumerate().max_by_key(|(_, session)| now.since(session.used)).map(|(at, _)| at);
             oldest.map(|at| state.sessions.swap_remove(at));
         }
-        let session = Session { id, person, begun: now, used: now, done: None };
+        let session = Session { id, person, arrival: None, begun: now, used: now, done: None };
         state.sessions.push(session.clone());
         session
     }
@@ -132,7 +141,18 @@ impl SignIn {
 
     /// Changes the person of a session.
     pub(crate) fn act_as(&self, id: &str, person: &str) {
-        self.change(id, |session| session.person = Some(person.to_owned()));
+        self.change(id, |session| session.become_person(Some(person.to_owned())));
+    }
+
+    pub(crate) fn arrive(&self, id: &str, arrival: Arrival) {
+        self.change(id, |session| {
+            session.become_person(arrival.person.clone());
+            session.arrival = Some(Arc::new(arrival));
+        });
+    }
+
+    pub(crate) fn leave_tour(&self, id: &str) {
+        self.change(id, |session| session.arrival = None);
     }
 
     /// Sets the result that the session's next page shows.

@@ -3,9 +3,9 @@
 use futures::future::try_join_all;
 use serde_json::Value;
 
-use super::ministry::{Ministry, rows};
+use super::ministry::Ministry;
 use super::subjects;
-use crate::runner::StepError;
+use crate::runner::{StepError, rows};
 
 /// An entry's id and the name of its subject.
 pub(super) type Entry = (String, String);

@@ -8,8 +8,8 @@ use comity_console::{Permission, Records};
 use comity_core::{Role, Tier, Timestamp};
 use serde_json::Value;
 
-use crate::federation::Host;
-use crate::runner::{CommandRunner, StepError};
+use crate::federation::{Federation, Host};
+use crate::runner::{CommandRunner, StepError, rows, text};
 
 pub(super) struct Ministry<'a> {
     runner: &'a CommandRunner,
@@ -19,16 +19,38 @@ pub(super) struct Ministry<'a> {
 }
 
 impl<'a> Ministry<'a> {
-    pub(super) fn new(runner: &'a CommandRunner, host: &'a Host) -> Self {
-        Self { runner, host, documents: AtomicUsize::new(0) }
+    /// France, Germany, Canada and Australia.
+    pub(super) fn all(runner: &'a CommandRunner, federation: &'a Federation) -> Result<[Self; 4], StepError> {
+        let all = federation.hosts.iter().map(|host| Self { runner, host, documents: AtomicUsize::new(0) });
+        Vec::from_iter(all).try_into().map_err(|_| StepError::Broken("the demonstration has four members"))
     }
 
     pub(super) fn code(&self) -> &str {
         self.host.member.as_str()
     }
 
-    fn operator(&self) -> String {
+    pub(super) fn operator(&self) -> String {
         self.host.context(Role::Operator, "desk-1")
+    }
+
+    pub(super) fn approver(&self) -> String {
+        self.host.context(Role::Approver, "desk-2")
+    }
+
+    pub(super) fn auditor(&self) -> String {
+        self.host.context(Role::Auditor, "audit-1")
+    }
+
+    /// How a command of the operator ends.
+    pub(super) async fn exit_of(&self, command: &[&str]) -> Exit {
+        self.runner.run(&self.operator(), command).await.exit
+    }
+
+    /// The id of a waiting approval of this kind, about a record or a ballot.
+    pub(super) async fn pending(&self, kind: &str, about: &str) -> Result<Option<String>, StepError> {
+        let all = self.run(&["approve", "list"]).await?;
+        let is_it = |approval: &&Value| text(approval, "kind") == kind && text(approval, "resource").contains(about);
+        Ok(rows(&all, "approvals").iter().find(is_it).map(|approval| text(approval, "id").to_owned()))
     }
 
     /// Writes a file for the next command, and returns its path.
@@ -59,8 +81,7 @@ impl<'a> Ministry<'a> {
         let answer = self.runner.json(author, command).await?;
         let approval = answer.pointer("/approval/id").or(answer.get("id")).and_then(Value::as_str);
         let approval = approval.ok_or_else(|| StepError::Answer { command: command.join(" "), what: "approval" })?;
-        let approver = self.host.context(Role::Approver, "desk-2");
-        self.runner.expect(Exit::Ok, &approver, &["approve", "yes", approval]).await.map(drop)
+        self.runner.expect(Exit::Ok, &self.approver(), &["approve", "yes", approval]).await.map(drop)
     }
 
     /// Stores a document with a command such as `proposal draft`, and returns its id.
@@ -101,7 +122,3 @@ impl<'a> Ministry<'a> {
     }
 }
 
-/// The rows of a list in an answer.
-pub(super) fn rows<'a>(answer: &'a Value, list: &str) -> &'a [Value] {
-    answer.get(list).and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default()
-}

@@ -149,7 +149,10 @@ pub(super) fn person(name: &str, born: &str, reasons: &str, partners: &[&str]) -
     })
 }
 
-/// The confidential proposal of the tour, which is not tabled.
+/// The subject of [`suspect`] in the books of a bank.
+pub(super) const MISSPELT_SUSPECT: &str = "Haleem Kesserin";
+
+/// The confidential proposal of the tour.
 pub(super) fn suspect() -> Value {
     let [tellban, _] = &ATTACKS;
     let name = "KESSARIN, Halim";

@@ -7,16 +7,16 @@ use futures::future::try_join3;
 use serde_json::{Value, json};
 
 use super::entries::{Entry, NAMESAKE, id_of};
-use super::ministry::{Ministry, rows};
+use super::ministry::Ministry;
 use super::subjects::{self, ATTACKS};
-use crate::runner::StepError;
+use crate::runner::{StepError, rows};
 use crate::steps::{Created, SAMPLE_LIST};
 
 const SCOPE: &str = "[[include]]\nprogramme = { authority = \"*\", code = \"NPWMD\" }\n\
                      because = \"the invented list's programme against proliferation\"\n";
 const DRAFT: [&str; 2] = ["proposal", "draft"];
 
-/// Returns the proposal that France has shared only with Germany.
+/// Returns France's draft for the tour.
 pub(super) async fn leave(
     all: &[Ministry<'_>; 4],
     story: &Created,
@@ -27,7 +27,7 @@ pub(super) async fn leave(
     let decisions = async {
         Box::pin(annulment(all, id_of(entries, NAMESAKE)?)).await?;
         Box::pin(ballots(all)).await?;
-        Box::pin(hold(all, entries)).await
+        Box::pin(amendment(all, entries)).await
     };
     let records = async {
         Box::pin(questions(all)).await?;
@@ -35,10 +35,7 @@ pub(super) async fn leave(
         Box::pin(delisting_request(germany, id_of(entries, "NAVRUZEL, Dalia")?)).await?;
         Box::pin(assistance(canada, id_of(entries, subjects::COMMANDER)?)).await?;
         Box::pin(own_work(france)).await?;
-        let suspect = france.store(&DRAFT, &subjects::suspect()).await?;
-        france.approved(&["proposal", "share", &suspect, "--with", "DE"]).await?;
-        germany.until(&["proposal", "show", &suspect], |_| true).await?;
-        Ok(suspect)
+        france.store(&DRAFT, &subjects::suspect()).await
     };
     let ((), suspect, ()) = try_join3(Box::pin(decisions), Box::pin(records), Box::pin(gaps(france, folder))).await?;
     Ok(suspect)
@@ -80,8 +77,8 @@ async fn gaps(france: &Ministry<'_>, folder: &Path) -> Result<(), StepError> {
     france.run(&Vec::from_iter(import.iter().map(String::as_str))).await.map(drop)
 }
 
-/// Australia tables an amendment under the silence procedure, and Canada places a hold on it.
-async fn hold([france, _, canada, australia]: &[Ministry<'_>; 4], entries: &[Entry]) -> Result<(), StepError> {
+/// Australia tables an amendment.
+async fn amendment([france, .., australia]: &[Ministry<'_>; 4], entries: &[Entry]) -> Result<(), StepError> {
     let name = "MERIDAN CENTER FOR MATERIALS RESEARCH";
     let mut proposals = subjects::proposals_of(france.code()).into_iter();
     let proposal = proposals.find(|it| it.get("title").is_some_and(|title| title == name));
@@ -90,9 +87,7 @@ async fn hold([france, _, canada, australia]: &[Ministry<'_>; 4], entries: &[Ent
         statement.push_str("\n\nIt also tested a new nerve agent in 2019.");
     }
     let proposal = australia.store(&DRAFT, &proposal).await?;
-    let ballot = australia.table(&proposal, &["--amends", id_of(entries, name)?]).await?;
-    canada.until(&["ballot", "show", &ballot], |_| true).await?;
-    canada.approved(&["ballot", "hold", &ballot, "--reason", "We ask to see the evidence of the tests."]).await
+    australia.table(&proposal, &["--amends", id_of(entries, name)?]).await.map(drop)
 }
 
 /// A draft, a shared incident, and an approval that waits.

@@ -243,11 +243,6 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
             assert!(said.contains("Approved and carried out"), "{said}");
         }
     }
-    assert!(
-        visitor.is_at_nodes() || text(browser).contains("The states have designated "),
-        "the story has an end: {}",
-        text(browser)
-    );
     act_as(browser, visitor, "de-operator-desk-1");
     visitor.act_as("de-operator-desk-1");
     for number in ["N-2019-4788", "n20194788"] {

@@ -8,7 +8,7 @@ use comity_testkit::wait_until_blocking;
 use comity_tests::browser::Browser;
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::console::browser::{PICTURES, act_as, axe, look, path, text};
+use crate::console::browser::{PICTURES, act_as, assert_accessible, axe, look, path, send, text};
 use crate::console::visitor::{Visitor, keys};
 use crate::support::program;
 
@@ -57,32 +57,97 @@ fn press(visitor: &Visitor, text: &str, words: &[&str]) -> String {
     })
 }
 
-fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
-    let (assessment, source) = ("Two independent accounts", "A former employee");
-    let (tour, first) = (visitor.get("/tour").text, visitor.get("/people").text);
-    let has_stop = |n| first.contains(&format!("/tour#stop-{n}")) && tour.contains(&format!("id=\"stop-{n}"));
-    assert!((1..=7).all(has_stop), "{first}");
-    let (germany, canada) = tour.split_once("What Germany sees").unwrap().1.split_once("What Canada sees").unwrap();
-    assert!(germany.contains("KESSARIN") && !canada.contains("KESSARIN"), "{tour}");
+/// Presses "Next", and returns the text of the page. The bar must have these words.
+fn next(browser: &mut Browser, words: &str) -> String {
+    browser.click(".tour button[name='scene']").unwrap();
+    let bar = browser.find("document.querySelector('.tour').textContent").unwrap().to_string();
+    assert!(bar.contains(words), "{words}: {bar}");
+    text(browser)
+}
 
-    press(visitor, "Open the case as France", &["KESSARIN", "Chief engineer", "CONFIDENTIAL", assessment, source]);
-    assert!(!press(visitor, "Ask for the case as Germany", &["KESSARIN", assessment]).contains(source));
-    press(visitor, "Ask for the case as Canada", &["you may not see it"]);
-    let [hidden, absent] = [button(&tour, "Ask for the case as Canada")[1], "/cases/FR-P-0000000000000000"].map(|to| {
-        let answer = visitor.get(to);
-        (answer.status, answer.text.split_once("<main").unwrap().1.to_owned())
-    });
-    assert_eq!((hidden.0, &hidden), (404, &absent));
+/// Which of the name, the reasons, the assessment and the source a text has.
+fn parts_in(text: &str) -> [bool; 4] {
+    ["KESSARIN", "He designed the line", "Two independent accounts", "A former employee"].map(|it| text.contains(it))
+}
 
-    press(visitor, "See the ballots as Australia", &["ARVESTEN", "On hold at the request of Canada"]);
-    press(visitor, "See the agenda as Australia", &["arranged the insurance", "Hold placed (1): Canada"]);
-    let entry = press(visitor, "Open the entry as Canada", &["He has directed", "Order on chemical weapons"]);
-    let page = entry.split("Case CW-").nth(1).unwrap().split('<').next().unwrap();
-    let published = Visitor::anonymous(site).get(&format!("/en/entry/CW-{page}.html")).text;
-    assert!(published.contains("He has directed"), "{published}");
-    assert!([entry, published].iter().all(|text| !text.contains(assessment) && !text.contains(source)));
+fn decide(browser: &mut Browser, answer: &str) {
+    browser.fill(&format!("main input[value='{answer}']"), "").unwrap();
+    browser.find("document.querySelectorAll('main textarea').forEach(it => it.value = 'Our reason.')").unwrap();
+    let said = send(browser);
+    assert!(said.contains("awaits a colleague") || said.contains("Approved"), "{said}");
+}
 
-    let unit = "See the squadron on that day as Canada";
+fn look_at_stop(browser: &mut Browser, axe: &str, name: &str) {
+    for width in [360, 1200] {
+        browser.look_like(width, 900, false).unwrap();
+        assert_accessible(browser, axe, &format!("tour-{name}-{width}"));
+    }
+}
+
+fn each_claim_of_the_tour_is_true(browser: &mut Browser, axe: &str, visitor: &Visitor) {
+    let officials = "[...document.querySelectorAll('.people button')].filter(it => it.checkVisibility()).length";
+    assert_eq!(browser.find(officials).unwrap(), 4);
+    browser.click("button[value='case']").unwrap();
+    assert_eq!(parts_in(&text(browser)), [true; 4]);
+    look_at_stop(browser, axe, "1");
+    let case = path(browser);
+
+    assert_eq!(parts_in(&next(browser, "Stop 2 of 5"))[..3], [true; 3]);
+    look_at_stop(browser, axe, "2");
+    let approval = path(browser);
+    next(browser, "This step is yours");
+    assert_eq!(path(browser), approval);
+    visitor.act_as("de-operator-desk-1");
+    assert_eq!(visitor.get(&case).status, 404, "nothing leaves without the approval");
+    decide(browser, "yes");
+
+    assert_eq!(parts_in(&next(browser, "Stop 3 of 5")), [true, true, true, false]);
+    look_at_stop(browser, axe, "3-germany");
+    let hidden = next(browser, "You are in Ottawa");
+    assert_eq!(browser.find("document.querySelector('.error')").unwrap(), serde_json::Value::Null);
+    look_at_stop(browser, axe, "3-canada");
+    for page in ["/", "/tour", "/tour/bank", "/people", "/news", "/cases/FR-P-0000000000000000"] {
+        browser.open(&format!("http://{}{page}", visitor.address)).unwrap();
+        let all = browser.find("document.documentElement.outerHTML").unwrap().to_string();
+        assert!(!all.to_uppercase().contains("KESS"), "{page}");
+    }
+    assert_eq!(text(browser), hidden);
+
+    // A visitor who first votes no can still finish.
+    for (vote, then) in [("no", "he is not listed"), ("yes", "Stop 5 of 5")] {
+        assert_eq!(parts_in(&next(browser, "Tabling shows Canada the name")), [true, true, false, false]);
+        look_at_stop(browser, axe, "4");
+        next(browser, "This step is yours");
+        decide(browser, vote);
+        next(browser, "A vote needs two people");
+        decide(browser, "yes");
+        next(browser, then);
+    }
+
+    browser.click("main button").unwrap();
+    assert!(text(browser).contains("The list is proven"), "{}", text(browser));
+    look_at_stop(browser, axe, "5");
+    browser.click("main .warning a").unwrap();
+    assert_eq!(parts_in(&text(browser)), [true, true, false, false]);
+    browser.open(&format!("http://{}/tour/bank?name=Ada+Tern", visitor.address)).unwrap();
+    assert!(text(browser).contains("Nothing was found"));
+
+    let log = next(browser, "One more stop");
+    for who in ["Camille Verdier", "Antoine Lasserre", "Germany"] {
+        assert!(log.contains(who), "{who}: {log}");
+    }
+    look_at_stop(browser, axe, "6");
+    browser.click(".tour button").unwrap();
+    browser.click("button[value='case']").unwrap();
+    next(browser, "gone beyond this stop");
+    browser.click(".tour button.link").unwrap();
+}
+
+fn there_is_more_to_see(visitor: &Visitor, site: &str) {
+    let tour = visitor.get("/tour").text;
+    let agenda = "Print the agenda of open ballots as Australia";
+    press(visitor, agenda, &["arranged the insurance", "MERIDAN"]);
+    let unit = "See who commanded a squadron on the day of an attack";
     assert!(!press(visitor, unit, &["DURMAKH", "held on that date", "dates unknown"]).contains("YARMELEK"));
     let on = |date| visitor.get(&format!("{}?on={date}", button(&tour, unit)[1].split('?').next().unwrap())).text;
     assert!(on("12+September+2018").contains("YARMELEK") && !on("2018-09-12/2019").contains("DURMAKH"));
@@ -96,16 +161,15 @@ fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
         assert!(words.iter().all(|words| page.contains(words)) && !page.contains("YARMELEK"), "{page}");
     }
 
-    press(visitor, "See the correction as France", &["QASRELI", "Homs"]);
+    press(visitor, "See what an official list has corrected", &["QASRELI", "Homs"]);
     // Only one subject of the official list has no entry, and the links of its others lead to theirs.
     let missing = visitor.get("/proposals/gaps?kind=missing_entry").text;
     assert!(missing.contains("ESHKANDAR") && !missing.contains("MERIDAN") && !missing.contains("SELDA"), "{missing}");
     let first = visitor.get(&format!("/list/CW-{}-0001", comity_system::now().year())).text;
     assert!(first.contains("QASRELI") && !first.contains("no entry is linked"), "{first}");
-    press(visitor, "See Canada’s request as France", &["Tellban inquiry 14", "Canada"]);
-    press(visitor, "Ask who saw the case, as France’s auditor", &["KESSARIN", "Camille Verdier", "Germany"]);
+    press(visitor, "Answer Canada’s request for records", &["Tellban inquiry 14", "Canada"]);
     press(visitor, "Open the auditor’s report", &["sign"]);
-    press(visitor, "Start work as France", &["ARVESTEN", "question"]);
+    press(visitor, "Work through France’s tasks", &["ARVESTEN", "question"]);
 
     visitor.act_as("de-operator-desk-1");
     let news = visitor.get("/news").text;
@@ -117,7 +181,7 @@ fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
 
 #[test]
 #[ignore = "slow; needs chromium, axe-core"]
-fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
+fn a_coalition_is_at_work_and_the_tour_takes_one_man_to_a_bank() {
     let (_running, [link, site, screen]) = start();
     let screened = Command::new(program()).args(screen.split(' ').skip(1)).output().unwrap();
     let found = String::from_utf8_lossy(&screened.stdout);
@@ -127,7 +191,7 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
         "{found}"
     );
     let visitor = Visitor::following(&link);
-    each_claim_of_the_tour_is_true(&visitor, &site);
+    there_is_more_to_see(&visitor, &site);
 
     for (person, links) in [
         ("fr-operator-desk-1", &["/ballots/", "/releases", "/requests/", "/end\""][..]),
@@ -153,6 +217,7 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     assert!(text(browser).contains("MERIDAN CENTER FOR MATERIALS RESEARCH"));
     browser.open(&link).unwrap();
     look(browser, &axe, &visitor.address, "/people", "first-page");
+    each_claim_of_the_tour_is_true(browser, &axe, &visitor);
     look(browser, &axe, &visitor.address, "/tour", "tour");
     act_as(browser, &visitor, "fr-operator-desk-1");
     look(browser, &axe, &visitor.address, "/", "start-at-work");

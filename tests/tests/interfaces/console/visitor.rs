@@ -54,7 +54,7 @@ impl Visitor {
         visitor
     }
 
-    /// Whether the nodes serve the pages. They have no story, and nobody signs out.
+    /// Whether the nodes serve the pages. Then nobody signs out.
     pub fn is_at_nodes(&self) -> bool {
         self.relay.is_some()
     }

@@ -1,4 +1,4 @@
-//! Runs every command on the README and the pages of `docs/` as it is typed there, and compares the output.
+//! Runs every command on the pages of `docs/` as it is typed there, and compares the output.
 //! tests/README.md has the rules for the blocks of a page.
 #![allow(clippy::print_stderr, reason = "a test says which page it runs")]
 
@@ -56,12 +56,15 @@ fn try_pages(pages: &[Page], kept: Option<&Path>) {
 #[test]
 #[ignore = "slow"]
 fn pages_for_the_demonstration_show_the_real_output() {
-    let readme = Page::read(&checkout().join("README.md"));
+    let mut pages: Vec<Page> = pages().into_iter().filter(Page::is_in_demonstration).collect();
+    // Its first commands start the demonstration, in which its others run, too.
+    let first_hour = pages.iter_mut().find(|page| page.name == "first-hour.md").unwrap();
+    let start = first_hour.typed.iter().position(|typed| typed.command.contains("--keep")).unwrap();
+    let set_up = Page { name: first_hour.name.clone(), typed: first_hour.typed.drain(..=start).collect() };
     let room = tempfile::tempdir().unwrap();
-    if let Err(why) = follow(&readme, room.path()) {
+    if let Err(why) = follow(&set_up, room.path()) {
         panic!("without the demonstration no page can be tried\n{why}");
     }
-    let pages: Vec<Page> = pages().into_iter().filter(Page::is_in_demonstration).collect();
     try_pages(&pages, Some(&shell::tmp(room.path()).join("comity")));
 }
 

@@ -32,7 +32,7 @@ pub enum End {
     Interrupted,
 }
 
-/// The folder of the demonstration on the pages, as `comity demo --story-only --keep /tmp/comity` in the README makes it.
+/// The folder of the demonstration on the pages, as `first-hour.md` makes it.
 const DEMONSTRATION: &str = "/tmp/comity";
 
 impl Page {
