@@ -88,13 +88,15 @@ pub(crate) enum Fit {
 
 /// The positions in a Latin word that have each letter, as bits.
 struct Positions {
-    letters: [u64; 26],
+    /// By the lowest five bits of the letter.
+    letters: [u64; 32],
     doubled: u64,
 }
 
 impl Positions {
     fn of(&self, letters: &[u8]) -> u64 {
-        letters.iter().filter_map(|letter| self.letters.get(usize::from(letter.wrapping_sub(b'a')))).sum()
+        let of_letter = |letter: &u8| self.letters.get(usize::from(letter & 31)).copied().unwrap_or_default();
+        letters.iter().fold(0, |positions, letter| positions | of_letter(letter))
     }
 
     /// Where a spelling ends that begins at one of these positions.
@@ -105,9 +107,9 @@ impl Positions {
 
 pub(crate) fn fit(arabic: &[u8], latin: &[u8]) -> Option<Fit> {
     let end = 1u64.checked_shl(u32::try_from(latin.len()).ok()?)?;
-    let mut word = Positions { letters: [0; 26], doubled: 0 };
+    let mut word = Positions { letters: [0; 32], doubled: 0 };
     for (at, letter) in latin.iter().enumerate() {
-        let positions = word.letters.get_mut(usize::from(letter.wrapping_sub(b'a')))?;
+        let positions = word.letters.get_mut(usize::from(letter & 31)).filter(|_| letter.is_ascii_lowercase())?;
         word.doubled |= (*positions << 1) & (1 << at);
         *positions |= 1 << at;
     }
@@ -127,7 +129,7 @@ pub(crate) fn fit(arabic: &[u8], latin: &[u8]) -> Option<Fit> {
             let special: &[&str] = match letter {
                 ALIF if begins => &["i", "o", "u"],
                 ALIF if arabic.get(at + 1) == Some(&LAM) => &["o", "u"],
-                HA if is_last => &["a", "e", "t"],
+                HA if is_last => &["a", "e", "t", "ha"],
                 YA if is_last => &["a"],
                 LAM if at > 0 && arabic.get(at - 1) == Some(&ALIF) && at + 2 < arabic.len() => &[""],
                 _ => &[],

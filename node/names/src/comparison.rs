@@ -4,6 +4,7 @@ use smallvec::SmallVec;
 
 use crate::letters::Script;
 use crate::name::{Class, Name, Places, Term};
+use crate::syllables::Syllables;
 use crate::verdict::Reason;
 use crate::word::Likeness;
 
@@ -17,6 +18,13 @@ const OTHER_BASE: f32 = -1.0;
 const OTHER_PER_BIT: f32 = 0.5;
 /// Added if neither name has a word that the other lacks.
 const COMPLETE: f32 = 2.0;
+/// Added if the customer's name has all of the listed one, in its order and in a usual spelling.
+const CONTAINED: f32 = 1.0;
+const USUAL_SPELLING: f32 = 0.75;
+/// Added if only two words agree, and one of them is a usual name of its own: `Hasan` for `Ghassan`.
+const TWO_LOOSE_WORDS: f32 = -2.0;
+/// `Mohammed` for `Muhammad` is not meant.
+const TWO_CLOSE_VOWELS: f32 = 2.0;
 const ALLOWANCE_MIN: f32 = 1.0;
 const ALLOWANCE_MAX: f32 = 16.0;
 
@@ -37,6 +45,8 @@ const MISSING_LAST: f32 = 4.0;
 const EXTRA_MIDDLE: f32 = 2.25;
 const EXTRA_FIRST: f32 = 6.0;
 const EXTRA_LAST: f32 = 5.0;
+/// A father's name such as `Muhammad` says little.
+const MIDDLE_PER_BIT: f32 = 0.3;
 const MISSING_PER_BIT: f32 = 0.9;
 const EXTRA_PER_BIT: f32 = 1.0;
 /// All words after the name of an organisation, if that has a word of this rarity: `Dubai Branch`.
@@ -45,6 +55,22 @@ const BRANCH_BITS: f32 = 9.0;
 /// Each name has a word that the other lacks, as those of brothers have.
 const PERSON_CONFLICT: f32 = 11.0;
 const OTHER_CONFLICT: f32 = 4.0;
+
+/// The most that one unlike word costs in a long, rare name, and how long and rare its other words must be.
+const PERSON_UNLIKE_WORD: f32 = 5.0;
+const OTHER_UNLIKE_WORD: f32 = 9.0;
+const LONG_NAME_WORDS: usize = 3;
+const PERSON_LONG_NAME_BITS: f32 = 20.0;
+const OTHER_LONG_NAME_BITS: f32 = 23.0;
+
+/// Just too low for a day of birth to make it certain.
+const DOUBTFUL_SCORE: u8 = 89;
+/// The least score of another romanisation: `Sun` may or may not be `Son`.
+const SAME_SYLLABLES_SCORE: u8 = DOUBTFUL_SCORE;
+/// A Korean and a Chinese spelling with this score are one name, such as that of a Korean in China.
+const SAME_SOUNDS_SCORE: u8 = 95;
+/// The highest score with another syllable. That can be a typing error, so the day of birth still makes it a hit.
+const OTHER_SYLLABLE_SCORE: u8 = 75;
 
 /// So many names of this length sound alike that only their letters count.
 const SHORT_NAME_LETTERS: usize = 4;
@@ -127,6 +153,29 @@ impl<'a> Comparison<'a> {
 
     /// From 0 to 100, which only equal names have.
     pub(crate) fn score(&self) -> u8 {
+        let by_words = self.score_of_words();
+        match self.asked.readings.compare(&self.listed.readings) {
+            Syllables::Same => by_words.max(SAME_SYLLABLES_SCORE),
+            Syllables::Unknown => by_words,
+            Syllables::OtherLanguage if by_words >= SAME_SOUNDS_SCORE => by_words,
+            _ if self.has_listed_letters() => by_words,
+            Syllables::Different | Syllables::OtherLanguage => by_words.min(OTHER_SYLLABLE_SCORE),
+        }
+    }
+
+    /// Whether the listed name has every word in the same letters. Forms take a syllable for a middle name, and drop
+    /// or move it.
+    fn has_listed_letters(&self) -> bool {
+        self.extra & self.asked.main == 0 && self.pairs.iter().all(|pair| pair.likeness == Likeness::Equal)
+    }
+
+    /// Whether the syllables are the same, although the words are not alike enough.
+    fn is_other_romanisation(&self) -> bool {
+        self.asked.readings.compare(&self.listed.readings) == Syllables::Same
+            && self.score_of_words() < SAME_SYLLABLES_SCORE
+    }
+
+    fn score_of_words(&self) -> u8 {
         let is_person = self.asked.class == Class::Person;
         let is_partial = (self.extra & self.asked.main) | (self.missing & self.listed.main) != 0;
         let needed = if is_person && is_partial { 2 } else { 1 };
@@ -134,16 +183,65 @@ impl<'a> Comparison<'a> {
             return 0;
         }
         let (base, per_bit) = if is_person { (PERSON_BASE, PERSON_PER_BIT) } else { (OTHER_BASE, OTHER_PER_BIT) };
-        let allowance = base + per_bit * self.rarity() + if is_partial { 0.0 } else { COMPLETE };
+        let allowance =
+            base + per_bit * self.rarity_of_pairs() + if is_partial { self.allowance_of_part() } else { COMPLETE };
         let unpaired = if self.may_be_branch() { self.unpaired_cost().min(BRANCH) } else { self.unpaired_cost() };
-        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + unpaired;
+        let forgiven = self.forgiven(unpaired);
+        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + unpaired - forgiven;
         let lost = f32::from(100 - SCORE_AT_ALLOWANCE) * cost / allowance.clamp(ALLOWANCE_MIN, ALLOWANCE_MAX);
-        100u8.saturating_sub(lost.ceil() as u8)
+        let highest = if forgiven > 0.0 { DOUBTFUL_SCORE } else { 100 };
+        100u8.saturating_sub(lost.ceil() as u8).min(highest)
+    }
+
+    /// What is added to the allowance of a person's name that has more or fewer words than the listed one.
+    fn allowance_of_part(&self) -> f32 {
+        let is_other_name = |pair: &Pair| {
+            pair.cost > TWO_CLOSE_VOWELS
+                && self.asked.words(pair.asked).all(|it| it.word.is_frequent && it.word.letters.len() > 1)
+        };
+        if self.asked.class != Class::Person {
+            0.0
+        } else if self.main_pairs().all(|pair| pair.cost <= USUAL_SPELLING)
+            && self.order_cost() == 0.0
+            && self.missing & self.listed.main == 0
+        {
+            CONTAINED
+        } else if self.main_pairs().count() < LONG_NAME_WORDS && self.main_pairs().any(is_other_name) {
+            TWO_LOOSE_WORDS
+        } else {
+            0.0
+        }
+    }
+
+    /// What a long, rare name is spared of the cost of one unlike word: a translation, a further part, or a spelling
+    /// that no rule knows.
+    fn forgiven(&self, unpaired_cost: f32) -> f32 {
+        let (most, bits_min) = match self.asked.class {
+            Class::Person => (PERSON_UNLIKE_WORD, PERSON_LONG_NAME_BITS),
+            Class::Organization => (OTHER_UNLIKE_WORD, OTHER_LONG_NAME_BITS),
+            // Sister ships differ in one word.
+            Class::Craft => return 0.0,
+        };
+        let extra = self.extra & self.asked.core();
+        let missing = self.missing & self.listed.core();
+        if self.pairs.len() < LONG_NAME_WORDS || extra.count_ones() > 1 || missing.count_ones() > 1 {
+            return 0.0;
+        }
+        let unpaired = Pair { asked: extra, listed: missing, likeness: Likeness::Similar, cost: unpaired_cost };
+        let unlike = self.main_pairs().chain([&unpaired]).max_by(|a, b| a.cost.total_cmp(&b.cost)).unwrap_or(&unpaired);
+        let others = || self.main_pairs().filter(|pair| pair.asked != unlike.asked);
+        let is_long_and_rare =
+            others().count() >= LONG_NAME_WORDS && others().map(|pair| self.rarity_of(pair)).sum::<f32>() >= bits_min;
+        let is_another = tells_apart(self.asked, unlike.asked) && tells_apart(self.listed, unlike.listed);
+        if is_long_and_rare && !is_another { (unlike.cost - most).max(0.0) } else { 0.0 }
     }
 
     /// What the differences cost, if the listed name has each main word of the asked one, and none is shortened. Also
     /// returns what the asked one lacks of the listed name.
     pub(crate) fn cost_of_common_words(&self) -> Option<(f32, Lacks)> {
+        if self.is_other_romanisation() {
+            return Some((0.0, Lacks::Nothing));
+        }
         let is_within =
             self.extra & self.asked.main == 0 && self.pairs.iter().all(|pair| pair.likeness != Likeness::Shortened);
         let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost();
@@ -165,6 +263,7 @@ impl<'a> Comparison<'a> {
                 && name.words(places).map(|term| term.word.letters.len()).sum::<usize>() <= SHORT_NAME_LETTERS
         };
         self.main_pairs().nth(1).is_none()
+            && !self.is_other_romanisation()
             && self.main_pairs().all(|pair| {
                 pair.likeness != Likeness::Equal
                     && is_short(self.asked, pair.asked)
@@ -179,6 +278,7 @@ impl<'a> Comparison<'a> {
         let is_latin = |name: &Name| name.written.iter().all(|word| word.chars().all(|c| c < '\u{370}'));
         let is_near = |pair: &Pair| pair.likeness == Likeness::Equal || letters(pair.asked) >= SIMILAR_WORD_LETTERS;
         self.main_pairs().nth(1).is_none()
+            && !self.is_other_romanisation()
             && !self.main_pairs().any(is_near)
             && is_latin(self.asked)
             && is_latin(self.listed)
@@ -186,20 +286,36 @@ impl<'a> Comparison<'a> {
 
     /// Of the common words, in bits.
     pub(crate) fn rarity(&self) -> f32 {
-        let rarity = |pair: &Pair| {
-            let is_initial = |name: &Name, places| name.words(places).all(|term| term.word.letters.len() == 1);
-            let bits = self.asked.rarity(pair.asked).min(self.listed.rarity(pair.listed));
-            if is_initial(self.asked, pair.asked) || is_initial(self.listed, pair.listed) {
-                bits.min(2.0)
-            } else {
-                bits
-            }
-        };
-        self.main_pairs().map(rarity).sum()
+        if self.is_other_romanisation() { self.listed.rarity(self.listed.all()) } else { self.rarity_of_pairs() }
+    }
+
+    fn rarity_of_pairs(&self) -> f32 {
+        self.main_pairs().map(|pair| self.rarity_of(pair)).sum()
+    }
+
+    fn rarity_of(&self, pair: &Pair) -> f32 {
+        let sides = [(self.asked, pair.asked), (self.listed, pair.listed)];
+        let [asked, listed] = sides.map(|(name, places)| name.rarity(places));
+        let is_either = |test: fn(&Term) -> bool| sides.iter().any(|(name, places)| name.words(*places).all(test));
+        if is_either(|term| term.word.letters.len() == 1) {
+            asked.min(listed).min(2.0)
+        } else if self.pairs.len() >= LONG_NAME_WORDS
+            && pair.likeness == Likeness::Spelling
+            && is_either(|term| term.word.script == Script::Arabic)
+        {
+            // An Arabic word is counted with all that share its consonants, but a usual spelling fits far fewer.
+            asked.midpoint(listed)
+        } else {
+            asked.min(listed)
+        }
     }
 
     /// Whether a word may tell relatives apart: `Jamal` and `Kamal`, or `Jr`.
     pub(crate) fn has_other_word(&self) -> bool {
+        let has_unlike_word = self.extra & self.asked.core() != 0 && self.missing & self.listed.core() != 0;
+        if self.is_other_romanisation() || (has_unlike_word && self.forgiven(self.unpaired_cost()) > 0.0) {
+            return true;
+        }
         let mut unpaired = self.asked.words(self.extra).chain(self.listed.words(self.missing));
         if unpaired
             .any(|term| matches!(term.word.letters.as_slice(), b"jr" | b"junior" | b"sr" | b"senior" | b"ii" | b"iii"))
@@ -273,6 +389,10 @@ impl<'a> Comparison<'a> {
 
     /// The differences, or that there are none.
     pub(crate) fn reasons(&self) -> Vec<Reason> {
+        if self.is_other_romanisation() {
+            let [customer, listed] = [self.asked, self.listed].map(|name| name.text(name.all()));
+            return vec![Reason::OtherSpelling { customer, listed }];
+        }
         let mut reasons = Vec::new();
         for pair in self.pairs.iter().filter(|pair| pair.cost > 0.0) {
             let (customer, listed) = (self.asked.text(pair.asked), self.listed.text(pair.listed));
@@ -286,6 +406,16 @@ impl<'a> Comparison<'a> {
         reasons.extend((self.missing != 0).then(|| Reason::MissingWords { listed: self.listed.text(self.missing) }));
         reasons.extend((self.extra != 0).then(|| Reason::ExtraWords { customer: self.asked.text(self.extra) }));
         if reasons.is_empty() { vec![Reason::SameName] } else { reasons }
+    }
+}
+
+/// Whether a word is a given name, in which brothers differ, or a number, in which the units of an army do.
+fn tells_apart(name: &Name, places: Places) -> bool {
+    match name.class {
+        Class::Person => places.trailing_zeros() <= name.core().trailing_zeros(),
+        Class::Organization | Class::Craft => {
+            name.words(places).any(|it| it.word.value.is_some() || it.word.is_number())
+        }
     }
 }
 
@@ -324,7 +454,7 @@ fn unpaired(name: &Name, places: Places, [first, middle, last]: [f32; 3], per_bi
         Class::Person if term.word.letters.len() == 1 => INITIAL,
         Class::Person if term.places.trailing_zeros() == name.main.trailing_zeros() => first,
         Class::Person if term.places.leading_zeros() == name.main.leading_zeros() => last,
-        Class::Person => middle,
+        Class::Person => middle.min(MIDDLE_PER_BIT * term.word.rarity),
     };
     name.words(places).map(cost).sum()
 }

@@ -4,7 +4,7 @@
 //! name is chosen if it has enough words that are alike.
 
 use std::borrow::Cow;
-use std::hash::BuildHasher as _;
+use std::collections::hash_map;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
@@ -16,6 +16,7 @@ use crate::letters::{Letters, Script, Token};
 use crate::name::{Class, Name, Places, Term};
 use crate::recent::{Recent, SharedRecent};
 use crate::sound::{consonants, skeleton};
+use crate::syllables::Readings;
 use crate::table::Table;
 use crate::word::Word;
 
@@ -45,9 +46,11 @@ pub(crate) struct Index {
     by_key: Table,
     /// The positions of names, by the positions of their words.
     by_word: Table,
-    /// The words of recent texts, and what each has found. Texts have many words, and mostly the same.
-    text_words: SharedRecent<(Letters, Script, bool), Arc<Word>, 3_000>,
-    text_searches: SharedRecent<SoughtWord, (Arc<Word>, Vec<Alike>), 3_000>,
+    /// The positions of Korean and Chinese names, by the hashes of their readings.
+    by_reading: Table,
+    /// The words of recent customers and texts, and what each has found. Most of them come again.
+    recent_words: SharedRecent<(Letters, Script, bool), Arc<Word>, 3_000>,
+    recent_searches: SharedRecent<SoughtWord, (Arc<Word>, Arc<[Alike]>), 3_000>,
 }
 
 struct IndexedWord {
@@ -66,7 +69,7 @@ enum Form {
 }
 
 /// The words that are like a listed one, once it has been asked for.
-type KeptSearch = OnceLock<Box<[Alike]>>;
+type KeptSearch = OnceLock<Arc<[Alike]>>;
 
 /// A word that is like another.
 #[derive(Clone, Copy)]
@@ -82,10 +85,21 @@ struct Alike {
 
 /// What recent searches have found in one index. Each value holds its word, so that no other gets its address.
 #[derive(Default)]
-pub(crate) struct SearchedWords(Recent<SoughtWord, (Arc<Word>, Vec<Alike>), 50_000>);
+pub(crate) struct SearchedWords(Recent<SoughtWord, (Arc<Word>, Arc<[Alike]>), 50_000>);
 
 /// The address of an asked word, whether it is joined, and whether it [`needs_deletions`].
 type SoughtWord = (usize, bool, bool);
+
+/// The positions of names, with their words.
+pub(crate) struct Holders(hash_map::IntoIter<u32, Common>);
+
+impl Iterator for Holders {
+    type Item = (usize, Common);
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.0.next().map(|(name, common)| (name as usize, common))
+    }
+}
 
 /// Which of the asked words a name has.
 #[derive(Clone, Copy, Default)]
@@ -98,7 +112,7 @@ pub(crate) struct Common {
 }
 
 /// The flag says whether the listed word is joined. Such words are many, and like few others.
-#[derive(Clone, Copy, Hash)]
+#[derive(Clone, Copy)]
 enum Key {
     Whole,
     Spelling,
@@ -123,6 +137,7 @@ impl Index {
     pub(crate) fn new(class: Class, listed: impl Iterator<Item = Vec<Token>>, keeps_names: bool) -> Self {
         let (mut names, mut lengths, mut by_word) = (Vec::new(), Vec::new(), Vec::new());
         let (mut words, mut spellings) = (Vec::<IndexedWord>::new(), Vec::new());
+        let mut by_reading = Vec::new();
         let mut known = FxHashMap::<(Letters, Script, bool), usize>::default();
         for (tokens, number) in listed.zip(0..) {
             let mut positions = SmallVec::<[usize; 16]>::new();
@@ -148,6 +163,7 @@ impl Index {
                     by_word.push((position as u32, number));
                 }
             }
+            by_reading.extend(reading_keys(&name.readings).map(|key| (key, number)));
             lengths.push(name.core().count_ones() as u8);
             names.extend(keeps_names.then_some(name));
         }
@@ -167,21 +183,22 @@ impl Index {
             spellings,
             by_key: Table::new(by_key),
             by_word: Table::new(by_word),
-            text_words: SharedRecent::default(),
-            text_searches: SharedRecent::default(),
+            by_reading: Table::new(by_reading),
+            recent_words: SharedRecent::default(),
+            recent_searches: SharedRecent::default(),
         }
     }
 
-    /// The words of a text, read as a name of this class.
-    pub(crate) fn text(&self, tokens: Vec<Token>) -> Name {
+    /// The words of a customer's name or of any text, read as a name of this class.
+    pub(crate) fn read(&self, tokens: Vec<Token>, is_text: bool) -> Name {
         let word = |letters: &[u8], script, is_korean| {
             let new = || Arc::new(Word::new(letters, script, is_korean, self.class.counts()));
             match has_number(letters) {
                 true => new(),
-                false => self.text_words.get_or_insert_with((letters.into(), script, is_korean), new),
+                false => self.recent_words.get_or_insert_with((letters.into(), script, is_korean), new),
             }
         };
-        Name { is_text: true, ..Name::with(tokens, self.class, word) }
+        Name { is_text, shares_words: true, ..Name::with(tokens, self.class, word) }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -194,31 +211,63 @@ impl Index {
     }
 
     /// The position of each name with a word that is like an asked one.
-    pub(crate) fn common_words(&self, asked: &Name) -> impl Iterator<Item = (usize, Common)> {
-        self.holders(asked, usize::MAX, |term| match asked.is_text {
-            true => Cow::Owned(self.alike_in_text(term, asked)),
-            false => self.alike(term, asked, 0),
-        })
+    pub(crate) fn common_words(&self, asked: &Name) -> Holders {
+        self.holders(asked, usize::MAX, |_| true, |term| self.recently_alike(term, asked))
     }
 
-    /// A number, and a word together with one, is only like its own spelling.
-    fn alike_in_text(&self, term: &Term, asked: &Name) -> Vec<Alike> {
-        if has_number(&term.word.letters) && (term.is_joined() || term.word.is_number()) {
+    /// The names that may stand in a text as a whole. A person is never known there by one word.
+    pub(crate) fn within(&self, text: &Name, words: &[Token]) -> Vec<(usize, Common)> {
+        let is_person = self.class == Class::Person;
+        let is_enough_alone = |word: &Alike| word.is_joined || !is_person;
+        let all = self.holders(text, usize::MAX, is_enough_alone, |term| self.recently_alike(term, text));
+        let mut within = Vec::from_iter(all.filter(|(name, common)| {
+            let length = self.length(*name);
+            let count = common.alike.count_ones();
+            let may_lack_words = is_person && (common.has_rare || count + 1 == length);
+            let found = count + u32::from(common.has_joined);
+            (found >= length || (may_lack_words && count > 1)) && !(is_person && length < 2)
+        }));
+        if is_person {
+            within.extend(self.romanised_within(words));
+        }
+        within.sort_by_key(|(name, _)| *name);
+        within
+    }
+
+    /// The Korean and Chinese names whose syllables two or three neighbouring words spell.
+    fn romanised_within(&self, words: &[Token]) -> Vec<(usize, Common)> {
+        let words = Vec::from_iter(words);
+        let mut found = Vec::new();
+        for (start, run) in [2, 3].into_iter().flat_map(|length| words.windows(length).enumerate()) {
+            let common = Common { alike: ((1 << run.len()) - 1) << start, ..Common::default() };
+            let readings = Readings::of(run, false).with_three_syllables();
+            let names = reading_keys(&readings).flat_map(|key| self.by_reading.get(key));
+            found.extend(names.map(|name| (name as usize, common)));
+        }
+        found
+    }
+
+    fn recently_alike(&self, term: &Term, asked: &Name) -> Arc<[Alike]> {
+        if !asked.shares_words {
+            return self.alike(term, asked, 0);
+        }
+        // In a text, a number, and a word together with one, is only like its own spelling.
+        if asked.is_text && has_number(&term.word.letters) && (term.is_joined() || term.word.is_number()) {
             return self.alike_among(term, &[hash(Key::Spelling, &term.word.letters)]);
         }
         let key = (Arc::as_ptr(&term.word).addr(), term.is_joined(), needs_deletions(term, asked));
-        self.text_searches.get_or_insert_with(key, || (Arc::clone(&term.word), self.search(term, asked))).1
+        self.recent_searches.get_or_insert_with(key, || (Arc::clone(&term.word), self.alike(term, asked, 0))).1
     }
 
     /// The names with the words that `alike` finds. A word that more than `holders_max` names have does not choose
     /// them, unless no asked word is rarer.
-    fn holders<'a>(
+    fn holders(
         &self,
         asked: &Name,
         holders_max: usize,
-        mut alike: impl FnMut(&Term) -> Cow<'a, [Alike]>,
-    ) -> impl Iterator<Item = (usize, Common)> {
-        let mut names = FxHashMap::<u32, Common>::with_capacity_and_hasher(400, FxBuildHasher);
+        is_enough_alone: impl Fn(&Alike) -> bool,
+        mut alike: impl FnMut(&Term) -> Arc<[Alike]>,
+    ) -> Holders {
         let terms = asked.terms.iter().filter(|term| term.places & (asked.main | asked.needed) != 0).map(|term| {
             let alike = alike(term);
             (alike.iter().map(|word| self.by_word.get(word.position).len()).sum::<usize>(), term, alike)
@@ -229,7 +278,10 @@ impl Index {
             .iter()
             .find(|(holders, term, _)| *holders > 0 && !term.is_joined())
             .map_or(0, |(holders, ..)| *holders);
-        for (holders, term, alike) in terms {
+        let choosing = terms.iter().map(|(holders, ..)| *holders).filter(|holders| *holders <= holders_max.max(fewest));
+        let mut names = FxHashMap::<u32, Common>::with_capacity_and_hasher(choosing.sum(), FxBuildHasher);
+        let last = terms.len().saturating_sub(1);
+        for (at, (holders, term, alike)) in terms.into_iter().enumerate() {
             for word in alike.iter() {
                 let add = |common: &mut Common| {
                     common.alike |= term.places;
@@ -238,7 +290,9 @@ impl Index {
                     common.has_joined |= word.is_joined;
                 };
                 let with_word = self.by_word.get(word.position);
-                if holders <= holders_max.max(fewest) {
+                // The most frequent word comes last, so the names that it would add have no other.
+                let adds_nothing = at == last && !term.is_joined() && !is_enough_alone(word);
+                if holders <= holders_max.max(fewest) && !adds_nothing {
                     with_word.for_each(|name| add(names.entry(name).or_default()));
                 } else if with_word.len() < 8 * names.len() {
                     with_word.for_each(|name| names.get_mut(&name).into_iter().for_each(add));
@@ -247,7 +301,13 @@ impl Index {
                 }
             }
         }
-        names.into_iter().map(|(name, common)| (name as usize, common))
+        // Another romanisation can leave no word alike.
+        for name in reading_keys(&asked.readings).flat_map(|key| self.by_reading.get(key)) {
+            let common = names.entry(name).or_default();
+            common.alike |= asked.main;
+            common.close |= asked.main;
+        }
+        Holders(names.into_iter())
     }
 
     /// The names that have three quarters of the asked one's words, or the reverse: one rare word, or a third of the longer name.
@@ -255,10 +315,10 @@ impl Index {
         let own = asked.core().count_ones();
         let alike = |term: &Term| {
             let key = (Arc::as_ptr(&term.word).addr(), term.is_joined(), needs_deletions(term, asked));
-            let search = || (Arc::clone(&term.word), self.alike(term, asked, KEPT_HOLDERS_MIN).into_owned());
-            Cow::Owned(searched.0.get_or_insert_with(key, search).1.clone())
+            let search = || (Arc::clone(&term.word), self.alike(term, asked, KEPT_HOLDERS_MIN));
+            Arc::clone(&searched.0.get_or_insert_with(key, search).1)
         };
-        let near = self.holders(asked, HOLDERS_MAX, alike).filter(|(name, common)| {
+        let near = self.holders(asked, HOLDERS_MAX, |_| true, alike).filter(|(name, common)| {
             let (both, other) = ((common.alike & asked.main).count_ones(), self.length(*name));
             let is_enough = if both == 1 { common.has_rare || own == other } else { 3 * both >= own.max(other) };
             4 * both >= 3 * own.min(other) && is_enough
@@ -276,15 +336,20 @@ impl Index {
             .filter(|term| term.word.letters.len() > 1 && term.word.value.is_none())
             .count();
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));
-        let chosen = self.common_words(asked).filter(|(_, Common { alike: places, has_rare, .. })| {
+        let is_enough_alone = |word: &Alike| word.is_rare || words_min < 2;
+        let common = self.holders(asked, usize::MAX, is_enough_alone, |term| self.recently_alike(term, asked));
+        let chosen = common.filter(|(_, Common { alike: places, has_rare, .. })| {
             (*has_rare || (places & asked.main).count_ones() as usize >= words_min) && asked.rarity(*places) >= bits_min
         });
-        chosen.map(|(name, _)| name).collect()
+        let mut chosen = Vec::from_iter(chosen.map(|(name, _)| name));
+        // The order of a map differs between machines, and would decide between equal scores.
+        chosen.sort_unstable();
+        chosen
     }
 
     /// The result is kept for a word that at least `holders_min` listed names have, too, because most customers have
     /// such words.
-    fn alike(&self, term: &Term, asked: &Name, holders_min: usize) -> Cow<'_, [Alike]> {
+    fn alike(&self, term: &Term, asked: &Name, holders_min: usize) -> Arc<[Alike]> {
         let spelled = (!term.is_joined()).then(|| self.by_key.get(hash(Key::Whole, &term.word.letters)));
         let kept = spelled.into_iter().flatten().find_map(|position| match &self.words.get(position as usize)?.form {
             Form::Ready(ready) if ready.0 == term.word && self.by_word.get(position).len() >= holders_min => {
@@ -293,12 +358,12 @@ impl Index {
             _ => None,
         });
         match kept {
-            Some(alike) => Cow::Borrowed(alike.get_or_init(|| self.search(term, asked).into())),
-            None => Cow::Owned(self.search(term, asked)),
+            Some(alike) => Arc::clone(alike.get_or_init(|| self.search(term, asked))),
+            None => self.search(term, asked),
         }
     }
 
-    fn search(&self, term: &Term, asked: &Name) -> Vec<Alike> {
+    fn search(&self, term: &Term, asked: &Name) -> Arc<[Alike]> {
         let may_be_two = !term.is_joined() && term.word.letters.len() >= TWO_WORDS_MIN_LETTERS;
         let joined: &[bool] = if may_be_two { &[false, true] } else { &[false] };
         let keys = keys(&term.word, needs_deletions(term, asked), joined, term.word.script != Script::Arabic);
@@ -306,7 +371,7 @@ impl Index {
     }
 
     /// Those of the words with these keys that are like a term.
-    fn alike_among(&self, term: &Term, keys: &[u32]) -> Vec<Alike> {
+    fn alike_among(&self, term: &Term, keys: &[u32]) -> Arc<[Alike]> {
         let mut found: Vec<u32> = keys.iter().flat_map(|key| self.by_key.get(*key)).collect();
         found.sort_unstable();
         found.dedup();
@@ -338,17 +403,18 @@ fn needs_deletions(term: &Term, name: &Name) -> bool {
 /// The last two arguments are the flags of [`Key`].
 fn keys(word: &Word, has_deletions: bool, joined: &[bool], is_arabic: bool) -> SmallVec<[u32; 64]> {
     let mut keys = SmallVec::<[u32; 64]>::new();
-    let mut add = |key: Key, letters: &[u8]| keys.push(hash(key, letters));
     for (n, spelling) in [&word.letters].into_iter().chain(&word.sounds).enumerate() {
-        add(Key::Spelling, spelling);
+        // Many words are spelled as they sound.
+        if n > 0 && *spelling == word.letters {
+            continue;
+        }
+        keys.push(hash(Key::Spelling, spelling));
         if n < 2 && has_deletions && (4..=DELETION_MAX_LETTERS).contains(&spelling.len()) {
-            for at in 0..spelling.len() {
-                let mut shorter = Letters::from_slice(spelling);
-                shorter.remove(at);
-                add(Key::Spelling, &shorter);
-            }
+            let without = |at: usize| spelling.split_at(at).0.iter().chain(spelling.split_at(at + 1).1);
+            keys.extend((0..spelling.len()).map(|at| hash(Key::Spelling, without(at))));
         }
     }
+    let mut add = |key: Key, letters: &[u8]| keys.push(hash(key, letters));
     for joined in joined.iter().copied() {
         if word.script == Script::Arabic {
             arabic::skeletons(&word.letters)
@@ -366,8 +432,20 @@ fn keys(word: &Word, has_deletions: bool, joined: &[bool], is_arabic: bool) -> S
     keys
 }
 
-fn hash(key: Key, letters: &[u8]) -> u32 {
-    FxBuildHasher.hash_one((key, letters)) as u32
+fn reading_keys(readings: &Readings) -> impl Iterator<Item = u32> {
+    readings.keys().map(|syllables| hash(Key::Whole, syllables.as_flattened()))
+}
+
+/// FNV-1a. Unlike the hashers of maps, it is the same in a browser, so the same names are compared there.
+fn hash<'a>(key: Key, letters: impl IntoIterator<Item = &'a u8>) -> u32 {
+    let tag = match key {
+        Key::Whole => 0,
+        Key::Spelling => 1,
+        Key::Consonants(is_joined) => 2 + u8::from(is_joined),
+        Key::Skeleton(is_joined, is_arabic) => 4 + u8::from(is_joined) + 2 * u8::from(is_arabic),
+    };
+    let step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
+    letters.into_iter().fold(step(0x811c_9dc5, &tag), step)
 }
 
 #[cfg(test)]

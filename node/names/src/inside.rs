@@ -8,6 +8,7 @@ use rustc_hash::FxHashMap;
 
 use crate::comparison::{Comparison, Lacks};
 use crate::dictionary;
+use crate::index::Index;
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
 use crate::minor_words::{self, marks_a_name};
@@ -68,6 +69,7 @@ pub(crate) struct Inside {
 
 /// A part of a text that is short enough to be a [`Name`].
 struct Piece<'a> {
+    index: &'a Index,
     words: &'a [Token],
     name: Name,
     /// Whether the whole text has lower-case letters, so that a word in capitals stands out.
@@ -103,16 +105,10 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
-        let name = if sort == Sort::Text { names.index.text(plain(words)) } else { Name::new(plain(words), class) };
-        let mut piece = Piece { words, name, has_lower_case, sort, runs: FxHashMap::default() };
-        let common: Vec<_> = names.index.common_words(&piece.name).collect();
-        for (at, common) in common {
-            let length = names.index.length(at);
-            let count = common.alike.count_ones();
-            let may_lack_words = class == Class::Person && (common.has_rare || count + 1 == length);
-            if (count + u32::from(common.has_joined) >= length || (may_lack_words && count > 1))
-                && let Some(place) = names.place(at)
-            {
+        let name = names.index.read(plain(words), sort == Sort::Text);
+        let mut piece = Piece { index: names.index, words, name, has_lower_case, sort, runs: FxHashMap::default() };
+        for (at, common) in names.index.within(&piece.name, words) {
+            if let Some(place) = names.place(at) {
                 found.extend(piece.best_run(place, &names.name(at), common.alike));
             }
         }
@@ -170,7 +166,7 @@ impl Piece<'_> {
         let is_of_shipping = is_craft && self.is_of_shipping(first, last);
         // A fleet makes its word frequent among ships, but not in texts: `ALVENNA V`.
         let is_of_fleet = is_craft && first < last && words.iter().any(is_long_and_rare);
-        let run = self.runs.entry((first, last)).or_insert_with(|| Name::new(plain(words), listed.class));
+        let run = self.runs.entry((first, last)).or_insert_with(|| self.index.read(plain(words), false));
         let comparison = Comparison::new(run, listed);
         let (cost, lacks) = comparison.cost_of_common_words()?;
         let is_whole = lacks == Lacks::Nothing;
@@ -339,7 +335,7 @@ fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32,
         (is_ship && run.class == Class::Craft) || (before.is_bracketed && words.iter().all(|word| word.is_bracketed))
     });
     let is_of_person = words.iter().any(is_of_people);
-    let has_legal_form = run.main != run.all() && !is_of_person;
+    let has_legal_form = run.main != run.all() && !is_of_person && !run.has_only_common_words();
     let [equal, similar] = match run.class {
         _ if is_quoted || stands_out || has_legal_form => MARKED_WORD_LETTERS,
         _ if is_of_person => return false,

@@ -3,7 +3,8 @@
 //! May use `comity-core`, and like it no clock, file, network or thread. It is optimised in every profile.
 //!
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
-//! their differences and the rarity of their common words (`comparison`). The `index` chooses the few names that are worth comparing, and
+//! their differences and the rarity of their common words (`comparison`), or from their Korean or Chinese `syllables`.
+//! The `index` chooses the few names that are worth comparing, and
 //! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text,
 //! and identifiers among its `codes`. A `search` and the `pairs` of records that may be one subject use the same index.
 
@@ -35,6 +36,7 @@ mod respelling;
 mod screener;
 mod search;
 mod sound;
+mod syllables;
 mod table;
 mod verdict;
 mod word;

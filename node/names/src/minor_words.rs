@@ -11,12 +11,13 @@ const TITLES: &str = "mr, mrs, ms, miss, mme, mlle, monsieur, madame, herr, frau
     brigadier, brig, major, maj, colonel, col, lieutenant, lt, captain, capt, admiral, commander, sheikh, shaikh, shaykh, sheik, cheikh, \
     haji, hajji, hajj, hadji, alhaj, mullah, maulavi, mawlawi, maulana, qari, mufti, ayatollah, ип, الشيخ, الدكتور, الحاج, حاجي, اللواء, العميد";
 
-const PARTICLES: &str = "al, el, ul, ur, ud, ad, ar, as, ash, at, az, bin, ben, ibn, bint, binti, ould, de, del, della, di, da, dos, du, \
+const PARTICLES: &str = "al, el, es, ech, ez, ol, ul, ur, ud, ad, ar, as, ash, at, az, bin, ben, ibn, bint, binti, ould, de, del, della, di, da, dos, du, \
     la, las, los, van, von, der, den, ogly, oglu, kyzy, بن, ابن, بنت, ولد, آل";
 
 const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, ltd, limited, llc, llp, lp, plc, pte, pty, pvt, private limited, \
     public limited, limited liability, limited partnership, joint stock, open joint stock, closed joint stock, public joint stock, \
-    private joint stock, jsc, ojsc, cjsc, pjsc, ooo, oao, zao, pao, ao, too, tov, fgup, gup, eood, ood, doo, sro, sp zoo, sia, uab, \
+    private joint stock, jsc, ojsc, cjsc, pjsc, pjs, ooo, oao, zao, pao, ao, too, tov, fgup, gup, eood, ood, doo, sro, sp zoo, sia, uab, \
+    unitary enterprise, private unitary enterprise, state enterprise, slu, sociedad limitada unipersonal, \
     federal state unitary enterprise, state unitary enterprise, общество с ограниченной ответственностью, акционерное общество, \
     obshchestvo s ogranichennoy otvetstvennostyu, открытое, закрытое, публичное, gmbh, mbh, ag, kg, ev, aktiengesellschaft, \
     gesellschaft mit beschränkter haftung, sa, sas, sarl, sprl, bvba, bv, nv, ab, as, oy, spa, srl, sl, sal, sac, scs, ca, cv, rl, eu, s de rl, \
@@ -24,7 +25,8 @@ const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, lt
     sociedad de responsabilidad limitada, société anonyme, société à responsabilité limitée, società per azioni, anonim şirketi, \
     şirketi, sti, fze, fzc, fzco, fz, fzllc, free zone establishment, dmcc, wll, est, establishment, sdn, bhd, berhad, شركة, شرکت, 有限公司";
 
-const CONNECTIVES: &str = "the, of, and, for, in, de, del, des, du, la, las, le, les, los, el, al, et, y, e, und, für";
+const CONNECTIVES: &str = "the, of, and, for, in, de, del, des, du, la, las, le, les, los, el, al, ul, ol, bin, ibn, et, y, \
+    e, und, für";
 
 const SHIP_PREFIXES: &str = "mv, mt, ms, ss, fv, my, sv, motor vessel, motor tanker, vessel, tanker, ship, the, no";
 
@@ -63,10 +65,10 @@ pub(crate) fn marks_a_name(word: &Token) -> bool {
     MARKS.has(word) || OF_SENTENCES.has(word)
 }
 
-/// How many words remain without titles and articles. Other particles can be names: `Ben`, `Di`.
-pub(crate) fn without_titles(words: &[Token]) -> usize {
+/// Whether a word is a title or an article. Other particles can be names: `Ben`, `Di`.
+pub(crate) fn is_title(word: &Token) -> bool {
     static NO_NAMES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, "al, el"]));
-    words.chunks(1).filter(|word| NO_NAMES.longest(word) == 0).count()
+    NO_NAMES.has(word)
 }
 
 /// Sequences of words, by their first word.

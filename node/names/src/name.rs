@@ -4,10 +4,12 @@ use std::sync::{Arc, LazyLock};
 
 use comity_core::subject::SubjectKind;
 use rustc_hash::FxHashSet;
+use smallvec::SmallVec;
 
 use crate::letters::{Letters, Script, Token};
 use crate::minor_words;
 use crate::rarity::{self, Rarity};
+use crate::syllables::Readings;
 use crate::word::{Outline, Word};
 
 /// A bit for each word of a name.
@@ -54,8 +56,11 @@ pub(crate) struct Name {
     /// The word that a short field may have cut, if the name is long enough for that.
     pub(crate) cut: Places,
     pub(crate) is_korean: bool,
-    /// Whether it is any text. The index then remembers its words.
+    pub(crate) readings: Readings,
+    /// Whether it is any text.
     pub(crate) is_text: bool,
+    /// Whether an index has read it. That then remembers what its words find.
+    pub(crate) shares_words: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -104,7 +109,8 @@ impl Name {
         let comma = tokens.iter().position(|token| token.follows_comma).filter(|_| class == Class::Person).unwrap_or(0);
         tokens.rotate_left(comma);
         let (main, needed) = main_words(&tokens, class);
-        let is_korean = is_korean(&tokens, main, class);
+        let readings = if class == Class::Person { readings(&tokens, comma == 1) } else { Readings::default() };
+        let is_korean = readings.is_only_korean() || is_korean(&tokens, main, class);
 
         let mut terms = Vec::with_capacity(2 * count + 1);
         for length in 1..=count.min(3) {
@@ -126,7 +132,19 @@ impl Name {
         let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
         let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };
         let written = tokens.into_iter().map(|token| token.written).collect();
-        Self { class, written, terms, main, needed, bracketed, cut, is_korean, is_text: false }
+        Self {
+            class,
+            written,
+            terms,
+            main,
+            needed,
+            bracketed,
+            cut,
+            is_korean,
+            readings,
+            is_text: false,
+            shares_words: false,
+        }
     }
 
     pub(crate) fn all(&self) -> Places {
@@ -202,6 +220,12 @@ fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
     let least = if class == Class::Person { 2 } else { 1 };
     let numbers = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(is_number(token)));
     (if main.count_ones() < least { all } else { main }, if main == 0 { all } else { main | numbers })
+}
+
+/// Only titles are left out: `Bin` and `De` are syllables, too.
+fn readings(tokens: &[Token], ends_with_family: bool) -> Readings {
+    let words = tokens.iter().filter(|word| !word.is_bracketed && !minor_words::is_title(word));
+    Readings::of(&words.take(4).collect::<SmallVec<[_; 4]>>(), ends_with_family)
 }
 
 fn is_korean(tokens: &[Token], main: Places, class: Class) -> bool {

@@ -38,7 +38,7 @@ impl<K, V, const MAX: usize> Default for SharedRecent<K, V, MAX> {
 
 impl<K: Hash + Eq, V: Clone, const MAX: usize> SharedRecent<K, V, MAX> {
     pub(crate) fn get_or_insert_with(&self, key: K, make: impl FnOnce() -> V) -> V {
-        let part = (FxBuildHasher.hash_one(&key) >> 32) as usize % self.0.len();
+        let part = (FxBuildHasher.hash_one(&key) >> 20) as usize % self.0.len();
         let Some(part) = self.0.get(part) else { return make() };
         let lock = || part.lock().unwrap_or_else(PoisonError::into_inner);
         let known = lock().get(&key).cloned();

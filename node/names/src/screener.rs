@@ -13,7 +13,7 @@ use crate::holders::{self, Asked};
 use crate::inside::{SHORT_TEXT_WORDS, Sort};
 use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
-use crate::minor_words::marks_a_name;
+use crate::minor_words::{is_title, marks_a_name};
 use crate::name::{Class, Name, WORDS_MAX, merged};
 use crate::verdict::{Finding, NotChecked, Reason};
 use crate::{codes, inside, minor_words, number};
@@ -212,14 +212,14 @@ impl NameIndex {
         let may_be = |other| class.is_none_or(|class| class == other) || is_ship_as_firm(&tokens, class, other);
         for names in self.classes().filter(|names| may_be(names.index.class)) {
             let index = names.index;
-            let asked = if name.is_text { index.text(tokens.clone()) } else { Name::new(tokens.clone(), index.class) };
+            let asked = index.read(tokens.clone(), name.is_text);
             if !has_word(&asked) {
                 continue;
             }
             has_name = true;
             let candidates = index.candidates(&asked);
             let is_common = index.class == Class::Organization && asked.has_only_common_words();
-            let is_part = index.class == Class::Person && minor_words::without_titles(&tokens) < 2;
+            let is_part = index.class == Class::Person && tokens.iter().filter(|it| !is_title(it)).count() < 2;
             problem = problem
                 .or(is_common.then_some(NotChecked::OnlyCommonWords))
                 .or((is_part && (class.is_some() || !candidates.is_empty())).then_some(NotChecked::OneWord));

@@ -1,4 +1,4 @@
-//! Numbers by a number, in nine bytes each.
+//! Numbers by a number, in nine to twelve bytes each.
 
 /// The least average number of pairs in a bucket.
 const BUCKET_PAIRS: usize = 4;
@@ -20,7 +20,9 @@ impl Table {
         pairs.dedup();
         pairs.shrink_to_fit();
         let greatest = pairs.last().map_or(0, |(key, _)| *key);
-        let shift = (0..31).find(|shift| (greatest >> shift) as usize <= pairs.len() / BUCKET_PAIRS).unwrap_or(31);
+        // Positions get a bucket each, which then needs no search.
+        let buckets_max = if greatest as usize <= pairs.len() { pairs.len() } else { pairs.len() / BUCKET_PAIRS };
+        let shift = (0..31).find(|shift| (greatest >> shift) as usize <= buckets_max).unwrap_or(31);
         let mut starts = Vec::with_capacity((greatest >> shift) as usize + 2);
         for ((key, _), at) in pairs.iter().zip(0..) {
             starts.resize((key >> shift) as usize + 1, at);
@@ -43,6 +45,9 @@ impl Table {
             Some([from, to, ..]) => self.pairs.get(*from as usize..*to as usize).unwrap_or_default(),
             _ => &[],
         };
+        if self.shift == 0 {
+            return bucket;
+        }
         bucket
             .get(bucket.partition_point(|it| it.0 < key)..bucket.partition_point(|it| it.0 <= key))
             .unwrap_or_default()

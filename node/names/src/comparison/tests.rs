@@ -70,6 +70,47 @@ fn companies_and_ships_are_told_apart_by_their_rare_words() {
 }
 
 #[test]
+fn korean_and_chinese_names_agree_in_their_syllables() {
+    check(
+        Class::Person,
+        &[
+            "PANG, Kyong Chun = Bang Gyeong Jun | Kyung-joon Bang | Mr Bang Gyeongjun | 방경준 | Pang Kyogn Chun",
+            "PANG, Kyong Chun = !Pang Kyong Chin | !Pang Myong Chun | !Kang Kyong Chun | !방경진",
+            "Ryu Tok Hui = Yoo Duk-hee | Yu Deokhui | 유덕희 | !Ryu Tok Hun",
+            "KIM, Yong Su = Young-soo Kim | Kim Yong | Kim Y. S. | !Kim Seo Yeong | !Kim Yong Suk",
+            "KIM, Chol = Gim Cheol | !김병철",
+            "ZHOU, Jinghai = Chou Ching-hai | Jing Hai Zhou | 周静海 | Zhou Jinghia | !Zhou Jianhai | !Zhao Jinghai",
+            "XIE, Zhiqiang = Hsieh Chih-ch'iang | !Xie Zhiqing",
+            "LÜ, Bin = Lyu Bin | Lv Bin | !Lu Bing | !Liu Bin",
+            "RYU, Jin = !Chen Liu",
+        ],
+    );
+}
+
+#[test]
+fn a_long_rare_name_carries_one_unlike_word_but_no_other_given_name_or_number() {
+    check(
+        Class::Organization,
+        &[
+            "Zubayr ibn al-Qasrawi Brigade = Zubayr bin al-Qasrawi Brigade",
+            "Orlante Halden S.L. = Orlante Halden Sociedad Limitada",
+            "Verikadze Khimvolna Aviation Plant = Verikadze Khimvolna Aircraft Plant | !Orlante Halden Aviation Plant",
+            "Verikadze Khimvolna Rifle Brigade 47 = !Verikadze Khimvolna Rifle Brigade 52",
+            "General International Trading Group = !General International Shipping Group",
+        ],
+    );
+    check(
+        Class::Person,
+        &[
+            "AL-TARBUSHI, Ghazi Fawzan Hishan = Ghazi Fawzan Khalil Tarbushi | غازي فوزان هاشم الطربوشي",
+            "AL-TARBUSHI, Ghazi Fawzan Hishan = !Khalil Fawzan Hishan Tarbushi",
+            "VERIKADZE, Tolan Emirovich = !Tolan Pavlovich Verikadze",
+            "Abdul Wahid = Abdul Wahid Karimzai",
+        ],
+    );
+}
+
+#[test]
 fn each_difference_is_a_reason() {
     let [asked, listed] =
         ["Dr Darvenne Oscar I", "Oskar Ivo van Dravenne"].map(|name| Name::new(tokens(name), Class::Person));

@@ -269,6 +269,23 @@ fn an_equal_name_is_not_dropped_unseen_and_a_short_one_needs_its_letters() {
 }
 
 #[test]
+fn another_romanisation_is_found_and_an_unlike_word_or_syllable_is_never_certain() {
+    for (full, name, born, verdict) in [
+        ("XIE, Zhiqiang", "Hsieh Chih-chiang", "", Verdict::Possible),
+        ("PANG, Kyong Chun", "Bang Gyeongjun", "", Verdict::Possible),
+        ("PANG, Kyong Chun", "Invoice 4711 for Bang Gyeong Jun in May", "", Verdict::Possible),
+        ("XIE, Zhiqiang", "Rent for Hsieh Chih-chiang in May", "", Verdict::Possible),
+        ("ZHOU, Jinghai", "Zhou Jinhai", "", Verdict::None),
+        ("ZHOU, Jinghai", "Zhou Jinhai", "1961-03-04", Verdict::Possible),
+        ("Oskar Tolan Ivo Halden Dravenne", "Oskar Tolan Bram Halden Dravenne", "1961-03-04", Verdict::Possible),
+    ] {
+        let subject =
+            Subject { birth_dates: vec!["1961-03-04".parse().unwrap()], ..listed(SubjectKind::Person, &[full]) };
+        assert_eq!(screen(subject, &customer(name, born, "")).verdict(), verdict, "{name} {born}");
+    }
+}
+
+#[test]
 fn a_former_entry_is_never_certain() {
     let screener = Screener::new(vec![(oskar("1961-03-04"), true), (oskar("1961-03-04"), false)]);
     let hits = screener.screen(&customer("Oskar Dravenne", "1961-03-04", "N482177"), DEFAULT_MIN_SCORE).hits;
