@@ -26,7 +26,7 @@ mod state;
 mod storage;
 mod writer;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fs::File;
 use std::io;
 use std::path::PathBuf;
@@ -267,33 +267,27 @@ impl LogStore {
 
     /// The text with this digest, if it belongs to any command and was not erased.
     pub(crate) async fn public_text(&self, digest: Hex32) -> io::Result<Option<PublicText>> {
-        match self.recent_text(digest) {
-            Some(known) => Ok(known),
-            None => self.0.reader.text(digest).await,
-        }
+        let (mut recent, to_read) = self.recent_texts(&[digest]);
+        if to_read.is_empty() { Ok(recent.remove(&digest)) } else { self.0.reader.text(digest).await }
     }
 
     /// Like [`Self::public_text`], for many digests.
     pub(crate) async fn public_texts(&self, digests: &[Hex32]) -> io::Result<HashMap<Hex32, PublicText>> {
-        let (mut recent, mut to_read) = (Vec::new(), Vec::new());
-        for digest in digests {
-            match self.recent_text(*digest) {
-                Some(known) => recent.extend(known.map(|text| (*digest, text))),
-                None => to_read.push(*digest),
-            }
-        }
+        let (recent, to_read) = self.recent_texts(digests);
         let mut texts = self.0.reader.texts(&to_read).await?;
         texts.extend(recent);
         Ok(texts)
     }
 
-    /// Looks for a text in memory: `Some(None)` if it was erased, or the text if its command is recent.
-    fn recent_text(&self, digest: Hex32) -> Option<Option<PublicText>> {
+    /// The texts that are in memory, and the digests of those that may be in the file. An erased text is in neither.
+    fn recent_texts(&self, digests: &[Hex32]) -> (HashMap<Hex32, PublicText>, Vec<Hex32>) {
         let state = lock(&self.0.state);
-        if state.erased.contains(&digest) {
-            return Some(None);
-        }
-        state.recent.with_text(digest).map(|command| command.submission().public_text.clone())
+        let mut wanted: BTreeSet<Hex32> = digests.iter().filter(|it| !state.erased.contains(it)).copied().collect();
+        let most = wanted.len();
+        let found = state.recent.with_texts().filter(|(digest, _)| wanted.remove(digest)).take(most);
+        let texts = found.filter_map(|(digest, command)| Some((digest, command.submission().public_text.clone()?)));
+        let texts = texts.collect();
+        (texts, wanted.into_iter().collect())
     }
 
     /// The given texts that are missing and were not erased.

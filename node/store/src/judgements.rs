@@ -11,7 +11,7 @@ use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::records::rows;
 use crate::seal::Sealer;
-use crate::sql::{Row, query};
+use crate::sql::{Row, query, select_in};
 
 /// The most matters of one kind. A matter is a pair of records, or a gap.
 pub const MATTERS_MAX: usize = 100_000;
@@ -123,6 +123,16 @@ impl Judgements {
         .bind(kind)
         .fetch_all(&mut self.database.read().await?)
         .await?;
+        rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
+    }
+
+    /// The last decision about each of these matters.
+    #[boxed]
+    pub async fn last_of(&self, kind: &'static str, matters: &[String]) -> Result<Vec<Judgement>, StoreError> {
+        let select = "SELECT * FROM judgement j WHERE matter IN ";
+        let is_last = " AND kind = $1 AND position =
+                       (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)";
+        let rows = select_in(&mut self.database.read().await?, select, Some(kind.into()), matters, is_last).await?;
         rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
     }
 

@@ -217,7 +217,7 @@ impl v1::set_service_server::SetService for Sets {
             numbers: numbers.into_iter().map(|number| number as usize).collect(),
         };
         let id = approval_id(&id, &scope)?;
-        let set = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
+        let set = self.node.approvals.outline(&caller.peer.id, &id).await.map_err(status::of)?;
         query.gaps = self.node.official_lists.gaps_under_review(&caller.peer.id, &set).await.map_err(status::of)?;
         let found = self.node.approvals.approval_items(&caller.peer.id, &id, &query).await;
         let (items, next_page_token) = found.map_err(status::of)?;

@@ -163,11 +163,26 @@ impl Approvals {
     /// It does not exist, or this person is not cleared for it. Both give the same error.
     #[boxed]
     pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
+        let (approval, action, basis) = self.find_visible(person, id).await?;
+        self.view(person, approval, action, basis, true).await
+    }
+
+    /// An approval as a list shows it: without the warnings, for which every text of a set is read.
+    ///
+    /// # Errors
+    /// As [`Self::approval`].
+    #[boxed]
+    pub async fn outline(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
+        let (approval, action, basis) = self.find_visible(person, id).await?;
+        self.view(person, approval, action, basis, false).await
+    }
+
+    async fn find_visible(&self, person: &SpiffeId, id: &str) -> Result<(Approval, Action, Basis), AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
         let approval = found.ok_or(AppError::NotFound("approval"))?;
         let action = self.records.action_for(person, &approval).await?;
         let basis = self.records.visible_basis(person, &approval, &action).await?;
-        self.view(person, approval, action, basis.ok_or(AppError::NotFound("approval"))?, true).await
+        Ok((approval, action, basis.ok_or(AppError::NotFound("approval"))?))
     }
 
     /// What the rules would do now with the answer or motion of a pending approval.

@@ -103,7 +103,7 @@ impl Approvals {
         id: &str,
         query: &ItemQuery,
     ) -> Result<(Vec<ItemView>, String), AppError> {
-        let view = self.approval(person, id).await?;
+        let view = self.outline(person, id).await?;
         let Action::Set(set) = &view.action else {
             return Err(Violations::one("id", FieldProblem::invalid("is not a set, and has no items")).into());
         };

@@ -21,10 +21,17 @@ use crate::ballots::entry_attention::GapsOfEntries;
 use crate::ballots::listed_already::record;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
-use crate::records::notes::{JoinedByName, Struck};
+use crate::records::notes::{JoinedByName, LeftOut, Struck};
 
 /// How much of the words from an assessment is quoted.
 const WORDS_MAX_CHARS: usize = 200;
+
+/// The notes on the drafts of a set, by their ids.
+struct DraftNotes {
+    struck: BTreeMap<String, Struck>,
+    joined: BTreeMap<String, JoinedByName>,
+    left_out: BTreeMap<String, LeftOut>,
+}
 
 impl Ballots {
     /// The items that need attention, by their number. `items` are all items of a set.
@@ -36,6 +43,7 @@ impl Ballots {
     ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
         let mut reviews = self.against_reviews(reader, items, gaps).await?;
         let duplicates = self.duplicates_among(items).await?;
+        let mut on_drafts = self.draft_notes(items).await?;
         let usual = UsualMarking::of(items.iter().filter_map(|item| Some(&item.proposal.as_ref()?.marking)));
         let submitted = items.iter().filter(|item| item.prepared().is_some());
         let submitted = Vec::from_iter(submitted.map(|item| (&item.action, item.part.as_ref())));
@@ -47,7 +55,8 @@ impl Ballots {
                     let secret = item.proposal.as_ref().and_then(secret_words);
                     let duplicates = duplicates.get(&item.number).into_iter().flatten().cloned();
                     let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
-                    let (by_mistake, notes) = (taken_along(item, requester, &usual), self.notes_on(item).await?);
+                    let by_mistake = taken_along(item, requester, &usual);
+                    let notes = self.notes_on(item, &mut on_drafts).await?;
                     let found = changed.into_iter().chain(by_mistake).chain(secret).chain(duplicates).chain(notes);
                     let found = found.chain(reviews.remove(&item.number).into_iter().flatten());
                     let found =
@@ -77,8 +86,18 @@ impl Ballots {
         }
     }
 
+    async fn draft_notes(&self, items: &[SetItem]) -> Result<DraftNotes, AppError> {
+        let submitted = items.iter().filter(|item| matches!(item.next, Next::Submit(_)));
+        let drafts = Vec::from_iter(submitted.filter_map(|item| tabled_draft(&item.action)));
+        Ok(DraftNotes {
+            struck: self.records.note_of_each(&drafts).await?,
+            joined: self.records.note_of_each(&drafts).await?,
+            left_out: self.records.note_of_each(&drafts).await?,
+        })
+    }
+
     /// What this node remembers of the draft that an item tables, or of the measure that it attaches.
-    async fn notes_on(&self, item: &SetItem) -> Result<Vec<Attention>, AppError> {
+    async fn notes_on(&self, item: &SetItem, notes: &mut DraftNotes) -> Result<Vec<Attention>, AppError> {
         let (CommandAction::Table { proposal, version, .. }, Some(part)) = (&item.action, &item.part) else {
             return Ok(self
                 .typed_date(&item.action)
@@ -87,17 +106,16 @@ impl Ballots {
                 .chain(self.replaced_by(&item.action).await?)
                 .collect());
         };
-        let struck = self.records.note::<Struck>(*proposal).await?.filter(|struck| struck.version == *version);
-        let joined = self.records.note::<JoinedByName>(*proposal).await?.into_iter().flat_map(|note| note.pairs);
+        let key = proposal.to_string();
+        let struck = notes.struck.remove(&key).filter(|struck| struck.version == *version);
+        let joined = notes.joined.remove(&key).into_iter().flat_map(|note| note.pairs);
         let has = |record| part.subject.source_records.contains(&record);
         let joined = joined.filter_map(|(a, b)| {
             let attention = Attention::JoinedByName { a: a.to_string(), b: b.to_string() };
             (has(a) && has(b)).then_some(attention)
         });
-        let was_left_out = match &item.proposal {
-            Some(draft) => self.records.was_left_out(*proposal, &draft.marking).await?,
-            None => false,
-        };
+        let left_out = notes.left_out.get(&key).zip(item.proposal.as_ref());
+        let was_left_out = left_out.is_some_and(|(note, draft)| note.holds_for(&draft.marking));
         Ok(struck
             .map(|Struck { approval, .. }| Attention::StruckBefore { approval })
             .into_iter()
@@ -157,6 +175,11 @@ impl Ballots {
         }
         Ok(found)
     }
+}
+
+fn tabled_draft(action: &CommandAction) -> Option<String> {
+    let CommandAction::Table { proposal, .. } = action else { return None };
+    Some(proposal.to_string())
 }
 
 /// It does not depend on `next`, so that a page of a few items has the same answer as all of them.

@@ -61,6 +61,13 @@ pub(crate) struct LeftOut {
     pub(crate) marking: Marking,
 }
 
+impl LeftOut {
+    /// Only what makes a filter leave a draft out counts: a new partner in `releasable_to` does not.
+    pub(crate) fn holds_for(&self, marking: &Marking) -> bool {
+        !is_within(marking, &self.marking) || is_within(&self.marking, marking)
+    }
+}
+
 impl Note for LeftOut {
     const KIND: &'static str = "left_out";
 }
@@ -131,10 +138,6 @@ impl Records {
     /// The newest notes with a key, newest first.
     pub(crate) async fn notes<T: Note>(&self, key: &str, limit: usize) -> Result<Vec<T>, AppError> {
         let notes = self.store.judgements().history(T::KIND, key, None, limit).await.map_err(InternalError::Store)?;
-        let read = |note: &Judgement| {
-            let corrupt = |problem| InternalError::Corrupt { what: "note on a draft", problem };
-            canonical::from_slice(&note.document).map_err(|error| corrupt(error.to_string()).into())
-        };
         notes.iter().map(read).collect()
     }
 
@@ -142,11 +145,15 @@ impl Records {
         Ok(self.notes(&proposal.to_string(), 1).await?.pop())
     }
 
+    /// The newest note with each of these keys.
+    pub(crate) async fn note_of_each<T: Note>(&self, keys: &[String]) -> Result<BTreeMap<String, T>, AppError> {
+        let notes = self.store.judgements().last_of(T::KIND, keys).await.map_err(InternalError::Store)?;
+        notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
+    }
+
     /// Whether a filter has left a proposal out, and nobody has lowered its marking since.
     pub(crate) async fn was_left_out(&self, proposal: RecordId, marking: &Marking) -> Result<bool, AppError> {
-        // Only what makes a filter leave it out counts: a new partner in `releasable_to` does not.
-        let is_as_high = |LeftOut { marking: then }| !is_within(marking, &then) || is_within(&then, marking);
-        Ok(self.note(proposal).await?.is_some_and(is_as_high))
+        Ok(self.note::<LeftOut>(proposal).await?.is_some_and(|note| note.holds_for(marking)))
     }
 
     /// The set from which an approver struck a draft as it is now.
@@ -158,6 +165,11 @@ impl Records {
         let struck = self.note::<Struck>(row.id).await?;
         Ok(struck.filter(|struck| struck.version == row.version).map(|struck| struck.approval))
     }
+}
+
+fn read<T: Note>(note: &Judgement) -> Result<T, AppError> {
+    let corrupt = |problem| InternalError::Corrupt { what: "note on a draft", problem };
+    canonical::from_slice(&note.document).map_err(|error| corrupt(error.to_string()).into())
 }
 
 /// Whether a marking has no higher tier than another, and no caveat or compartment that the other lacks.

@@ -93,12 +93,10 @@ impl Recent {
         self.entries.iter().skip(skip).take_while(move |entry| entry.log_id.index < end)
     }
 
-    /// The newest command with this text.
-    pub(super) fn with_text(&self, digest: Hex32) -> Option<Command> {
-        self.entries.iter().rev().find_map(|entry| match &entry.payload {
-            EntryPayload::Normal(command) if command.has_text() && command.text_digest() == Some(digest) => {
-                Some(command.clone())
-            }
+    /// The commands that have a text, each with its digest, the newest first.
+    pub(super) fn with_texts(&self) -> impl Iterator<Item = (Hex32, &Command)> {
+        self.entries.iter().rev().filter_map(|entry| match &entry.payload {
+            EntryPayload::Normal(command) if command.has_text() => Some((command.text_digest()?, command)),
             _ => None,
         })
     }
