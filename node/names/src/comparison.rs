@@ -67,9 +67,9 @@ const OTHER_LONG_NAME_BITS: f32 = 23.0;
 const DOUBTFUL_SCORE: u8 = 89;
 /// The least score of another romanisation: `Sun` may or may not be `Son`.
 const SAME_SYLLABLES_SCORE: u8 = DOUBTFUL_SCORE;
-/// A Korean and a Chinese spelling with this score are one name, such as that of a Korean in China.
+/// Spellings with this score are one name, whatever their syllables: a French one, or that of a Korean in China.
 const SAME_SOUNDS_SCORE: u8 = 95;
-/// The highest score with another syllable. That can be a typing error, so the day of birth still makes it a hit.
+/// The highest score with another syllable. That can be a typing error, so a fitting date of birth still makes it a hit.
 const OTHER_SYLLABLE_SCORE: u8 = 75;
 
 /// So many names of this length sound alike that only their letters count.
@@ -157,10 +157,14 @@ impl<'a> Comparison<'a> {
         match self.asked.readings.compare(&self.listed.readings) {
             Syllables::Same => by_words.max(SAME_SYLLABLES_SCORE),
             Syllables::Unknown => by_words,
-            Syllables::OtherLanguage if by_words >= SAME_SOUNDS_SCORE => by_words,
-            _ if self.has_listed_letters() => by_words,
-            Syllables::Different | Syllables::OtherLanguage => by_words.min(OTHER_SYLLABLE_SCORE),
+            Syllables::Different if by_words >= SAME_SOUNDS_SCORE || self.has_listed_letters() => by_words,
+            Syllables::Different => by_words.min(OTHER_SYLLABLE_SCORE),
         }
+    }
+
+    /// Whether only a syllable keeps it from being a hit.
+    pub(crate) fn has_other_syllable(&self) -> bool {
+        self.score() < SCORE_AT_ALLOWANCE && self.score_of_words() >= SCORE_AT_ALLOWANCE
     }
 
     /// Whether the listed name has every word in the same letters. Forms take a syllable for a middle name, and drop

@@ -22,6 +22,8 @@ const IDENTIFIER_SCORE: u8 = 95;
 
 // What is added to the score of the name.
 pub(crate) const SAME_BIRTH_DAY: i8 = 10;
+/// For a date that fits, since the other syllable is then likely a typing error.
+const DATE_FOR_SYLLABLE: u8 = 5;
 const OTHER_BIRTH_DATE: i8 = -12;
 const OTHER_COUNTRY: i8 = -6;
 const OTHER_KIND: i8 = -10;
@@ -54,6 +56,7 @@ pub(crate) struct NameMatch {
     pub(crate) reasons: Vec<Reason>,
     /// Whether the customer's kind is surely that of this name.
     pub(crate) has_kind: bool,
+    pub(crate) has_other_syllable: bool,
 }
 
 /// A customer beside a subject.
@@ -152,7 +155,14 @@ impl Pair<'_> {
         let strong_score = |name: &NameMatch| if is_weak(name) { 0 } else { name.score };
         let best = names.max_by_key(|name| {
             let is_strong = strong_score(name) >= SCORE_AT_ALLOWANCE;
-            (is_strong, name.score, !is_weak(name), Reverse(name.position), !name.has_kind)
+            (
+                is_strong,
+                name.has_other_syllable && agreement == Some(Agreement::Fits),
+                name.score,
+                !is_weak(name),
+                Reverse(name.position),
+                !name.has_kind,
+            )
         });
         let (best_strong, has_kind) = best.as_ref().map_or((0, true), |best| (strong_score(best), best.has_kind));
         let (name, mut score, mut reasons) = match best {
@@ -163,6 +173,9 @@ impl Pair<'_> {
             None if has_identifier && part.is_none() => (None, 0, vec![Reason::OtherName]),
             None => return None,
         };
+        if agreement == Some(Agreement::Fits) && best.is_some_and(|best| best.has_other_syllable) {
+            score += DATE_FOR_SYLLABLE;
+        }
         let other_data = [self.kind().filter(|_| has_kind), self.date(has_own_dates), country];
         for (reason, points) in other_data.into_iter().flatten() {
             // Only an equal name has 100.

@@ -148,7 +148,13 @@ impl NameIndex {
         for names in self.classes().filter(|names| classes.contains(&names.index.class)) {
             for (subject, position) in names.equal_to(tokens).filter_map(|at| names.place(at)) {
                 let reasons = vec![Reason::SameName];
-                let name = NameMatch { position, score: OTHER_SPACES_SCORE, reasons, has_kind: false };
+                let name = NameMatch {
+                    position,
+                    score: OTHER_SPACES_SCORE,
+                    reasons,
+                    has_kind: false,
+                    has_other_syllable: false,
+                };
                 found.entry(subject).or_default().add(Whose::Customer, name);
             }
         }
@@ -182,7 +188,7 @@ impl NameIndex {
         let classes = self.classes().filter(|names| may_be_there(names.index.class));
         for inside in classes.flat_map(|names| inside::find(names, &tokens, sort)).filter(|it| it.score >= least) {
             let inside::Inside { place: (subject, position), score, reasons, run, other_words } = inside;
-            let name = NameMatch { position, score, reasons, has_kind: false };
+            let name = NameMatch { position, score, reasons, has_kind: false, has_other_syllable: false };
             found.entry(subject).or_default().add(Whose::Run(run, other_words > 1), name);
         }
     }
@@ -192,15 +198,16 @@ impl NameIndex {
         if text.trim().chars().count() > subject::Name::MAX_CHARS {
             return Some(NotChecked::TooLong);
         }
-        let mut add = |(subject, position): Place, score, reasons| {
+        let mut add = |(subject, position): Place, score, reasons, has_other_syllable| {
             let has_kind = name.has_kind && self.has_kind(subject);
             let whose = if name.is_holder { Whose::Holder(text.to_owned()) } else { Whose::Customer };
-            found.entry(subject).or_default().add(whose, NameMatch { position, score, reasons, has_kind });
+            let name = NameMatch { position, score, reasons, has_kind, has_other_syllable };
+            found.entry(subject).or_default().add(whose, name);
         };
         let tokens = tokens(text);
         // An equal name is found under any kind, because banks and authorities can have that wrong.
         for place in self.classes().flat_map(|names| names.equal_to(&tokens).filter_map(move |at| names.place(at))) {
-            add(place, OTHER_SPACES_SCORE, vec![Reason::SameName]);
+            add(place, OTHER_SPACES_SCORE, vec![Reason::SameName], false);
         }
         if tokens.len() > WORDS_MAX {
             return Some(NotChecked::TooLong);
@@ -228,7 +235,7 @@ impl NameIndex {
                 let score = comparison.score();
                 let is_vague = || needs_more_than_a_word && comparison.is_only_a_similar_word();
                 if score >= least && !comparison.is_only_a_sound() && !is_vague() {
-                    add(place, score, comparison.reasons());
+                    add(place, score, comparison.reasons(), comparison.has_other_syllable());
                 }
             }
         }

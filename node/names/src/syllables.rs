@@ -10,7 +10,7 @@ mod romanisation;
 use smallvec::SmallVec;
 
 use self::romanisation::{Romanisation, Syllable};
-use crate::letters::{Letters, Script, Token};
+use crate::letters::{Script, Token};
 
 /// Two long syllables.
 const GIVEN_NAME_MAX_LETTERS: usize = 13;
@@ -37,9 +37,7 @@ pub(crate) struct Readings(Box<[Reading]>);
 pub(crate) enum Syllables {
     Same,
     Different,
-    /// One is Korean, and the other Chinese.
-    OtherLanguage,
-    /// One of them is neither.
+    /// One of them is neither Korean nor Chinese.
     Unknown,
 }
 
@@ -70,12 +68,7 @@ impl Readings {
         if self.0.iter().any(|reading| other.0.binary_search(reading).is_ok()) {
             return Syllables::Same;
         }
-        let has_both = |language| self.is_in(language) && other.is_in(language);
-        if has_both(Language::Korean) || has_both(Language::Chinese) {
-            Syllables::Different
-        } else {
-            Syllables::OtherLanguage
-        }
+        Syllables::Different
     }
 
     /// Two syllables occur in texts by chance.
@@ -116,12 +109,10 @@ fn add(family: &Token, given: &[&Token], all: &mut Vec<Reading>) {
     match family.script {
         Script::Hangul => drop(read(Language::Korean, &korean::REVISED, &korean::REVISED)),
         Script::Han => drop(read(Language::Chinese, &chinese::PINYIN, &chinese::PINYIN)),
+        // Cyrillic has systems of its own, in which `н` is `ng`.
+        Script::Latin if given.iter().any(|word| word.written.contains(|c| matches!(c, 'Α'..='ӿ'))) => {}
         Script::Latin => {
-            let joined: Letters = given.iter().flat_map(|word| word.letters.iter().copied()).collect();
-            let is_revised = joined.windows(2).any(|pair| pair == b"eo");
-            if !(is_revised && read(Language::Korean, &korean::FAMILY, &korean::WITH_EO)) {
-                read(Language::Korean, &korean::FAMILY, &korean::ANY);
-            }
+            read(Language::Korean, &korean::FAMILY, &korean::ANY);
             // Many spellings are valid in both. Pinyin writes a given name as one word, and Wade-Giles as two.
             if !read(Language::Chinese, &chinese::PINYIN_FAMILY, &chinese::PINYIN) || given.len() > 1 {
                 read(Language::Chinese, &chinese::WADE_GILES_FAMILY, &chinese::WADE_GILES);

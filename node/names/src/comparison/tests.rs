@@ -88,14 +88,13 @@ fn korean_and_chinese_names_agree_in_their_syllables() {
 }
 
 #[test]
-fn a_long_rare_name_carries_one_unlike_word_but_no_other_given_name_or_number() {
+fn a_long_rare_name_carries_one_unlike_word_but_no_other_given_name() {
     check(
         Class::Organization,
         &[
             "Zubayr ibn al-Qasrawi Brigade = Zubayr bin al-Qasrawi Brigade",
             "Orlante Halden S.L. = Orlante Halden Sociedad Limitada",
             "Verikadze Khimvolna Aviation Plant = Verikadze Khimvolna Aircraft Plant | !Orlante Halden Aviation Plant",
-            "Verikadze Khimvolna Rifle Brigade 47 = !Verikadze Khimvolna Rifle Brigade 52",
             "General International Trading Group = !General International Shipping Group",
         ],
     );

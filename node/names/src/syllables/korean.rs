@@ -33,7 +33,7 @@ const FINALS: [&str; 28] = [
 ];
 /// Spellings by the ear of English, which follow no system.
 const CUSTOMARY: &str = "박 park, 안 ahn, 한 hahn, 이 yi, 임 yim, 오 oh, 노 noh, 로 roh, 고 koh, 아 ah, 서 suh, 허 huh, \
-    허 hur, 우 woo, 우 wu, 욱 wook, 운 woon, 웅 woong, 유 you, 윤 youn, 최 chwe, 손 sohn";
+    허 hur, 우 woo, 우 wu, 욱 wook, 운 woon, 웅 woong, 유 you, 윤 youn, 최 chwe, 손 sohn, 백 back, 택 tack";
 
 const FIRST_SYLLABLE: u32 = '가' as u32;
 const NIEUN: usize = 2;
@@ -48,10 +48,8 @@ pub(super) static REVISED: LazyLock<Romanisation> = LazyLock::new(|| {
     }
     system
 });
-pub(super) static FAMILY: LazyLock<Romanisation> = LazyLock::new(|| spellings(OF_FAMILY_NAMES, false));
-pub(super) static ANY: LazyLock<Romanisation> = LazyLock::new(|| spellings(OF_NAMES, false));
-/// For a name that writes ㅓ as `eo`, so that its `o` and `u` are other vowels.
-pub(super) static WITH_EO: LazyLock<Romanisation> = LazyLock::new(|| spellings(OF_NAMES, true));
+pub(super) static FAMILY: LazyLock<Romanisation> = LazyLock::new(|| spellings(OF_FAMILY_NAMES));
+pub(super) static ANY: LazyLock<Romanisation> = LazyLock::new(|| spellings(OF_NAMES));
 
 /// Positions in the three tables.
 #[derive(Clone, Copy)]
@@ -78,10 +76,9 @@ impl Parts {
         ((initial * VOWELS.len() + self.vowel) * FINALS.len() + self.last) as Syllable
     }
 
-    fn vowels(self, has_eo: bool) -> Vec<&'static str> {
+    fn vowels(self) -> Vec<&'static str> {
         let mut vowels = Vec::from_iter(row(&VOWELS, self.vowel));
         match vowels.first().copied() {
-            Some("eo" | "yeo") if has_eo => vowels.truncate(1),
             // `Chul`, `Kyung`, `Young`.
             Some("eo") if self.last > 0 => vowels.push("u"),
             Some("yeo") if self.last > 0 => vowels.extend(["yu", "you"]),
@@ -95,11 +92,11 @@ fn row(table: &[&'static str], at: usize) -> impl Iterator<Item = &'static str> 
     table.get(at).copied().unwrap_or_default().split(' ')
 }
 
-fn spellings(letters: &str, has_eo: bool) -> Romanisation {
+fn spellings(letters: &str) -> Romanisation {
     let mut system = Romanisation::default();
     for parts in letters.chars().map(Parts::of) {
         for initial in row(&INITIALS, parts.initial) {
-            for vowel in parts.vowels(has_eo) {
+            for vowel in parts.vowels() {
                 row(&FINALS, parts.last)
                     .for_each(|last| system.add(&[initial, vowel, last].concat(), parts.syllable()));
             }
