@@ -23,7 +23,14 @@ async function droppedItem(dropped) {
   if (entry?.isDirectory) {
     /** @type {DroppedFile[]} */
     const files = [];
-    await collect(entry, entry.name, files);
+    try {
+      await collect(entry, entry.name, files);
+    } catch (error) {
+      // Chromium reads no dropped folder for a page that is opened from the disk. Its handles would, but they silently
+      // leave out some files, such as shortcuts, and so would prove a dossier with added ones.
+      if (error instanceof DOMException && error.name === "EncodingError") return { path: entry.name, files: [] };
+      throw error;
+    }
     return { path: entry.name, files };
   }
   if (!file) throw new Error("the browser did not pass on a file");
@@ -69,13 +76,13 @@ async function chosenItems(chosen) {
 }
 
 /**
- * An item never replaces another: the UN's list and one of OFAC's are both called consolidated.xml.
+ * An item replaces only an empty one: the UN's list and one of OFAC's are both called consolidated.xml.
  * @param {Item[]} present
  * @param {Item[]} added
  * @returns {Item[]}
  */
 function withItems(present, added) {
-  const all = [...present];
+  const all = present.filter(({ path, files }) => files.length > 0 || added.every((item) => item.path !== path));
   for (const item of added) {
     let prefix = "";
     for (let number = 2; all.some((other) => overlap(other.path, prefix + item.path)); number++) {

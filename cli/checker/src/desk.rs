@@ -18,6 +18,8 @@ use crate::screening::{self, Screened, Whom};
 /// Lists grow old and measures begin while the page is open, so the lists are read again after this time.
 const INDEX_MAX_AGE_S: u64 = 600;
 
+pub(crate) const NO_LIST: &str = "was taken for customers, and NOT searched as a list";
+
 #[derive(Debug, Deserialize)]
 pub(crate) struct Given {
     /// The files and folders, as they were dropped.
@@ -49,6 +51,7 @@ pub(crate) struct Desk {
     /// About the agreed list, for the report.
     warnings: Vec<String>,
     official: Vec<ListFile>,
+    customers: Vec<PathBuf>,
     index: Option<(Timestamp, Screening)>,
     progress: Progress,
 }
@@ -78,16 +81,22 @@ impl Desk {
     pub(crate) fn new(given: &Given, now: Timestamp, progress: Progress) -> Self {
         let mut overview = Overview::default();
         let mut files = Files(Vec::new());
+        let mut unusable = Vec::new();
         for path in &given.paths {
             progress(&format!("Reading {}", path.display()), None);
             let role = Role::of(path);
             let words = role.as_ref().map_or_else(|problem| format!("NOT CHECKED: {problem}"), Role::in_words);
             let has_customers = role == Ok(Role::Customers);
             overview.files.push(Recognised { words: one_line(&words), is_usable: role.is_ok(), has_customers });
-            files.0.extend(role.map(|role| (path.as_path(), role)));
+            match role {
+                Ok(role) => files.0.push((path, role)),
+                Err(problem) => unusable.push(Card::not_checked(format!("{}: {problem}", path.display()))),
+            }
         }
         let official = files.0.iter().flat_map(|(_, role)| role.official_lists()).collect();
-        let mut desk = Self { overview, agreed: None, warnings: Vec::new(), official, index: None, progress };
+        let customers = files.all(&[Role::Customers]).into_iter().map(Path::to_owned).collect();
+        let mut desk =
+            Self { overview, agreed: None, warnings: Vec::new(), official, customers, index: None, progress };
         if let Err(card) = desk.prove(&files, &given.compared, now) {
             desk.overview.verdicts.push(card);
             for dossier in files.all(&[Role::Dossier]) {
@@ -95,6 +104,8 @@ impl Desk {
                 desk.overview.verdicts.push(Card::not_checked(problem));
             }
         }
+        // They stand first, because a damaged dossier can be among them.
+        desk.overview.verdicts.splice(..0, unusable);
         // INVARIANT: nobody is cleared while a file that may be a list is left out.
         desk.overview.obstacle = if files.0.len() < given.paths.len() {
             Some("First remove the files that are not checked: one of them could be a list.")
@@ -148,7 +159,12 @@ impl Desk {
             None => (now, self.read_lists(now)?),
         };
         let (_, screening) = self.index.insert(index);
-        screening::screen(screening, whom, &self.warnings, now, self.progress)
+        let mut screened = screening::screen(screening, whom, &self.warnings, now, self.progress)?;
+        // A list in a spreadsheet cannot be told from customers.
+        let others = self.customers.iter().filter(|file| !matches!(whom, Whom::File(screened) if screened == *file));
+        let unused = |file: &PathBuf| one_line(&format!("{} {NO_LIST}", file.display()));
+        screened.card.warnings.extend(others.map(unused));
+        Ok(screened)
     }
 
     fn read_lists(&self, now: Timestamp) -> Result<Screening, String> {

@@ -44,7 +44,7 @@ impl Role {
             return of_folder(path);
         }
         if !fs::is_file(path) {
-            return Err("it has no files".to_owned());
+            return Err("the browser has passed on no files in it: add it with “Choose a folder”".to_owned());
         }
         ensure_size(path, FILE_MAX_BYTES)?;
         if let Some(role) = of_own_file(path).map_err(|error| format!("it cannot be read: {error}"))? {

@@ -7,7 +7,7 @@ use comity_core::testing::{Depth, Federation, History, member};
 use comity_core::{Timestamp, canonical};
 use tempfile::TempDir;
 
-use crate::desk::{Desk, Given};
+use crate::desk::{Desk, Given, NO_LIST};
 use crate::proofs::NO_MEMORY;
 use crate::screening::Whom;
 
@@ -105,4 +105,19 @@ fn a_file_that_could_be_a_list_is_never_left_out() {
         assert!(desk.overview.files[0].words.starts_with("NOT CHECKED"), "{name}");
         assert!(!screens(desk), "{name}");
     }
+}
+
+#[test]
+fn a_file_that_was_not_used_is_named_with_the_result() {
+    let home = files();
+    write(&home, "cut.zip", b"PK\x03\x04");
+    let verdicts = desk(&home, &["tuesday", "genesis", "cut.zip"]).overview.verdicts;
+    assert!(verdicts[0].heading.starts_with("NOT CHECKED") && verdicts[1].heading.starts_with("PROVEN"));
+
+    write(&home, "own-list.csv", "name\nAda Tern\n");
+    write(&home, "customers.csv", "name\nAda Tern\n");
+    let customers = Whom::File(home.path().join("customers.csv"));
+    let card = desk(&home, &[OFAC, "own-list.csv", "customers.csv"]).screen(&customers, Timestamp::MAX).card;
+    let unused = Vec::from_iter(card.warnings.iter().filter(|warning| warning.ends_with(NO_LIST)));
+    assert!(matches!(unused[..], [only] if only.contains("own-list.csv")), "{unused:?}");
 }

@@ -87,6 +87,15 @@ impl<'a> ProvenDossier<'a> {
                 [list::caveats(Path::new("the dossier's own proof"), &proof), vec![theft]].concat()
             }
         };
+        let is_later = |list: &Proven| {
+            list.root_at(signed.list().size.saturating_add(1)).is_some()
+                || list.list().fresh_as_of(now) > proof.fresh_as_of(now)
+        };
+        if !newer.is_none_or(is_later) {
+            let same = "the list is no newer than the dossier's own proof, so it shows nothing that has happened since";
+            caveats
+                .push(Caveat::new(same, Advice::Plain("fetch it from a member, and never take it from the dossier")));
+        }
         if entry_status == Some(EndStatus::Annulled) {
             let annulled = "the entry was ANNULLED since: a court decided so, or the wrong person was listed. Ask the \
                 ministry before you use this";

@@ -18,6 +18,7 @@ use crate::list;
 use crate::remark::{Advice, Refusal};
 
 const CONTENTS_MAX_BYTES: u64 = 16 * 1024 * 1024;
+const DESKTOP_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
 const UNPACK: Advice = Advice::Plain("unpack a copy of it, and check the dossier's own folder");
 
 pub struct Received<'a> {
@@ -123,7 +124,14 @@ pub fn ensure_intact(dir: &Path, report: &Report, consequence: &str) -> Result<(
         return Ok(());
     }
     let message = format!("{}: NOT INTACT: {}{consequence}", dir.display(), counted(report.problems.len(), "problem"));
-    let advice = Advice::Plain("keep the folder as it is, and ask its sender about these files");
+    let is_of_desktop = |problem: String| DESKTOP_FILES.iter().any(|name| problem.contains(name));
+    let advice = Advice::Plain(match report.problems.iter().map(|it| it.in_words()).any(is_of_desktop) {
+        true => {
+            "keep the folder as it is. Finder and Explorer add hidden files to a folder that they show, so check the \
+            original ZIP file or an unopened copy. Ask its sender about the other files"
+        }
+        false => "keep the folder as it is, and ask its sender about these files",
+    });
     Err(Refusal::Unproven { message, advice })
 }
 

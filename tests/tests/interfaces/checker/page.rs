@@ -1,7 +1,7 @@
 //! The checker, opened from the disk in a browser without a network, beside the command.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use comity_testkit::{Need, need, wait_until_blocking};
@@ -54,6 +54,18 @@ impl Page {
             self.browser.call("Input.dispatchDragEvent", event).unwrap();
         }
         self.wait_for("document.querySelector('#rows tr, .card') !== null");
+        files.iter().filter(|file| file.is_dir()).for_each(|folder| self.choose_folder(folder));
+    }
+
+    /// Chromium passes on no dropped folder, so the page asks for it again.
+    fn choose_folder(&mut self, folder: &Path) {
+        let asked_for = "document.getElementById('verdicts').textContent.split('Choose a folder').length";
+        let before = self.browser.find(asked_for).unwrap();
+        let input = json!({"expression": "document.getElementById('folder')"});
+        let input = self.browser.call("Runtime.evaluate", input).unwrap();
+        let chosen = json!({"objectId": input["result"]["objectId"], "files": [folder]});
+        self.browser.call("DOM.setFileInputFiles", chosen).unwrap();
+        self.wait_for(&format!("{asked_for} < {before}"));
     }
 
     fn wait_for(&mut self, condition: &str) {
