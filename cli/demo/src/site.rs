@@ -57,7 +57,8 @@ impl Site {
 
     /// Proves the published folder and screens a name, as a bank does.
     pub(crate) async fn screen(&self, name: &str) -> Result<BankResult, StepError> {
-        let screen = ["screen", &format!("--name={name}"), "--folder", &self.folder, "--genesis", &self.genesis, "-ojsonl"];
+        let screen =
+            ["screen", &format!("--name={name}"), "--folder", &self.folder, "--genesis", &self.genesis, "-ojsonl"];
         let answer = self.runner.run(&self.context, &screen).await;
         let Ok(customer) = serde_json::from_str::<Value>(&answer.out) else {
             let found = answer.exit.code();

@@ -54,9 +54,12 @@ impl<'a> Case<'a> {
     async fn now(all: &'a [Ministry<'a>; 4], site: &'a Site, proposal: &'a str) -> Result<Self, StepError> {
         let [france, _, canada, _] = all;
         let record = france.run(&["proposal", "show", proposal]).await?;
-        let ballot = match text(&record, "ballot") {
-            "" => None,
-            ballot => Some(canada.until(&["ballot", "show", ballot], |_| true).await?),
+        // The record does not name a ballot that has failed.
+        let newest_first = canada.run(&["ballot", "list", "--each"]).await?;
+        let ballot = rows(&newest_first, "ballots").iter().find(|ballot| text(ballot, "proposal") == proposal);
+        let ballot = match ballot {
+            Some(ballot) => Some(canada.run(&["ballot", "show", text(ballot, "id")]).await?),
+            None => None,
         };
         Ok(Self { all, site, proposal, shared_with: rows(&record, "shared_with").to_vec(), ballot })
     }
@@ -68,7 +71,9 @@ impl<'a> Case<'a> {
         let is_shared_with = |partner: &Ministry<'_>| self.shared_with.iter().any(|code| code == partner.code());
         Ok(match scene {
             Scene::Case => passed_if(is_tabled || !self.shared_with.is_empty(), at(scene, france.operator(), case)),
-            Scene::Approval if is_tabled || is_shared_with(germany) => passed_if(true, at(scene, france.approver(), case)),
+            Scene::Approval if is_tabled || is_shared_with(germany) => {
+                passed_if(true, at(scene, france.approver(), case))
+            }
             Scene::Approval => self.approval().await?,
             Scene::Germany if is_tabled => passed_if(true, at(scene, germany.operator(), case)),
             Scene::Germany if is_shared_with(germany) => {

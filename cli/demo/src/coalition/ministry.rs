@@ -121,4 +121,3 @@ impl<'a> Ministry<'a> {
         self.approved(&["ballot", "vote", ballot, choice, "--reason", reason, "--yes"]).await
     }
 }
-

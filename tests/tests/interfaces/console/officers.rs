@@ -163,7 +163,7 @@ fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: 
     for (to, count) in figures {
         let rows = visitor.get(&format!("{to}&save=csv")).text;
         let mut rows = rows.lines().map(|line| Vec::from_iter(line.split("\",\"")));
-        let column = rows.next().unwrap().iter().position(|name| *name == "How often").unwrap();
+        let column = rows.next().unwrap().iter().position(|name| *name == "Accesses in all").unwrap();
         assert_eq!(rows.map(|row| row[column].parse::<u64>().unwrap()).sum::<u64>(), count, "{to}");
     }
 

@@ -36,7 +36,7 @@ texts! { struct Words {
     tried: "Attempted action", "Action tentée";
     sees: "What was seen", "Ce qui a été vu";
     why: "Reason for refusal", "Motif du refus";
-    times: "How often", "Fréquence";
+    times: "Accesses in all", "Total des accès";
     first: "First", "Première fois";
     last: "Last", "Dernière fois";
     refused: "refused", "refusé";

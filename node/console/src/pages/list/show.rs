@@ -38,7 +38,7 @@ texts! { struct Words {
     own: "Actions on this entry", "Actions sur cette inscription";
     delist: "Propose delisting", "Proposer la radiation";
     amend: "Propose an amendment", "Proposer une modification";
-    attach: "Add a national measure", "Ajouter une mesure nationale";
+    attach: "Record a national measure", "Enregistrer une mesure nationale";
     request: "Register a delisting request", "Enregistrer une demande de radiation";
     keep: "Record a review", "Consigner un réexamen";
     end: "End a national measure", "Lever une mesure nationale";
