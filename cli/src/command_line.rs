@@ -13,8 +13,8 @@ use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, help, importing, intake, list, matching,
-    measure, member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
+    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, help, importing, intake, list,
+    matching, measure, member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
 const FIRST_STEPS: &str = "First steps:

@@ -1,5 +1,3 @@
-use std::collections::BTreeSet;
-
 use clap::CommandFactory as _;
 use comity_core::{RecordId, RecordKind};
 
@@ -120,28 +118,6 @@ async fn help_lists_the_nouns_and_the_exit_codes() {
     }
     assert!(said.out().contains("8 verification failed"));
     assert_eq!(said.err(), "");
-}
-
-#[test]
-fn the_verbs_are_those_that_the_documentation_names() {
-    let mut verbs = BTreeSet::new();
-    for noun in CommandLine::command().get_subcommands() {
-        // Each format that is read has a verb of its own.
-        let is_format = |verb: &&clap::Command| verb.get_name().parse::<comity_import::Format>().is_ok();
-        for verb in noun.get_subcommands().filter(|verb| !is_format(verb)) {
-            verbs.insert(format!("{} {}", noun.get_name(), verb.get_name()));
-        }
-    }
-    let page = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/commands.md")).unwrap();
-    let rows =
-        page.lines().skip_while(|line| !line.starts_with("## Records")).filter_map(|line| line.strip_prefix("| `"));
-    let named = rows.flat_map(|row| row.split(" | ").next().unwrap_or_default().split("`, `"));
-    let documented: BTreeSet<String> = named
-        .map(|command| command.trim_end_matches('`').split(' ').take(2).collect::<Vec<_>>().join(" "))
-        // Commands without a verb, and `import FORMAT`.
-        .filter(|command| command.contains(' ') && !command.contains("--") && !command.contains("FORMAT"))
-        .collect();
-    assert_eq!(verbs, documented);
 }
 
 #[tokio::test]

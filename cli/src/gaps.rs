@@ -112,8 +112,10 @@ pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Resu
             scope::exclude(record, reason, session).await
         }
         (None, Some(Apply::Drafts), Some(marking)) => drafting::singly(&filter, &marking, session).await,
-        (None, Some(Apply::Drafts), None) => Err(Failure::usage("--tier: a record without a marking is refused")
-            .next("comity gaps draft --tier official")),
+        (None, Some(Apply::Drafts), None) => {
+            Err(Failure::usage("--tier: a record without a marking is refused")
+                .next("comity gaps draft --tier official"))
+        }
         (None, None, Some(_)) => Err(Failure::usage("--tier is the marking of drafts: it goes with `gaps draft`")
             .next("comity gaps draft --tier official")),
         (None, None, None) => report::run(&filter, all, session).await,

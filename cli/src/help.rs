@@ -61,13 +61,33 @@ mod tests {
         assert_eq!(shown, all);
     }
 
+    /// A row for each command at or below this one that can be run.
+    fn rows(command: &Command, above: &str) -> String {
+        let name = format!("{above}{}", command.get_name());
+        let mut all = String::new();
+        if !command.is_subcommand_required_set() {
+            writeln!(all, "| `{name}` | {} |", command.get_about().unwrap()).unwrap();
+        }
+        all.extend(command.get_subcommands().filter(|it| !it.is_hide_set()).map(|it| rows(it, &format!("{name} "))));
+        all
+    }
+
+    #[test]
+    fn the_page_of_commands_has_every_command() {
+        let command = CommandLine::command();
+        let tables = GROUPS.map(|(title, names)| {
+            let rows = String::from_iter(names.iter().map(|name| rows(command.find_subcommand(name).unwrap(), "")));
+            format!("\n## {title}\n\n| command | what it does |\n|---|---|\n{rows}")
+        });
+        comity_testkit::assert_generated("commands.md", &tables.concat());
+    }
+
     #[test]
     fn only_the_long_help_has_the_global_options() {
         assert!(help("comity ballot vote -h").contains("--reason"));
         for option in CommandLine::command().get_arguments().filter_map(|option| option.get_long()) {
-            let option = format!("--{option} ");
-            assert!(!help("comity ballot vote -h").contains(&option), "{option}");
-            assert!(help("comity ballot vote --help").contains(&option), "{option}");
+            let is_in = |line| help(line).split_whitespace().any(|word| word.strip_prefix("--") == Some(option));
+            assert!(!is_in("comity ballot vote -h") && is_in("comity ballot vote --help"), "{option}");
         }
     }
 }

@@ -24,10 +24,24 @@ const TIMEOUT_DEFAULT_MS: u64 = 30_000;
 #[derive(Debug, Clone, Args)]
 pub(crate) struct GlobalOptions {
     /// Which node to call, and as whom: a name from the contexts file
-    #[arg(long, global = true, hide_short_help = true, env = "COMITY_CONTEXT", value_name = "NAME", help_heading = "Global options")]
+    #[arg(
+        long,
+        global = true,
+        hide_short_help = true,
+        env = "COMITY_CONTEXT",
+        value_name = "NAME",
+        help_heading = "Global options"
+    )]
     pub(crate) context: Option<String>,
     /// The contexts file [default: ~/.config/comity/contexts.toml]
-    #[arg(long, global = true, hide_short_help = true, env = "COMITY_CONFIG", value_name = "FILE", help_heading = "Global options")]
+    #[arg(
+        long,
+        global = true,
+        hide_short_help = true,
+        env = "COMITY_CONFIG",
+        value_name = "FILE",
+        help_heading = "Global options"
+    )]
     pub(crate) config: Option<PathBuf>,
     /// Where verified checkpoints and format versions are remembered [default: ~/.local/state/comity]
     #[arg(

@@ -164,7 +164,7 @@ impl Frame {
     pub(crate) fn of(shared: &Arc<Shared>, asked: &CheckedRequest, person: Option<&Person>) -> Self {
         let arrival = asked.session.as_ref().and_then(|session| session.arrival.clone());
         Self {
- arrival: arrival.filter(|arrival| arrival.person.as_ref() == person.map(|person| &person.id)),
+            arrival: arrival.filter(|arrival| arrival.person.as_ref() == person.map(|person| &person.id)),
             language: asked.language,
             shared: Arc::clone(shared),
             person: person.cloned(),

@@ -86,6 +86,8 @@ mod time_zone;
 mod tour;
 mod tour_bar;
 mod tour_stops;
+#[cfg(test)]
+mod troubleshooting_tests;
 mod unverified;
 mod visit;
 

@@ -55,4 +55,3 @@ pub fn all() -> impl Iterator<Item = &'static Page> {
 pub(crate) fn is_in_header(page: &Page, role: Role) -> bool {
     navigation::is_in_header(page, role)
 }
-

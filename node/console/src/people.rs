@@ -42,7 +42,8 @@ texts! { struct Words {
 } }
 
 /// The officials who are shown at once.
-const FIRST: [(&str, Role); 4] = [("FR", Role::Operator), ("FR", Role::Approver), ("FR", Role::Auditor), ("DE", Role::Operator)];
+const FIRST: [(&str, Role); 4] =
+    [("FR", Role::Operator), ("FR", Role::Approver), ("FR", Role::Auditor), ("DE", Role::Operator)];
 
 #[derive(Template)]
 #[template(path = "people.html")]

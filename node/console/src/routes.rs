@@ -13,13 +13,13 @@ use comity_core::Role;
 use crate::answer::{answer, missing};
 use crate::fields::is_own;
 use crate::frame::{Frame, SIGN_OUT, TOUR};
-use crate::tour_stops::Tour;
 use crate::guard::{CheckedRequest, LANGUAGE, ROLE};
 use crate::language::Language;
 use crate::notices::Notice;
 use crate::problem::Problem;
 use crate::secrets::FormOf;
 use crate::shared::Shared;
+use crate::tour_stops::Tour;
 use crate::visit::{REQUEST_ID, TOKEN};
 use crate::{branding, pages, people, tour};
 
@@ -34,7 +34,7 @@ pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
         .route(SIGN_OUT, post(leave))
         .route("/people", get(people::show).post(people::choose))
         .route(TOUR, get(tour::show).post(tour::go_on))
-.route(Tour::BANK, get(tour::bank))
+        .route(Tour::BANK, get(tour::bank))
 }
 
 /// For a node, where a certificate or a card signs people in.

@@ -101,7 +101,10 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
         sights: sights.collect(),
         links: [
             (words.site, site.clone()),
-            (words.attack, format!("{site}{}/incident/{}/index.html", asked.language.code(), attack::key(&tour.attack))),
+            (
+                words.attack,
+                format!("{site}{}/incident/{}/index.html", asked.language.code(), attack::key(&tour.attack)),
+            ),
             (words.commander, format!("{site}fr/entry/{}.html", tour.commander)),
         ],
     };
@@ -142,6 +145,7 @@ pub(crate) async fn bank(State(shared): State<Arc<Shared>>, Extension(asked): Ex
             (name, result.or(Some(BankResult::NotChecked)))
         }
     };
-    let page = BankPage { words, name, result, entries: format!("{}{}/entry", tour.public_site, asked.language.code()) };
+    let page =
+        BankPage { words, name, result, entries: format!("{}{}/entry", tour.public_site, asked.language.code()) };
     frame.plain_page(PageContent::new(words.bank, HighestMarking::default(), &page)).await
 }

@@ -4,138 +4,211 @@ use serde::Deserialize;
 
 crate::words! {
     /// A released reason never changes. The commands choose the next step by it, and the console its sentence.
+    ///
+    /// A comment here says what to do, if that sentence does not. `docs/troubleshooting.md` is made of both.
     #[derive(Deserialize)]
     pub enum Reason {
+        /// It has lost leaves that partners have seen: [declare the loss](recovery/declare-loss.md).
         AccessLogBehind = "ACCESS_LOG_BEHIND",
         AccessLogTampered = "ACCESS_LOG_TAMPERED",
+        /// Look at the disk or the database, and run `comity-node status` on the node's machine.
         AccessLogUnavailable = "ACCESS_LOG_UNAVAILABLE",
+        /// The node waits for its witnesses after a start. `comity node status` shows for which.
         AccessLogUnconfirmed = "ACCESS_LOG_UNCONFIRMED",
         AccessRecordTooLarge = "ACCESS_RECORD_TOO_LARGE",
+        /// Nothing is left to do.
         AlreadyAcknowledged = "ALREADY_ACKNOWLEDGED",
+        /// Nothing is left to do.
         AlreadyAnswered = "ALREADY_ANSWERED",
+        /// Its ballot is on the page of the case.
         AlreadyTabled = "ALREADY_TABLED",
         AlreadyVoted = "ALREADY_VOTED",
+        /// Read it again, and then decide.
         ApprovalChanged = "APPROVAL_CHANGED",
+        /// `comity approve show` has the result.
         ApprovalDecided = "APPROVAL_DECIDED",
         ApprovalExpired = "APPROVAL_EXPIRED",
         ApprovalIsASet = "APPROVAL_IS_A_SET",
+        /// `comity approve show` has the result.
         ApprovalUnderway = "APPROVAL_UNDERWAY",
         AuthorNotPinned = "AUTHOR_NOT_PINNED",
+        /// `comity ballot show` says how it stands.
         BallotClosed = "BALLOT_CLOSED",
+        /// The message names the limit. Stay below it.
         BoundReached = "BOUND_REACHED",
         CertificateLapsed = "CERTIFICATE_LAPSED",
         CommandIdSpent = "COMMAND_ID_SPENT",
         CommandUnknown = "COMMAND_UNKNOWN",
         ConsensusPutBack = "CONSENSUS_PUT_BACK",
+        /// See `comity match list --decided`. `--force` withdraws those decisions.
         Contradicts = "CONTRADICTS",
+        /// Use the certificate of a person.
         DraftsOnly = "DRAFTS_ONLY",
+        /// `comity list history` says why. A new listing needs a new proposal.
         EntryOffTheList = "ENTRY_OFF_THE_LIST",
         EnvelopeInvalid = "ENVELOPE_INVALID",
+        /// `comity ballot show` says how it stands.
         Extension = "EXTENSION",
+        /// Correct the fields that the message names.
         FieldInvalid = "FIELD_INVALID",
+        /// Check the file and its date. `--force` imports it all the same.
         HardlyFollows = "HARDLY_FOLLOWS",
         HeldBack = "HELD_BACK",
         HoldSpent = "HOLD_SPENT",
         IdTaken = "ID_TAKEN",
+        /// Use the certificate of a person.
         ImportsOnly = "IMPORTS_ONLY",
+        /// Wait until the other import has ended.
         ImportUnderWay = "IMPORT_UNDER_WAY",
+        /// The node's number is wrong: see [recovery](recovery/README.md).
         Incarnation = "INCARNATION",
         Internal = "INTERNAL",
+        /// A key is never used twice: make a new one.
         KeyInUse = "KEY_IN_USE",
+        /// See [sealed keys](sealed-keys.md).
         KeyIsSealed = "KEY_IS_SEALED",
         KeyNotHere = "KEY_NOT_HERE",
+        /// Give its fingerprint to your policy officer: see [pinned keys](pinned-keys.md).
         KeyNotPinned = "KEY_NOT_PINNED",
         KeyRevoked = "KEY_REVOKED",
+        /// An auditor whose key was pinned can confirm it now.
         KeyTooNew = "KEY_TOO_NEW",
         LeafArchived = "LEAF_ARCHIVED",
         LeavesArchived = "LEAVES_ARCHIVED",
         MeasureIdUsed = "MEASURE_ID_USED",
+        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
         MemberExpelled = "MEMBER_EXPELLED",
+        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
         MemberStanding = "MEMBER_STANDING",
+        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
         MemberSuspended = "MEMBER_SUSPENDED",
         MethodUnknown = "METHOD_UNKNOWN",
         NeverInProceedings = "NEVER_IN_PROCEEDINGS",
+        /// It does not serve yet. If that lasts, run `comity-node status` on its machine.
         NodeNotReady = "NODE_NOT_READY",
         NodeKeyNeeded = "NODE_KEY_NEEDED",
+        /// Ask an approver.
         NotApproved = "NOT_APPROVED",
         NothingAgreed = "NOTHING_AGREED",
+        /// `comity node status` shows its state.
         NothingLost = "NOTHING_LOST",
+        /// Withdraw it instead.
         NothingToRecall = "NOTHING_TO_RECALL",
         NothingToReplace = "NOTHING_TO_REPLACE",
+        /// Nothing is left to do.
         NothingToSign = "NOTHING_TO_SIGN",
         NoticeOver = "NOTICE_OVER",
+        /// Add a new entry that corrects the earlier one.
         NotAppended = "NOT_APPENDED",
         NotAListing = "NOT_A_LISTING",
+        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
         NotAMember = "NOT_A_MEMBER",
+        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
         NotAVoter = "NOT_A_VOTER",
+        /// Ask a colleague who has it, or your [policy officer](people.md).
         NotCleared = "NOT_CLEARED",
-        /// An approval has a provider's condition that the approver's client or clearance does not show.
+        /// An old client cannot show conditions either.
         ConditionsUnseen = "CONDITIONS_UNSEEN",
-        /// `PreviewErasure` says what prevents it.
+        /// `comity personal-data erase --dry-run` says the same.
         NotErasable = "NOT_ERASABLE",
+        /// Check the id. What is new may not have reached your node yet.
         NotFound = "NOT_FOUND",
+        /// `comity ballot show` names those that have.
         NotInElectorate = "NOT_IN_ELECTORATE",
+        /// `comity list history` says why. A new listing needs a new proposal.
         NotListed = "NOT_LISTED",
+        /// `comity policy explain` says what is missing.
         NotReleasable = "NOT_RELEASABLE",
+        /// An approver can refuse it.
         NotTheAuthor = "NOT_THE_AUTHOR",
+        /// Ask that state.
         NotTheOriginator = "NOT_THE_ORIGINATOR",
+        /// Ask that state.
         NotTheProposer = "NOT_THE_PROPOSER",
+        /// `comity node status` shows its state.
         NotWaiting = "NOT_WAITING",
         OwnRights = "OWN_RIGHTS",
+        /// Nothing is left to do.
         NoChange = "NO_CHANGE",
+        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
         NoElectorate = "NO_ELECTORATE",
+        /// `comity ballot show` says how it stands.
         NoHold = "NO_HOLD",
+        /// See `comity measure list`.
         NoMeasure = "NO_MEASURE",
+        /// Use the certificate of a person.
         ReadOnly = "READ_ONLY",
         StartAgain = "START_AGAIN",
         TextInUse = "TEXT_IN_USE",
+        /// Repeat it later: nothing is done twice. See [when many nodes are down](nodes-down.md).
         NoQuorum = "NO_QUORUM",
         NoSilence = "NO_SILENCE",
+        /// Check the id. What is new may not have reached your node yet.
         NoSuchBallot = "NO_SUCH_BALLOT",
+        /// Check the id. What is new may not have reached your node yet.
         NoSuchEntry = "NO_SUCH_ENTRY",
+        /// `comity member show` has those who are.
         NoSuchPerson = "NO_SUCH_PERSON",
         OldKeysRemain = "OLD_KEYS_REMAIN",
         OtherFederation = "OTHER_FEDERATION",
         PayloadInvalid = "PAYLOAD_INVALID",
+        /// Use the commands, with a key that is [enrolled](membership.md).
         PersonalSignatures = "PERSONAL_SIGNATURES",
         ProposerLeft = "PROPOSER_LEFT",
         PublicPartInvalid = "PUBLIC_PART_INVALID",
+        /// Use a member's [published list](publication.md).
         RecipientHoldsNoList = "RECIPIENT_HOLDS_NO_LIST",
         RecordRecalled = "RECORD_RECALLED",
+        /// Withdraw its ballot first, or copy it into a new draft.
         RecordState = "RECORD_STATE",
         RecordWithdrawn = "RECORD_WITHDRAWN",
         RequestIdReused = "REQUEST_ID_REUSED",
+        /// Wait, and look at the result.
         RequestUnderWay = "REQUEST_UNDER_WAY",
+        /// Use the certificate of [a role that may](commands.md#roles).
         RoleNotAllowed = "ROLE_NOT_ALLOWED",
         RulesTooNew = "RULES_TOO_NEW",
+        /// See [versions of the rules](upgrading.md#versions-of-the-rules).
         RulesTooOld = "RULES_TOO_OLD",
+        /// See [versions of the rules](upgrading.md#versions-of-the-rules).
         RulesVersion = "RULES_VERSION",
         SamePerson = "SAME_PERSON",
         SegmentsMissing = "SEGMENTS_MISSING",
+        /// Use the commands, with a key that is [enrolled](membership.md).
         SignatureInvalid = "SIGNATURE_INVALID",
+        /// Use the commands, with a key that is [enrolled](membership.md).
         SignatureMissing = "SIGNATURE_MISSING",
+        /// If the ballot is new, try again in a moment.
         TextMissing = "TEXT_MISSING",
+        /// Request the tabling again.
         TextReused = "TEXT_REUSED",
+        /// Try again shortly.
         TooBusy = "TOO_BUSY",
+        /// Wait for more of them: `comity node status` shows who answers.
         TooFewHeard = "TOO_FEW_HEARD",
+        /// Enrol another person first.
         TooFewPeople = "TOO_FEW_PEOPLE",
         TooMany = "TOO_MANY",
+        /// End another export or stream, or wait for it.
         TooManyExports = "TOO_MANY_EXPORTS",
         TooManyOpenBallots = "TOO_MANY_OPEN_BALLOTS",
         TooManyRequests = "TOO_MANY_REQUESTS",
-        /// A measure is to be ended because another replaces it, and that one is not attached.
         NotReplaced = "NOT_REPLACED",
-        /// The entry has another text than the one from which an amendment was drafted.
         AmendedSince = "AMENDED_SINCE",
-        /// Only one ballot at a time can be about an entry, a member or a rule.
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
+        /// End another export or stream, or wait for it.
         TooManyStreams = "TOO_MANY_STREAMS",
         TooManyWaiting = "TOO_MANY_WAITING",
+        /// End another export or stream, or wait for it.
         TooManyWatchers = "TOO_MANY_WATCHERS",
+        /// The call took too long: try again, or ask for less.
         TooSlow = "TOO_SLOW",
         TooSoon = "TOO_SOON",
+        /// The trust domain is another member's: choose another.
         TrustDomainTaken = "TRUST_DOMAIN_TAKEN",
+        /// Open it again, and repeat your change.
         VersionChanged = "VERSION_CHANGED",
+        /// Add that key to the file.
         WouldLockOut = "WOULD_LOCK_OUT",
     }
 }

@@ -9,6 +9,7 @@ mod history;
 mod say;
 mod snapshot;
 mod tries;
+mod warnings;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,6 +21,7 @@ pub use self::history::{Depth, History};
 pub use self::say::{Say, measure};
 pub use self::snapshot::Snapshot;
 pub use self::tries::{is_thorough, tries};
+pub use self::warnings::warnings;
 use crate::canonical::{self, Hex32};
 use crate::dsse::PublicKey;
 use crate::genesis::{Genesis, GenesisDocument, RosterMember};

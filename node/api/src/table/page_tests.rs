@@ -6,10 +6,6 @@ use std::path::PathBuf;
 
 use super::{Listener, RPCS, Recording, Rpc};
 
-/// The page is generated from this line on.
-const MADE: &str = "<!-- Made from node/core/src/rpc.rs and proto/: node/RECIPES.md says how. -->\n";
-/// If this variable is set, the test writes the page.
-const WRITE: &str = "COMITY_WRITE_PAGES";
 const ROLES_OF_PEOPLE: usize = 5;
 
 fn from_checkout(path: &str) -> PathBuf {
@@ -94,13 +90,5 @@ fn tables() -> String {
 
 #[test]
 fn the_page_of_calls_is_made_from_the_table() {
-    let path = from_checkout("docs/calls.md");
-    let page = std::fs::read_to_string(&path).unwrap();
-    let (before, written) = page.split_once(MADE).unwrap();
-    let made = tables();
-    if std::env::var_os(WRITE).is_some() {
-        std::fs::write(&path, format!("{before}{MADE}{made}")).unwrap();
-    } else {
-        assert!(written == made, "docs/calls.md differs from the table: run this test with {WRITE}=1 to write it");
-    }
+    comity_testkit::assert_generated("calls.md", &tables());
 }

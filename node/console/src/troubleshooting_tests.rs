@@ -1,0 +1,34 @@
+//! `docs/troubleshooting.md` is made of what the console and the commands say of each refusal and warning.
+
+use std::collections::BTreeSet;
+
+use comity_client::advice::next_step;
+use comity_core::code::Code as _;
+use comity_core::reason::Reason;
+use comity_core::testing::warnings;
+use comity_core::warning::Warning;
+
+use crate::language::Language;
+
+const REASONS: &str = include_str!("../../core/src/reason.rs");
+
+fn refusal(reason: Reason) -> String {
+    let before = REASONS.lines().take_while(|line| !line.contains(&format!("\"{reason}\""))).last().unwrap();
+    let comment = before.trim().strip_prefix("///").unwrap_or_default();
+    format!("| `{reason}` | {}{comment} |\n", Language::English.reason(reason))
+}
+
+fn warning(warning: &Warning) -> String {
+    let next = next_step(warning).map(|step| format!(". **Next:** {}", step.replace("  ", " "))).unwrap_or_default();
+    format!("| `{}` | {warning}{next} |\n", warning.code())
+}
+
+#[test]
+fn the_page_of_troubles_has_every_refusal_and_warning() {
+    let refusals = BTreeSet::from_iter(Reason::ALL.iter().copied().map(refusal));
+    let warnings = BTreeSet::from_iter(warnings("…").iter().map(warning));
+    let tables = [("Refusals", refusals), ("Warnings", warnings)].map(|(title, rows)| {
+        format!("\n## {title}\n\n| code | what it means, and what to do |\n|---|---|\n{}", String::from_iter(rows))
+    });
+    comity_testkit::assert_generated("troubleshooting.md", &tables.concat());
+}
