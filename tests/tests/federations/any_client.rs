@@ -17,10 +17,7 @@ fn page() -> String {
 
 /// The page's first code block in this language.
 fn block(language: &str) -> String {
-    block_in(&page(), language)
-}
-
-fn block_in(page: &str, language: &str) -> String {
+    let page = page();
     let (_, rest) = page.split_once(&format!("\n```{language}\n")).unwrap();
     rest.split_once("\n```\n").unwrap().0.to_owned() + "\n"
 }
@@ -35,7 +32,7 @@ impl Client {
     fn new(python: &Path, folder: PathBuf) -> Self {
         fs::create_dir(&folder).unwrap();
         std::os::unix::fs::symlink(concat!(env!("CARGO_MANIFEST_DIR"), "/../proto"), folder.join("proto")).unwrap();
-        fs::write(folder.join("client.py"), block("python")).unwrap();
+        fs::write(folder.join("client.py"), include_str!("../../../docs/examples/client.py")).unwrap();
         // As in an active virtual environment.
         let found = std::env::var_os("PATH").unwrap_or_default();
         let folders = python.parent().map(Path::to_owned).into_iter().chain(std::env::split_paths(&found));
@@ -157,8 +154,7 @@ async fn the_documented_mirror_follows_an_edit_a_restart_and_a_recall() {
     setup.ok("FR", Admin, &issue).await;
     let host = start_with_dns_names(&mut setup).await;
     let client = Client::new(Path::new(&python), setup.file_at("client"));
-    let source = block_in(page().split_once("## Follow the records").unwrap().1, "python");
-    fs::write(client.folder.join("mirror.py"), source).unwrap();
+    fs::write(client.folder.join("mirror.py"), include_str!("../../../docs/examples/mirror.py")).unwrap();
     let printed = setup.file_at("printed");
     let mut mirror = tokio::process::Command::new(python);
     mirror.args(["mirror.py", &format!("localhost:{}", host.operator.rsplit_once(':').unwrap().1)]);
