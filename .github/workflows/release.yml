@@ -21,6 +21,8 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: rustup toolchain install 1.96.0 --profile minimal --target wasm32-unknown-unknown
       - run: deploy/build-checker
+      - run: cargo install --locked mdbook@0.5.2 mdbook-mermaid@0.17.0
+      - run: deploy/build-book
       - run: deploy/build-deb
       - uses: actions/upload-artifact@v4
         with:
