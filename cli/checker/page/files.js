@@ -82,8 +82,13 @@ async function chosenItems(chosen) {
  * @returns {Item[]}
  */
 function withItems(present, added) {
-  const all = present.filter(({ path, files }) => files.length > 0 || added.every((item) => item.path !== path));
+  const all = [...present];
   for (const item of added) {
+    const empty = all.findIndex(({ path, files }) => path === item.path && files.length === 0);
+    if (empty >= 0) {
+      all[empty] = item;
+      continue;
+    }
     let prefix = "";
     for (let number = 2; all.some((other) => overlap(other.path, prefix + item.path)); number++) {
       prefix = `(${number})/`;
