@@ -176,6 +176,8 @@ struct GapView {
 
 /// The values of `-o json` never change, so they have the flag's former name, which is still accepted.
 fn with_released_flag<S: Serializer>(command: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    let draft = command.strip_prefix("comity gaps draft --gap ");
+    let command = draft.map_or_else(|| command.to_owned(), |rest| format!("comity gaps --apply drafts --gap {rest}"));
     serializer.serialize_str(&command.replace("--reason", "--because"))
 }
 
