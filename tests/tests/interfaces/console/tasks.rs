@@ -3,6 +3,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
+use std::time::Duration;
 
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Approver, Auditor, Operator, Policy};
@@ -129,6 +130,8 @@ async fn console_command_and_notification_have_the_same_tasks() {
     tasks(&setup, &visitor, ("DE", Approver), &[]).await;
     let log = setup.ok("DE", Auditor, &["audit", "log", "--record", recall]).await.to_string();
     assert_eq!(log.matches("printouts_destroyed").count(), 2, "{log}");
+    // The notifier looks once a second, and sends nothing when it finds that a task has ended.
+    tokio::time::sleep(Duration::from_secs(3)).await;
     run(&setup.ok("DE", Operator, &["tasks", "--ticked"]).await["tasks"][0]["tick_command"]);
     tasks(&setup, &visitor, german, &["destroy_printouts"]).await;
     notified(&setup, 6).await;
