@@ -2,7 +2,8 @@
 
 use smallvec::SmallVec;
 
-use crate::letters::Script;
+use crate::distance;
+use crate::letters::{Letters, Script};
 use crate::name::{Class, Name, Places, Term};
 use crate::syllables::Syllables;
 use crate::verdict::Reason;
@@ -69,7 +70,7 @@ const DOUBTFUL_SCORE: u8 = 89;
 const SAME_SYLLABLES_SCORE: u8 = DOUBTFUL_SCORE;
 /// Spellings with this score are one name, whatever their syllables: a French one, or that of a Korean in China.
 const SAME_SOUNDS_SCORE: u8 = 95;
-/// The highest score with another syllable. That can be a typing error, so a fitting date of birth still makes it a hit.
+/// The highest score with another syllable. That can be a misspelling, so a fitting date of birth still makes it a hit.
 const OTHER_SYLLABLE_SCORE: u8 = 75;
 
 /// So many names of this length sound alike that only their letters count.
@@ -158,6 +159,7 @@ impl<'a> Comparison<'a> {
             Syllables::Same => by_words.max(SAME_SYLLABLES_SCORE),
             Syllables::Unknown => by_words,
             Syllables::Different if by_words >= SAME_SOUNDS_SCORE || self.has_listed_letters() => by_words,
+            Syllables::Different if self.may_be_mistyped() => by_words.min(DOUBTFUL_SCORE),
             Syllables::Different => by_words.min(OTHER_SYLLABLE_SCORE),
         }
     }
@@ -171,6 +173,20 @@ impl<'a> Comparison<'a> {
     /// or move it.
     fn has_listed_letters(&self) -> bool {
         self.extra & self.asked.main == 0 && self.pairs.iter().all(|pair| pair.likeness == Likeness::Equal)
+    }
+
+    /// Whether one typing error is all that tells the names apart. It can happen to make another syllable.
+    fn may_be_mistyped(&self) -> bool {
+        let letters = |name: &Name, places| -> Letters {
+            name.words(places).flat_map(|term| term.word.letters.iter().copied()).collect()
+        };
+        let is_one_edit = |pair: &Pair| {
+            distance::one_edit(&letters(self.asked, pair.asked), &letters(self.listed, pair.listed)).is_some()
+        };
+        let mut unequal = self.main_pairs().filter(|pair| pair.likeness != Likeness::Equal);
+        (self.extra & self.asked.main) | (self.missing & self.listed.main) == 0
+            && unequal.next().is_some_and(is_one_edit)
+            && unequal.next().is_none()
     }
 
     /// Whether the syllables are the same, although the words are not alike enough.
