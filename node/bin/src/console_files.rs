@@ -1,12 +1,12 @@
 //! The files that `[console]` names.
 
-use std::path::PathBuf;
-
 use comity_console::{Emblem, read_emblem};
 use comity_core::MemberId;
 use comity_core::warning::Warning;
 use comity_identity::SharedTrust;
-use comity_identity::browser::{CardFileError, CardFiles, CardTrust, PortCertificate, PortCertificateError};
+use comity_identity::browser::{
+    CardFileError, CardFiles, CardListNumbers, CardTrust, PortCertificate, PortCertificateError,
+};
 use comity_identity::shared::Shared;
 use comity_system::now;
 
@@ -33,10 +33,6 @@ pub enum ConsoleFileError {
     Emblem(#[source] std::io::Error),
 }
 
-#[derive(Debug, thiserror::Error)]
-#[error("{}: this revocation list is older than the one in force: fetch it again before the node restarts", .0.display())]
-pub(crate) struct OlderCardList(PathBuf);
-
 impl ConsoleFiles {
     /// `None` without `[console]`.
     pub(crate) fn load(config: &Config) -> Result<Option<Self>, ConsoleFileError> {
@@ -44,7 +40,7 @@ impl ConsoleFiles {
         Ok(Some(Self {
             certificate: Shared::new(certificate(&settings)?),
             emblem: read_emblem(settings.emblem.as_deref()).map_err(ConsoleFileError::Emblem)?,
-            cards: (!settings.card_roots.is_empty()).then(|| Shared::new(cards(&settings, config.member))),
+            cards: (!settings.card_roots.is_empty()).then(|| Shared::new(current_cards(&settings, config))),
             settings,
         }))
     }
@@ -64,15 +60,18 @@ impl ConsoleFiles {
     }
 
     /// Returns what was read. [`Self::card_warning`] reports a wrong file.
-    pub(crate) fn reload_cards(&self, member: MemberId) -> Result<Option<String>, OlderCardList> {
+    pub(crate) fn reload_cards(&self, config: &Config) -> Result<Option<String>, CardFileError> {
         let Some(in_force) = &self.cards else { return Ok(None) };
-        let new = cards(&self.settings, member);
-        if let (Ok(new), Ok(old)) = (&new, &*in_force.load())
-            && let Some(path) = new.older_list_than(old)
-        {
-            return Err(OlderCardList(path.to_owned()));
+        let numbers = CardListNumbers::in_folder(&config.data_dir);
+        let new = cards(&self.settings, config.member);
+        if let Ok(new) = &new {
+            numbers.check(new)?;
         }
+        // A revocation must not wait for the disk.
         in_force.replace(new);
+        if let Ok(new) = &*in_force.load() {
+            numbers.remember(new)?;
+        }
         Ok(Some("the files of the smart cards".to_owned()))
     }
 
@@ -101,6 +100,12 @@ impl ConsoleFiles {
 
 fn certificate(settings: &Console) -> Result<PortCertificate, PortCertificateError> {
     PortCertificate::load(&settings.certificate, &settings.key, &settings.dns_names())
+}
+
+fn current_cards(settings: &Console, config: &Config) -> Result<CardTrust, CardFileError> {
+    let trust = cards(settings, config.member)?;
+    CardListNumbers::in_folder(&config.data_dir).check(&trust)?;
+    Ok(trust)
 }
 
 fn cards(settings: &Console, member: MemberId) -> Result<CardTrust, CardFileError> {

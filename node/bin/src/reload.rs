@@ -11,7 +11,7 @@ use comity_app::{Ends, Node, PolicyFilesError};
 use comity_consensus::RosterRefused;
 use comity_core::SpiffeId;
 use comity_core::warning::Warning;
-use comity_identity::browser::PortCertificateError;
+use comity_identity::browser::{CardFileError, PortCertificateError};
 use comity_identity::{
     ChainError, CredentialsError, DnsCredentials, SharedCredentials, SharedDnsCredentials, SharedTrust, with_causes,
 };
@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 use crate::bootstrap::Bootstrap;
 use crate::certificate_files;
 use crate::config::{Config, Console};
-use crate::console_files::{ConsoleFiles, OlderCardList};
+use crate::console_files::ConsoleFiles;
 use crate::start_error::StartError;
 
 /// How often the files are checked. A changed file is read when it was the same in two checks, because it may be half copied.
@@ -74,7 +74,7 @@ enum NotReloaded {
     #[error(transparent)]
     ConsoleCertificate(#[from] PortCertificateError),
     #[error(transparent)]
-    Cards(#[from] OlderCardList),
+    Cards(#[from] CardFileError),
     #[error(transparent)]
     File(#[from] StartError),
     #[error("{}: {source}", path.display())]
@@ -227,7 +227,7 @@ impl InForce {
 
     fn cards(&self) -> Result<Option<String>, NotReloaded> {
         let Some(console) = &self.console else { return Ok(None) };
-        Ok(console.reload_cards(self.config.member)?)
+        Ok(console.reload_cards(&self.config)?)
     }
 
     /// The certificate in force can be revoked, or become valid, while its file stays as it is.

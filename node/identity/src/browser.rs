@@ -2,6 +2,7 @@
 
 mod address;
 mod card_files;
+mod card_numbers;
 mod card_trust;
 mod fault;
 mod tls;
@@ -16,6 +17,7 @@ use webpki::KeyUsage;
 
 pub use self::address::{ConsoleAddress, InvalidConsoleAddress};
 pub use self::card_files::{CardFileError, CardFiles};
+pub use self::card_numbers::CardListNumbers;
 pub use self::card_trust::{CardAuthority, CardTrust};
 pub use self::fault::CertificateFault;
 pub use self::tls::{PortCertificate, PortCertificateError, port_config};

@@ -32,7 +32,7 @@ pub struct CardFileError {
 }
 
 #[derive(Debug, thiserror::Error)]
-enum Problem {
+pub(super) enum Problem {
     #[error("cannot be read ({0}): install it, so that the node's user can read it")]
     Unreadable(#[from] io::Error),
     #[error("larger than {FILE_MAX_MIB} MiB: take the list in DER, or its partitions")]
@@ -45,6 +45,16 @@ enum Problem {
     UnknownSigner,
     #[error(transparent)]
     List(#[from] InvalidCrl),
+    #[error(
+        "this revocation list is older than one that was in force: fetch it again. If its authority has restarted its \
+         numbers, delete {} and reload the node",
+        numbers.display()
+    )]
+    Older { numbers: PathBuf },
+    #[error("expected the numbers of revocation lists: delete this file, and fetch the lists again")]
+    NoNumbers,
+    #[error("cannot be written ({0}): the new lists are in force, but an older one would not be noticed")]
+    Unwritable(io::Error),
 }
 
 impl CardFiles<'_> {
@@ -70,7 +80,7 @@ impl CardFiles<'_> {
     }
 }
 
-fn at(path: &Path) -> impl FnOnce(Problem) -> CardFileError {
+pub(super) fn at(path: &Path) -> impl FnOnce(Problem) -> CardFileError {
     |problem| CardFileError { path: path.to_owned(), problem }
 }
 

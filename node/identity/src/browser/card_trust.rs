@@ -4,7 +4,7 @@
 //! gets its authority's roots or lists.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use comity_core::{Timestamp, sha256};
 use rustls_pki_types::CertificateDer;
@@ -85,12 +85,6 @@ impl CardTrust {
     /// When a list was due, if that has passed. It stays in force.
     pub fn overdue_since(&self, now: Timestamp) -> Option<Timestamp> {
         self.next_due.filter(|due| *due < now)
-    }
-
-    /// The file of a list that is older than the one in force, as a stale cache would deliver it.
-    pub fn older_list_than(&self, in_force: &Self) -> Option<&Path> {
-        let is_older = |id, number| in_force.lists.get(id).is_some_and(|(known, _)| number < known);
-        self.lists.iter().find_map(|(id, (number, path))| is_older(id, number).then_some(path.as_path()))
     }
 
     /// The roots, then the intermediates.

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::canonical::Hex32;
 use comity_core::testing::member;
-use comity_identity::browser::{CardFileError, CardFiles, CardTrust};
+use comity_identity::browser::{CardFileError, CardFiles, CardListNumbers, CardTrust};
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateRevocationListParams, CertifiedIssuer, DnType,
     ExtendedKeyUsagePurpose, IsCa, KeyIdMethod, KeyPair, KeyUsagePurpose, PublicKeyData as _, RevokedCertParams,
@@ -157,10 +157,23 @@ fn a_list_of_any_usual_size_revokes_what_its_own_signer_has_issued() {
     assert!(trust.overdue_since(comity_system::now()).is_some());
     let is_valid = |serial| trust.verify(&[own.card(serial).der()], comity_system::now()).is_ok();
     assert_eq!([6, 7, 109_999].map(is_valid), [true, false, false]);
+}
 
-    own.revoke(0..0, FUTURE);
-    let stale = own.load(&["issuing.cer"], &["issuing.crl"]).unwrap();
-    assert!(stale.older_list_than(&trust).is_some() && trust.older_list_than(&stale).is_none());
+#[test]
+fn an_older_list_is_refused_after_a_restart_and_after_a_time_without_that_list() {
+    let folder = tempfile::tempdir().unwrap();
+    let own = CardAuthority::new(folder.path());
+    let numbers = || CardListNumbers::in_folder(folder.path());
+    let older = own.load(&["issuing.cer"], &["issuing.crl"]).unwrap();
+    numbers().check(&older).unwrap();
+
+    own.revoke(7..8, FUTURE);
+    let newer = own.load(&["issuing.cer"], &["issuing.crl"]).unwrap();
+    numbers().remember(&newer).unwrap();
+    numbers().remember(&own.load(&[], &["root.crl"]).unwrap()).unwrap();
+    numbers().check(&newer).unwrap();
+    let error = numbers().check(&older).unwrap_err().to_string();
+    assert!(error.contains("issuing.crl: this revocation list is older"), "{error}");
 }
 
 #[test]
