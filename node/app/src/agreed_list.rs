@@ -307,7 +307,10 @@ impl AgreedList {
             .collect())
     }
 
-    fn entry_view(&self, entry: Entry, text: Vec<u8>) -> EntryView {
+    fn entry_view(&self, entry: Entry, mut text: Vec<u8>) -> EntryView {
+        if self.consensus.read(|list| list.is_without_text(&entry.id)) {
+            text.clear();
+        }
         let last = entry.history.last().copied().unwrap_or(entry.public_leaf);
         // INVARIANT: an entry is shown as agreed only if a cosigned checkpoint includes its latest change.
         let agreed = last < self.agreed_publications();

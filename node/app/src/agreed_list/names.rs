@@ -67,11 +67,8 @@ fn entries(list: &ListState) -> Vec<NamedEntry> {
     let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
     let mut merged: HashMap<&EntryId, Vec<Hex32>> = HashMap::new();
     for entry in all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. })) {
-        let mut last = &entry.id;
-        while let Some(EntryStatus::Merged { into, .. }) = list.entry(last).map(|it| &it.status) {
-            last = into;
-        }
-        merged.entry(last).or_default().push(entry.public_part);
+        let last = list.after_mergers(&entry.id).unwrap_or(entry);
+        merged.entry(&last.id).or_default().push(entry.public_part);
     }
     let named = all().map(|entry| NamedEntry {
         id: entry.id.clone(),

@@ -78,10 +78,14 @@ impl ListState {
     }
 
     /// Whether an annulment or a motion has erased an entry's last text. A node may not have deleted it yet.
+    ///
+    /// That also holds for an entry that was merged into such a one, although the proof needs its text.
     pub fn is_without_text(&self, id: &EntryId) -> bool {
         let has_erasure = |entry: &Entry| entry.history.iter().any(|leaf| self.erasure_at(*leaf).is_some());
-        let former = self.entries.get(id).filter(|entry| !entry.is_listed());
-        former.is_some_and(|entry| self.is_annulled(id) || has_erasure(entry) && self.entry_texts(id).are_all_erased())
+        let former = self.after_mergers(id).filter(|entry| !entry.is_listed());
+        former.is_some_and(|entry| {
+            self.is_annulled(id) || has_erasure(entry) && self.entry_texts(&entry.id).are_all_erased()
+        })
     }
 
     fn erasure_at(&self, leaf: u64) -> Option<(EntryId, u32)> {

@@ -307,13 +307,18 @@ impl ListState {
 
     /// Whether the entry was annulled, or one that it was merged into. Then its texts are erased.
     pub fn is_annulled(&self, id: &EntryId) -> bool {
-        let mut at = id;
-        // This ends: an entry is never merged into one that was merged into it.
-        while let Some(EntryStatus::Merged { into, .. }) = self.entries.get(at).map(|entry| &entry.status) {
-            at = into;
-        }
-        let status = self.entries.get(at).map(|entry| &entry.status);
+        let status = self.after_mergers(id).map(|entry| &entry.status);
         matches!(status, Some(EntryStatus::Delisted { ground, .. }) if ground.annuls())
+    }
+
+    /// The entry that stands for this one's subject today: itself, unless it was merged.
+    pub fn after_mergers(&self, id: &EntryId) -> Option<&Entry> {
+        let mut entry = self.entries.get(id)?;
+        // This ends: an entry is never merged into one that was merged into it.
+        while let EntryStatus::Merged { into, .. } = &entry.status {
+            entry = self.entries.get(into)?;
+        }
+        Some(entry)
     }
 
     /// Whether an entry was delisted, and not annulled.

@@ -45,6 +45,8 @@ texts! { struct Words {
     dossier: "Dossier for a prosecutor", "Dossier pour une autorité de poursuite";
     annul: "Propose an annulment", "Proposer l’annulation";
     erase_texts: "Propose to erase earlier texts", "Proposer l’effacement de textes antérieurs";
+    merged_without_text: "The text of this entry is not shown. See the entry into which it was merged.",
+        "Le texte de cette inscription n’est pas affiché. Voyez l’inscription avec laquelle elle a été fusionnée.";
     erased: "The text of this entry has been erased, or has not arrived. Its history says whether it was erased.",
         "Le texte de cette inscription a été effacé, ou n’est pas arrivé. Son historique indique s’il a été \
         effacé.";
@@ -78,6 +80,8 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
         let (history, changes) = history::read(visit, &entry.id).await?;
         let why_not = if is_annulled(entry) {
             words.no_text
+        } else if entry.public_part.is_none() && entry.merged_into.is_some() {
+            words.merged_without_text
         } else if entry.public_part.is_none() {
             words.erased
         } else {

@@ -119,7 +119,9 @@ fn a_last_text_goes_only_after_the_delisting_and_the_day_on_which_the_last_measu
     history.pass_time(days_after(history.state.list_time(), 3_000));
     let (texts, announced) = (history.state.entry_texts(&entry), ["2099".parse().ok()].into_iter());
     assert_eq!(texts.check_erasure(1, announced, history.state.list_time()), Err(Refusal::TextInUse));
+    assert!(!history.state.is_without_text(&merged));
     history.decide(de(), erase(&entry, 1));
+    assert!(history.state.is_without_text(&merged));
     assert_eq!(history.state.enactable(&erase(&merged, 1)), Err(Refusal::TextInUse));
     assert!(matches!(listed(3).0.state.enactable(&erase(&entry, 1)), Err(Refusal::RulesTooOld { .. })));
 }
