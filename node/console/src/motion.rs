@@ -42,7 +42,7 @@ texts! { struct Kinds {
     replace_keys: "Replace lost keys", "Remplacer des clés perdues";
     change_rule: "Change a decision rule", "Modifier une règle de décision";
     raise_version: "Raise the version of the rules", "Relever la version des règles";
-    erase_texts: "Erase earlier texts", "Effacer des textes antérieurs";
+    erase_texts: "Erase texts", "Effacer des textes";
     unknown: "A kind of ballot that this version does not know", "Type de scrutin inconnu de cette version";
     annul: "Annul a listing", "Annuler une inscription";
 } }
