@@ -114,7 +114,9 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
 /// Goes to the scene in the form. Without one, the tour ends.
 pub(crate) async fn go_on(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     let back = Redirect::to(TOUR).into_response();
-    let (Some(session), Some(form), Some(tour)) = (&asked.session, &asked.form, shared.tour.get()) else { return back };
+    let Some(session) = &asked.session else { return back };
+    let Some(form) = &asked.form else { return back };
+    let Some(tour) = shared.tour.get() else { return back };
     let sent = FormOf { session: &session.id, person: "", action: TOUR, request_id: form.get(REQUEST_ID) };
     if !shared.secrets.is_token(&sent, form.get(TOKEN)) {
         return back;
