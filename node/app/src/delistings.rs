@@ -76,8 +76,9 @@ pub enum DelistingOutcome {
 pub struct DelistingView {
     pub id: RecordId,
     pub marking: Marking,
+    /// After a merger, the entry that has stayed.
     pub entry: EntryId,
-    /// The proposal of that entry.
+    /// The proposal of the entry for which it was registered.
     proposal: RecordId,
     pub received: Date,
     pub due: Date,

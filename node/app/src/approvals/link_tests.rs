@@ -32,6 +32,11 @@ pub(crate) async fn adopt(node: &TestNode, asked: Asked) {
     }
 }
 
+pub(crate) async fn merge(node: &TestNode, entry: &EntryId, into: &EntryId) {
+    let motion = json!({ "merge": { "entry": entry, "into": into } }).to_string();
+    adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "One person.".into()).await.unwrap()).await;
+}
+
 /// Returns the newest entry.
 pub(crate) async fn table(node: &TestNode, id: RecordId, amends: Option<EntryId>) -> EntryId {
     adopt(node, node.ballots.ask_table(&operator(), id, None, amends).await.unwrap()).await;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::delisting::DelistingRequest;
 use comity_core::document::ReadBody;
-use comity_core::list::{Ballot, BallotState, ListState, Motion};
+use comity_core::list::{Ballot, BallotState, EntryId, ListState, Motion};
 use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
@@ -144,12 +144,14 @@ fn view_of(
     petitioner: String,
 ) -> Option<DelistingView> {
     let entry = list.entry(&request.entry).filter(|entry| entry.proposal == request.about)?;
-    let ballot = ballot_since(list, request);
+    // A merger answers nothing: the applicant is still listed, and the member that was asked still owes the answer.
+    let present = list.after_mergers(&entry.id)?;
+    let ballot = ballot_since(list, request, &present.id);
     let mut undelivered = None;
     let mut refused = None;
     let state = if ballot.is_some_and(|ballot| !matches!(ballot.state, BallotState::Rejected(_))) {
         DelistingState::Tabled
-    } else if !entry.is_listed() {
+    } else if !present.is_listed() {
         DelistingState::LeftList
     } else if let Some(&(reason, at)) = refusals.given.get(&(message.id, request.about)) {
         refused = Some(at);
@@ -164,7 +166,7 @@ fn view_of(
     Some(DelistingView {
         id: message.id,
         marking: request.marking.clone(),
-        entry: request.entry.clone(),
+        entry: present.id.clone(),
         proposal: request.about,
         received: request.received,
         due: request.due,
@@ -174,18 +176,18 @@ fn view_of(
         from: petitioner,
         state,
         ballot: ballot.map(|ballot| ballot.id),
-        has_left_list: !entry.is_listed(),
+        has_left_list: !present.is_listed(),
         undelivered,
         refused,
     })
 }
 
 /// The latest ballot on the entry's delisting that was tabled after the request, and not withdrawn.
-fn ballot_since<'a>(list: &'a ListState, request: &DelistingRequest) -> Option<&'a Ballot> {
+fn ballot_since<'a>(list: &'a ListState, request: &DelistingRequest, present: &EntryId) -> Option<&'a Ballot> {
     let asked = request.received.to_zoned_datetime(jiff::tz::TimeZone::UTC).ok()?.timestamp();
     let mut newest_first = list.ballots().rev().take_while(|ballot| ballot.tabled_at.to_jiff() >= asked);
     newest_first.find(|ballot| {
-        let delists_it = matches!(&ballot.motion, Motion::Delist { entry, .. } if *entry == request.entry);
+        let delists_it = matches!(&ballot.motion, Motion::Delist { entry, .. } if entry == present);
         delists_it && ballot.state != BallotState::Withdrawn
     })
 }

@@ -8,7 +8,7 @@ use comity_store::judgements::Judgement;
 use serde_json::json;
 
 use super::*;
-use crate::approvals::link_tests::table;
+use crate::approvals::link_tests::{merge, table};
 use crate::approvals::marking_tests::ask_set;
 use crate::approvals::view::Decided;
 use crate::ballots::undoing_tests::delist;
@@ -205,6 +205,23 @@ async fn a_measure_on_a_former_entry_is_a_task_until_it_is_kept_and_after_an_ann
     let (id, day) = ("Vek".parse().unwrap(), "2021".parse().unwrap());
     node.approve(node.ballots.ask_end_measure(&operator(), mistaken, id, day).await.unwrap()).await;
     assert!(tasks(&node, &colleague).await.is_empty());
+}
+
+#[tokio::test]
+async fn a_request_for_delisting_follows_a_merger() {
+    let node = TestNode::with_rules(3).await;
+    let goes = listed(&node, "Orlo", None).await;
+    let stays = listed(&node, "Vek", None).await;
+    let day = "2026-01-12".parse().unwrap();
+    let new =
+        NewDelistingRequest { entry: goes.clone(), received: day, due: day, note: String::new(), from: String::new() };
+    node.delistings.register_delisting(&operator(), new).await.unwrap();
+    merge(&node, &goes, &stays).await;
+
+    let request = node.delistings.delisting_requests(&operator()).await.unwrap().remove(0);
+    assert_eq!(request.entry, stays);
+    assert_eq!(keys(&node, &operator()).await, [format!("delisting/{}", request.id)]);
+    node.delistings.refuse_delisting(&operator(), request.id, "It stays.".into()).await.unwrap();
 }
 
 #[tokio::test]
