@@ -19,7 +19,7 @@ texts! { struct Words {
     entry_kept: "All other states voted against the motion.", "Tous les autres États ont voté contre la proposition.";
     nobody_agreed: "None of the other states that could be reached agreed.", "Aucun des autres États joignables n’a donné son accord.";
     withdrawn: "It was withdrawn by the state that tabled it.", "L’État qui avait déposé la proposition l’a retirée.";
-    moot: "The states agreed, but it could no longer be carried out: {}.", "Les États l’ont acceptée, mais elle ne pouvait plus être exécutée : {}.";
+    moot: "It could no longer be carried out: {}.", "La proposition ne pouvait plus être exécutée : {}.";
     already_adopted: "the proposal had already been adopted", "la proposition avait déjà été adoptée";
     not_listed: "the entry was no longer listed", "l’inscription ne figurait plus sur la liste";
     measure_in_force: "a state had attached a measure to the entry in the meantime", "un État avait entre-temps ajouté une mesure à l’inscription";
@@ -110,6 +110,12 @@ mod tests {
         let moot = |reason: &str| in_french(Some(BallotOutcome::Moot { reason: reason.to_owned().into() }));
         assert!(moot("ENTRY_OFF_THE_LIST").ends_with("l’inscription ne figurait plus sur la liste."));
         assert!(moot("NEWER_REASON").ends_with("les règles ne le permettaient plus."));
+    }
+
+    #[test]
+    fn a_moot_ballot_claims_no_agreement_since_it_can_end_without_a_vote() {
+        let said = sentence(Language::English, &BallotOutcome::Moot { reason: MootReason::NotListed });
+        assert_eq!(said, "It could no longer be carried out: the entry was no longer listed.");
     }
 
     #[test]
