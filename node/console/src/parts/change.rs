@@ -9,8 +9,8 @@ use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     field: "Field", "Champ";
-    before: "Current text", "Texte actuel";
-    after: "Proposed text", "Texte proposé";
+    before: "Before", "Avant";
+    after: "After", "Après";
     all: "The whole text", "Tout le texte";
     nothing: "nothing", "rien";
     same: "No change: the two texts are identical.", "Aucune modification : les deux textes sont identiques.";

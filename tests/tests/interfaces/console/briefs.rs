@@ -30,7 +30,8 @@ async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
             vote.as_str(),
             &["QASRELI", "Not yet voted (3): Canada, France, Germany", "Shortened", "Abstain", "signature"][..],
         ),
-        (&silence, &["New in the entry", "Hold placed (1): Germany", "We need time.", "Next deadline", "Object"]),
+        ("/ballots/agenda", &["The entry will no longer say: Statement of case"]),
+        (&silence, &["The entry will say", "Hold placed (1): Germany", "We need time.", "Next deadline", "Object"]),
         (
             "/ballots/agenda",
             &["QASRELI", "DOE, Ada", "He signed", "Silence procedure", "Hold placed (1): Germany", "Abstain"],

@@ -34,7 +34,8 @@ texts! { struct Words {
     why: "Why", "Pourquoi";
     cut: "Shortened: the ballot has the whole text.", "Texte abrégé : le scrutin contient le texte intégral.";
     no_text: "The text is not available.", "Le texte n’est pas disponible.";
-    additions: "New in the entry", "Nouveau dans l’inscription";
+    goes: "The entry will no longer say", "L’inscription n’indiquera plus";
+    comes: "The entry will say", "L’inscription indiquera";
     sought: "Measures sought", "Mesures demandées";
     proposer: "Tabled by", "Déposé par";
     rule: "Decision rule", "Règle de décision";
@@ -87,7 +88,7 @@ struct AgendaItem {
     title: Cell,
     who: String,
     why: String,
-    /// What an amendment adds, and what silence does.
+    /// What an amendment changes, and what silence does.
     notes: Vec<String>,
     /// The proposer, the positions and the deadline.
     standing: Vec<String>,
@@ -107,7 +108,8 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
         sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
     }
     let sought = (!sought.is_empty()).then(|| Excerpt::of(&sought.join(", "), WHY_CHARS).text);
-    let additions = additions(language, &ballot, &tabled, &texts, 2 * WHY_CHARS);
+    let [goes, comes] = amendment(language, &ballot, &tabled, &texts);
+    let has_both_rows = goes.is_some() && comes.is_some();
     let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
     let text = text_of_subject(&tabled, &texts);
     let mut attacks = Vec::from_iter(text.iter().flat_map(|text| &text.incidents));
@@ -118,7 +120,8 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let after = [
         Fact::several(words.attacks, first_few(language, attacks.map(|attack| incident_cell(language, &attack)))),
         Fact::several(words.events, first_few(language, events.map(|event| event_cell(language, event)))),
-        Fact::several(words.additions, additions),
+        Fact::several(words.goes, goes),
+        Fact::several(words.comes, comes),
         Fact::several(words.sought, sought),
         Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule(language, &ballot))),
@@ -141,7 +144,8 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let shared = super::words::Words::of(language);
     let above = [(shared.title, "/ballots".to_owned()), (&title, address(&ballot))];
     let breadcrumbs = above.map(|(text, to)| (text.to_owned(), to)).into();
-    Ok(PageContent::new(title, marking, &Brief { words, facts, is_dense: room < 2 * WHY_CHARS, answers })?
+    let is_dense = has_both_rows || room < 2 * WHY_CHARS;
+    Ok(PageContent::new(title, marking, &Brief { words, facts, is_dense, answers })?
         .caption(format!("{} – {}", shared.brief, as_of(language)))
         .cautions(cautions)
         .status(position::status(language, &ballot))
@@ -159,8 +163,8 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
         let labelled = |label, text: &str| fill(words.labelled, &[label, text]);
         let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
         let deadline = labelled(words.deadline, &deadline(visit, ballot));
-        let additions =
-            additions(language, ballot, &tabled, &texts, WHY_CHARS).map(|it| labelled(words.additions, &it));
+        let changes = [words.goes, words.comes].into_iter().zip(amendment(language, ballot, &tabled, &texts));
+        let changes = changes.filter_map(|(label, text)| Some(labelled(label, &text?)));
         // Unlike a vote, these can end without any answer.
         let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
             .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")))
@@ -170,7 +174,7 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
             title: Cell::link(title(language, ballot, &tabled), format!("{}/brief", address(ballot))),
             who: who(language, &tabled, &texts),
             why: why(language, &tabled, WHY_CHARS).text,
-            notes: translated.into_iter().chain(additions).chain(silence).collect(),
+            notes: translated.into_iter().chain(changes).chain(silence).collect(),
             standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
             answers: answers(visit, ballot),
         });
@@ -212,11 +216,13 @@ fn who(language: Language, tabled: &Tabled, texts: &Texts) -> String {
     language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), gist::who(language, it))).collect())
 }
 
-/// What an open amendment adds to its entry, if anything.
-fn additions(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts, max_chars: usize) -> Option<String> {
-    let (Motion::Amend { entry, .. }, TabledText::Subject(new)) = (tabled.motion(), tabled.text()) else { return None };
-    let additions = Case::additions(language, texts.get(entry).filter(|_| ballot.is_open())?, new);
-    (!additions.is_empty()).then(|| Excerpt::of(&additions.join(" · "), max_chars).text)
+/// What an open amendment takes from its entry, and what it puts there. A changed value is in both.
+fn amendment(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> [Option<String>; 2] {
+    let old = tabled.motion().entry().and_then(|entry| texts.get(entry)).filter(|_| ballot.is_open());
+    let Some(old) = old else { return [None, None] };
+    let TabledText::Subject(new) = tabled.text() else { return [None, None] };
+    [Case::additions(language, new, old), Case::additions(language, old, new)]
+        .map(|pieces| (!pieces.is_empty()).then(|| Excerpt::of(&pieces.join(" · "), WHY_CHARS).text))
 }
 
 /// The tabled text, or else that of the entry.
