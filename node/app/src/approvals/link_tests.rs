@@ -111,6 +111,30 @@ async fn entries_that_name_an_annulled_subject_wait_until_they_are_amended_or_re
 }
 
 #[tokio::test]
+async fn an_annulment_names_the_other_entries_of_its_subject() {
+    let node = TestNode::with_rules(4).await;
+    let list = async |name| table(&node, draft(&node, name, "The case.", json!([])).await, None).await;
+    let ask = async |entry: &EntryId, ground: &str| {
+        let motion = json!({ "delist": { "entry": entry, "ground": ground } }).to_string();
+        node.ballots.ask_motion(&operator(), motion.as_bytes(), "Why.".into()).await.unwrap()
+    };
+    let former = list("Anna Orlo").await;
+    adopt(&node, ask(&former, "death").await).await;
+    let relisted = list("ORLO, Anna").await;
+    let merged = list("Milo Vek").await;
+    merge(&node, &merged, &relisted).await;
+    list("Tarek").await;
+
+    let cautions = async |entry: &EntryId| {
+        let asked = ask(entry, "mistaken_identity").await;
+        node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
+    };
+    assert_eq!(cautions(&former).await, [Attention::OtherEntries { entries: vec![relisted.clone()] }]);
+    let both = [Attention::AnnulsMerged { entries: vec![merged] }, Attention::OtherEntries { entries: vec![former] }];
+    assert_eq!(cautions(&relisted).await, both);
+}
+
+#[tokio::test]
 async fn an_erased_last_text_is_neither_shown_nor_missed_and_its_approver_learns_where_the_name_stays() {
     let (node, author) = (TestNode::with_rules(4).await, operator());
     let ask = async |motion: Value| {

@@ -73,17 +73,29 @@ impl Ballots {
         if let Motion::EraseTexts { entry, count } = motion
             && *count as usize > self.consensus.read(|list| list.entry_texts(entry).superseded())
         {
-            let merged = self.consensus.read(|list| origins(list, entry).0).into_iter().filter(|id| id != entry);
-            let entries = Vec::from_iter(merged.chain(self.entries_that_name(entry).await?));
+            let entries = [self.merged_into(entry), self.entries_that_name(entry).await?].concat();
             found.extend((!entries.is_empty()).then_some(Attention::NameStays { entries }));
+            found.extend(self.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, false).await?);
         }
         if let Motion::Delist { entry, ground } = motion
             && ground.annuls()
         {
+            let entries = self.merged_into(entry);
+            found.extend((!entries.is_empty()).then_some(Attention::AnnulsMerged { entries }));
+            found.extend(self.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, true).await?);
         }
         Ok(found)
+    }
+
+    fn merged_into(&self, entry: &EntryId) -> Vec<EntryId> {
+        self.consensus.read(|list| origins(list, entry).0).into_iter().filter(|id| id != entry).collect()
+    }
+
+    async fn other_entries(&self, entry: &EntryId) -> Result<Option<Attention>, AppError> {
+        let entries = self.records.other_entries(entry, record("subject", entry.to_string())?).await?;
+        Ok((!entries.is_empty()).then_some(Attention::OtherEntries { entries }))
     }
 
     /// The cautions of each command, in the same order.

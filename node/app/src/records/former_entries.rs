@@ -51,6 +51,23 @@ impl Records {
         }))
     }
 
+    /// The other entries, listed or delisted, that seem to be about the subject of this one. It is compared as the record
+    /// `stand_in` of another list, because two records of one list count as different subjects.
+    pub(crate) async fn other_entries(
+        &self,
+        entry: &EntryId,
+        stand_in: SourceRecord,
+    ) -> Result<Vec<EntryId>, AppError> {
+        let names = self.agreed_list.names().await?;
+        let own_record = SourceRecord::of_entry(entry);
+        let all = names.profiles().chain(&names.delisted).cloned();
+        let (own, others): (Vec<_>, Vec<_>) = all.partition(|profile| *profile.record() == own_record);
+        let Some(subject) = own.first().map(|own| own.as_record(stand_in)) else { return Ok(Vec::new()) };
+        let found = tokio::task::spawn_blocking(move || same_subjects(others, &[vec![subject]], &[])).await;
+        let found = found.map_err(|error| InternalError::Stopped(error.to_string()))?;
+        Ok(found.into_iter().flatten().collect())
+    }
+
     /// The proposals of annulled entries that a person may know of, each with its entry.
     pub(crate) async fn annulled_proposals(&self, person: &SpiffeId) -> Result<Vec<(RecordId, EntryId)>, AppError> {
         let mut known = Vec::new();

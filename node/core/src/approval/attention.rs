@@ -181,6 +181,13 @@ crate::code::codes! {
             Vec::from_iter(.entries.iter().map(EntryId::to_string)).join(", ")
         )]
         NameStays = "NAME_STAYS" { entries: Vec<EntryId> },
+        #[error(
+            "these entries seem to be about the same subject, and each needs a motion of its own: {}",
+            listed(.entries)
+        )]
+        OtherEntries = "OTHER_ENTRIES" { entries: Vec<EntryId> },
+        #[error("these entries were merged into it, and are annulled and erased with it: {}", listed(.entries))]
+        AnnulsMerged = "ANNULS_MERGED" { entries: Vec<EntryId> },
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
             "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \

@@ -92,6 +92,10 @@ texts! { struct Words {
     erases: "A published text is erased permanently", "Un texte publié est effacé définitivement";
     erased_text: "Read text no. {}. What the entry loses: {}", "Lire le texte nº {}. Ce que l’inscription perd : {}";
     name_stays: "The name stays published in other entries", "Le nom reste publié dans d’autres inscriptions";
+    other_entries: "Other entries seem to be about the same subject, and each needs a motion of its own",
+        "D’autres inscriptions semblent viser la même personne ou entité, et chacune exige sa propre proposition";
+    annuls_merged: "The entries that were merged into it are annulled and erased, too",
+        "Les inscriptions fusionnées avec elle sont également annulées et effacées";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -198,6 +202,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::ReadersMustUpgrade { .. }) => words.readers,
         Some(Attention::ErasesText { .. }) => words.erases,
         Some(Attention::NameStays { .. }) => words.name_stays,
+        Some(Attention::OtherEntries { .. }) => words.other_entries,
+        Some(Attention::AnnulsMerged { .. }) => words.annuls_merged,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -266,9 +272,12 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             Cell::link(text, format!("/ballots/{ballot}"))
         }
         Some(Attention::NameInWording { cases }) => parts(cases).into(),
-        Some(Attention::NameStays { entries } | Attention::NamesOthers { entries }) => {
-            parts(&Vec::from_iter(entries.iter().map(EntryId::to_string))).into()
-        }
+        Some(
+            Attention::NameStays { entries }
+            | Attention::NamesOthers { entries }
+            | Attention::OtherEntries { entries }
+            | Attention::AnnulsMerged { entries },
+        ) => parts(&Vec::from_iter(entries.iter().map(EntryId::to_string))).into(),
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {
             Cell::link(record.to_string(), format!("/evidence/{record}"))

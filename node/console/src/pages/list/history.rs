@@ -23,7 +23,7 @@ texts! { struct Words {
     listed: "Listed", "Inscription";
     amended: "Amended", "Modification";
     delisted: "Delisted: {}", "Radiation : {}";
-    merged: "Merged with another entry: {}", "Fusion avec une autre inscription : {}";
+    merged: "{} merged into {}", "Fusion de {} avec {}";
     measure_attached: "Measure added: {} ({})", "Ajout d’une mesure : {} ({})";
     reviewed: "Reviewed and maintained", "Réexamen et maintien";
     federation: "Change to the members or the rules", "Changement des membres ou des règles";
@@ -66,7 +66,7 @@ fn event(language: Language, event: &PublishedEvent) -> Cell {
         PublishedEvent::Listed { .. } => words.listed.to_owned(),
         PublishedEvent::Amended { .. } => words.amended.to_owned(),
         PublishedEvent::Delisted { ground, .. } => fill(words.delisted, &[&language.term("ground", ground.as_str())]),
-        PublishedEvent::Merged { into, .. } => fill(words.merged, &[&into.to_string()]),
+        PublishedEvent::Merged { entry, into } => fill(words.merged, &[&entry.to_string(), &into.to_string()]),
         PublishedEvent::MeasureAttached { measure, .. } => {
             let imposes = measure.imposes.iter().map(|code| language.term("imposes", code.as_str()));
             fill(words.measure_attached, &[&imposes.collect::<Vec<_>>().join(", "), &measure.legal_act])
