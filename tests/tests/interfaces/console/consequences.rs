@@ -111,8 +111,10 @@ async fn each_answer_does_what_its_page_said() {
     // The silence procedure.
     let entry = setup.listed("FR", &["FR", "DE"], "VELDRANE, Ivo").await;
     let other = listed_after_a_second_reading(&setup, &visitor).await;
-    let merger = setup.moved("FR", &["list", "merge", &other, "--into", &entry, "--statement", "One man."]).await;
     visitor.act_as("de-operator-desk-1");
+    shown(&visitor, &format!("/list/{entry}/merge?name={other}"), &format!("merge?with={other}")).await;
+    shown(&visitor, &format!("/list/{entry}/merge?name={entry}"), "No other listed entry").await;
+    let merger = setup.moved("FR", &["list", "merge", &other, "--into", &entry, "--statement", "One man."]).await;
     shown(&visitor, &format!("/ballots/{merger}"), "the motion lapses, as too few states").await;
     answer(&setup, &visitor, &merger, "hold", &["The hold of Germany lasts until"]).await;
     setup.ballot("DE", &merger, |ballot| ballot["silence"]["complete_time"].is_null()).await;

@@ -1,16 +1,18 @@
 //! Proposes to merge two entries about one subject.
 
 use askama::Template;
+use comity_core::Role;
 use comity_core::list::{EntryId, Motion};
 use comity_core::subject::SourceRecord;
 
 use super::delist::table_motion;
-use super::entry::{breadcrumbs, entry_of};
+use super::entry::{breadcrumbs, entry_of, name};
+use crate::entry_search;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::approvals::attention::ballot_in_the_way;
 use crate::pages::list_work::pair_address;
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
@@ -30,6 +32,11 @@ texts! { struct Words {
         undone.",
         "tous les États reçoivent la proposition dès son approbation par un collègue. Une fusion adoptée est \
         définitive.";
+    find: "Propose to merge {} with another entry", "Proposer la fusion de {} avec une autre inscription";
+    other: "The other entry", "L’autre inscription";
+    other_hint: "Its name or number", "Son nom ou son numéro";
+    no_other: "No other listed entry has that name or number.",
+        "Aucune autre inscription en vigueur ne porte ce nom ou ce numéro.";
     send: "Request approval", "Demander l’approbation";
 } }
 
@@ -42,6 +49,33 @@ struct Merge {
     ask: CompleteForm,
 }
 
+#[derive(Template)]
+#[template(path = "list/merge_with.html")]
+struct MergeWith {
+    words: &'static Words,
+    search: Search,
+    found: Vec<Cell>,
+}
+
+/// Asks for the other entry.
+async fn find_other(visit: &Visit) -> Result<PageContent, Problem> {
+    let words = Words::of(visit.language);
+    let entry = entry_of(visit).await?;
+    let path = format!("/list/{}/merge", entry.id);
+    let typed = visit.asked(Search::NAME);
+    let mut found = Vec::new();
+    if !typed.is_empty() {
+        let (others, _) = entry_search::page(visit, typed, false, entry_search::CHOICES_MAX, "").await?;
+        for other in others.iter().filter(|other| other.is_listed() && other.id != entry.id) {
+            found.push(Cell::link(name(other), format!("{path}?with={}", other.id)).note(other.id.to_string()));
+        }
+    }
+    let search = Search::new(visit.language, &path, typed, words.other, words.other_hint);
+    let title = fill(words.find, &[&entry.id.to_string()]);
+    let page = PageContent::new(title, HighestMarking::default(), &MergeWith { words, search, found })?;
+    Ok(page.breadcrumbs(breadcrumbs(visit.language, &entry)))
+}
+
 /// The two entries, the older one first.
 fn entries(visit: &Visit) -> Result<[EntryId; 2], Problem> {
     let mut entries = [visit.parsed_id("id")?, visit.carried("with").parse().map_err(|_| Problem::Missing)?];
@@ -50,6 +84,12 @@ fn entries(visit: &Visit) -> Result<[EntryId; 2], Problem> {
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    if visit.carried("with").is_empty() {
+        return find_other(visit).await;
+    }
     let (language, words, entries) = (visit.language, Words::of(visit.language), entries(visit)?);
     let (entry, [a, b]) = (entry_of(visit).await?, entries.each_ref().map(SourceRecord::of_entry));
     let compared = SideBySide::read(visit, [&a, &b]).await?;

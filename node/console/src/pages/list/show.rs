@@ -43,6 +43,7 @@ texts! { struct Words {
     keep: "Record a review", "Consigner un réexamen";
     end: "End a national measure", "Lever une mesure nationale";
     dossier: "Dossier for a prosecutor", "Dossier pour une autorité de poursuite";
+    merge: "Propose a merger", "Proposer une fusion";
     annul: "Propose an annulment", "Proposer l’annulation";
     erase_texts: "Propose to erase earlier texts", "Proposer l’effacement de textes antérieurs";
     merged_without_text: "The text of this entry is not shown. See the entry into which it was merged.",
@@ -128,6 +129,7 @@ fn actions(visit: &Visit, entry: &Entry, was_amended: bool) -> Vec<Cell> {
         (has_measure, Cell::destructive(words.end, format!("/list/{id}/end"))),
         (is_listed, Cell::link(words.keep, format!("/list/{id}/review"))),
         (is_listed, Cell::link(words.amend, format!("/proposals/new?entry={id}"))),
+        (is_listed, Cell::link(words.merge, format!("/list/{id}/merge"))),
         (is_listed, Cell::destructive(words.delist, format!("/list/{id}/delist"))),
         (!is_listed && takes_evidence, Cell::destructive(words.annul, format!("/list/{id}/delist"))),
         (has_erasable, Cell::destructive(words.erase_texts, format!("/list/{id}/erase-texts"))),
