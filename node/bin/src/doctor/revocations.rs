@@ -26,16 +26,8 @@ impl FolderLists {
         let beside =
             std::path::absolute(&config.keys.decision).ok().and_then(|key| Some(key.parent()?.parent()?.to_owned()));
         let keys = named.map(Path::to_owned).or(configured).or(beside.filter(|keys| keys.join(&code).is_dir()))?;
-        let read = |own: PathBuf| {
-            own.metadata()?;
-            let mut lists = Vec::new();
-            for path in folder::files(&own)? {
-                let list = RevocationList::with_own_root(&folder::bytes_of(&path)?, config.member);
-                lists.push((path, list.map_err(io::Error::other)?));
-            }
-            Ok(lists)
-        };
-        Some(Self { lists: read(keys.join(&code)), keys })
+        let own = keys.join(&code);
+        Some(Self { lists: own.metadata().and_then(|_| folder::beside_keys(&own, config.member)), keys })
     }
 
     pub(super) fn check(&self, installation: &Installation<'_>, materials: &Materials) -> Finding {

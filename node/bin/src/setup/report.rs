@@ -28,6 +28,14 @@ pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
     ]);
 }
 
+pub(super) fn warn_of_missing_revocations(keys: &Path) {
+    let _ = writeln!(
+        std::io::stderr(),
+        "warning: the node may accept certificates that {} has revoked: run  comity-node doctor  while that is mounted",
+        keys.display()
+    );
+}
+
 /// If the removable disk is not mounted, the keys are written below its mount point, and would be lost or stolen with the machine.
 pub(super) fn warn_of_keys_on_own_disk(layout: &Layout, keys: &Path) {
     let disk = |path: &Path| path.metadata().ok().map(|found| found.dev());

@@ -28,6 +28,34 @@ pub fn of_member(data_dir: &Path, member: MemberId) -> io::Result<Vec<Revocation
     files(&data_dir.join(NAME))?.into_iter().filter(|path| member_of(path) == Some(member)).map(read).collect()
 }
 
+/// The lists that a member has signed, each with its file in the member's part of the keys folder.
+///
+/// # Errors
+/// One cannot be read.
+pub fn beside_keys(keys: &Path, member: MemberId) -> io::Result<Vec<(PathBuf, RevocationList)>> {
+    let mut lists = Vec::new();
+    for path in files(keys)? {
+        let list = RevocationList::with_own_root(&bytes_of(&path)?, member);
+        lists.push((path, list.map_err(io::Error::other)?));
+    }
+    Ok(lists)
+}
+
+/// Gives a list to a stopped node, unless that would end a revocation. Returns whether the node now has all of its
+/// revocations, which it has not if two copies of the keys folder were used.
+///
+/// # Errors
+/// The node's lists cannot be read or written.
+pub fn adopt(data_dir: &Path, list: &RevocationList) -> io::Result<bool> {
+    let of_node = of_member(data_dir, list.member)?;
+    let is_continued = |old: &RevocationList| old.number < list.number && old.serials.is_subset(&list.serials);
+    if of_node.iter().filter(|old| old.id() == list.id()).all(is_continued) {
+        write(&data_dir.join(NAME), list).map_err(io::Error::other)?;
+        return Ok(true);
+    }
+    Ok(list.missing_in(&of_node).next().is_none())
+}
+
 fn member_of(path: &Path) -> Option<MemberId> {
     path.file_name()?.to_str()?.rsplit_once('-')?.0.to_uppercase().parse().ok()
 }

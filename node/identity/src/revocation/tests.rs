@@ -262,3 +262,17 @@ fn an_intermediates_partitions_cannot_keep_out_the_one_that_revokes_it() {
     assert_eq!(node.add(&fr.part(Some((1, None)), 1, &[2])), Ok(true));
     assert_eq!(node.add(&fr.intermediate(3).part(Some((1, None)), 1, &[])), Ok(true));
 }
+
+#[test]
+fn a_stopped_node_adopts_a_list_unless_that_would_end_a_revocation() {
+    let data_dir = TempDir::new().unwrap();
+    let root = Holder::root();
+    let member = "FR".parse().unwrap();
+    for (number, serials, has_all, in_force) in
+        [(2, &[7][..], true, "2"), (3, &[7, 8], true, "3"), (2, &[7], true, "3"), (4, &[7, 9], false, "3")]
+    {
+        let list = RevocationList::verify(&root.list(number, serials), member, &root.chain).unwrap();
+        assert_eq!(super::folder::adopt(data_dir.path(), &list).unwrap(), has_all);
+        assert_eq!(super::folder::of_member(data_dir.path(), member).unwrap()[0].number.to_string(), in_force);
+    }
+}
