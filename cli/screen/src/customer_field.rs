@@ -8,6 +8,9 @@ use std::sync::LazyLock;
 use comity_import::spreadsheet::{ColumnField as _, Field, header_key};
 use serde::{Deserialize, Serialize};
 
+/// No header that is known is longer.
+pub(crate) const HEADER_MAX_BYTES: usize = 80;
+
 /// Several columns can have the same field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -97,6 +100,17 @@ pub(crate) fn is_former_surname(header: &str) -> bool {
     let key = header_key(header);
     let has = |words: &str| words.split('|').any(|word| key.replace("holder", "").contains(word));
     key == "née" || (has(FORMER) && has("name|nom") && !has("mother|mutter|mère"))
+}
+
+/// Splits a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which part.
+pub(crate) fn name_part(header: &str) -> Option<(String, CustomerField)> {
+    let (digits, letters): (String, String) = header_key(header).chars().partition(char::is_ascii_digit);
+    let halves = letters.char_indices().take(HEADER_MAX_BYTES).map(|(at, _)| letters.split_at(at));
+    let readings = halves.flat_map(|(first, second)| [(first, second), (second, first)]);
+    let parts = readings.filter_map(|(whose, part)| Some((whose, of_key(part).filter(|field| field.is_name())?)));
+    // `Last Name` says more than `Name`.
+    let (whose, part) = parts.min_by_key(|(whose, _)| whose.len())?;
+    Some((format!("{whose}{digits}"), part))
 }
 
 /// The field of a header, given as its [`header_key`].

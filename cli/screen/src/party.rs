@@ -10,7 +10,7 @@ use comity_import::spreadsheet::{ColumnField, header_key};
 use comity_names::Customer;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::customer_field::{self, CustomerField};
+use crate::customer_field::{self, CustomerField, HEADER_MAX_BYTES};
 
 /// What a party is to the customer.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
@@ -60,8 +60,6 @@ const PLAIN_HOLDERS: usize = 6;
 /// What stands before a role in place of a number after it.
 const ORDINALS: [(u8, &[&str]); 3] =
     [(1, &["first", "1st", "primary", "main"]), (2, &["second", "2nd", "joint", "co"]), (3, &["third", "3rd"])];
-/// No header that is known is longer.
-const HEADER_MAX_BYTES: usize = 80;
 
 impl Role {
     /// The text in a map.

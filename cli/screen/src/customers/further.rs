@@ -3,7 +3,7 @@
 //! INVARIANT: no header makes a cell harmless. A cell is left out only if a map says so, if it is screened as a name or
 //! a text already, or if it is a country under a header that says so.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use comity_core::subject::{CountryCode, SubjectKind};
@@ -12,7 +12,7 @@ use comity_import::{Grid, letters};
 use comity_names::TEXT_MAX_CHARS;
 
 use crate::cell::{ColumnName, FurtherCell, Reading};
-use crate::customer_field::CustomerField as Field;
+use crate::customer_field::{CustomerField as Field, name_part};
 use crate::party::{Party, PartyField, Role};
 
 /// A given name or a surname has no more words.
@@ -24,6 +24,8 @@ pub(super) struct FurtherColumns {
     columns: BTreeMap<usize, FurtherColumn>,
     /// The lines of one text, such as `Details 1` and `Details 2`.
     numbered: Vec<(Vec<usize>, Arc<ColumnName>)>,
+    /// The parts of one person's name, such as `Spouse First Name` and `Spouse Last Name`.
+    name_parts: Vec<Vec<usize>>,
 }
 
 #[derive(Debug)]
@@ -48,7 +50,7 @@ impl FurtherColumns {
             let names = Vec::from_iter(lines.iter().copied().map(name));
             (lines.iter().map(|line| line.at).collect(), Arc::new(ColumnName::joined(names.iter())))
         });
-        Self { columns: further.collect(), numbered: numbered.collect() }
+        Self { columns: further.collect(), numbered: numbered.collect(), name_parts: name_parts(columns) }
     }
 
     /// The headers themselves, in case their row was taken for a header by mistake. One word is no more than a header.
@@ -81,12 +83,18 @@ impl FurtherColumns {
             }
         }
         cells.extend(self.lines(row).chain(self.neighbours(row)));
+        cells.extend(self.name_parts.iter().filter_map(|places| self.filled(row, places.iter().copied())));
         if self.columns.is_empty() {
             // Without a header, any cells may be the lines of one text.
-            let filled = Vec::from_iter((0..row.len()).filter(|at| row.get(*at).is_some_and(|it| !it.is_empty())));
-            cells.extend((filled.len() > 1).then(|| self.joined(row, &filled, Reading::Lines)));
+            cells.extend(self.filled(row, 0..row.len()));
         }
         cells
+    }
+
+    /// These cells as one text, if several of them are filled.
+    fn filled(&self, row: &[String], places: impl Iterator<Item = usize>) -> Option<FurtherCell> {
+        let filled = Vec::from_iter(places.filter(|at| row.get(*at).is_some_and(|text| !text.is_empty())));
+        (filled.len() > 1).then(|| self.joined(row, &filled, Reading::Lines))
     }
 
     fn name(&self, at: usize) -> Arc<ColumnName> {
@@ -177,6 +185,18 @@ fn numbered(columns: &[Column<PartyField>]) -> Vec<Vec<&Column<PartyField>>> {
         group.into_iter().map(|(_, column)| column).collect()
     });
     sorted.collect()
+}
+
+/// The groups of unknown columns whose headers differ only in the part of a name. Given names come first.
+fn name_parts(columns: &[Column<PartyField>]) -> Vec<Vec<usize>> {
+    let mut people = BTreeMap::<String, BTreeSet<(Field, usize)>>::new();
+    for column in columns.iter().filter(|column| column.field.is_none()) {
+        if let Some((whose, part)) = name_part(&column.header) {
+            people.entry(whose).or_default().insert((part, column.at));
+        }
+    }
+    let places = people.into_values().map(|parts| Vec::from_iter(parts.into_iter().map(|(_, at)| at)));
+    places.filter(|places| places.len() > 1).collect()
 }
 
 /// Whether a map says that a column is not read.

@@ -188,3 +188,15 @@ fn a_number_in_a_text_leaves_the_holder_the_code_that_it_had_without_that_hit() 
     assert_eq!((both.len(), both[0]), (2, key.alerts(customer, &answer).next().unwrap()));
     assert_ne!(both[0], both[1]);
 }
+
+#[test]
+fn the_parts_of_a_further_name_are_joined_at_any_distance() {
+    for (given, family) in [
+        ("Guarantor First Name", "Guarantor Last Name"),
+        ("spouse_firstname_2", "spouse_surname_2"),
+        ("Prénom du conjoint", "Nom du conjoint"),
+    ] {
+        let file = format!("name,{given},Sex,No,Title,{family}\nHelga Brandt,Oskar,male,4411,Dr,Dravenne\n");
+        assert_eq!(hits(&file).len(), 1, "{given}");
+    }
+}
