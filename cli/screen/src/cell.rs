@@ -27,6 +27,8 @@ pub struct ColumnName {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Reading {
     Text,
+    /// Its header says that it is a name, and its letters are unknown or lost.
+    UnreadableName,
     /// It is a party already, but only its header says that this is a company.
     Company,
     /// Its header says that it names a ship or an aircraft.

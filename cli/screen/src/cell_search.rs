@@ -59,7 +59,7 @@ impl PartyFindings {
         let says_more = has_new_name || !numbers(hit).all(is_known);
         match cell.reading {
             Reading::Company => !self.subjects.contains(&hit.subject),
-            Reading::Text | Reading::Craft => says_more,
+            Reading::Text | Reading::UnreadableName | Reading::Craft => says_more,
             Reading::Lines | Reading::Neighbours => {
                 let joined = without_spaces(&cell.text);
                 says_more
@@ -108,7 +108,7 @@ impl CellSearch {
                 let person = Customer { is_text: true, ..as_name(SubjectKind::Person) };
                 screener.screen(&person, min_score.max(NEIGHBOURS_MIN_SCORE)).hits
             }
-            Reading::Text | Reading::Company | Reading::Lines => {
+            Reading::Text | Reading::UnreadableName | Reading::Company | Reading::Lines => {
                 let texts = pieces(&cell.text).into_iter().map(|piece| Party::text(piece.to_owned()).customer);
                 texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
             }

@@ -11,7 +11,7 @@ use sha2::Sha256;
 
 use crate::alert::Alert;
 use crate::answer::{Answer, Unchecked};
-use crate::cell::RowKind;
+use crate::cell::{Reading, RowKind};
 use crate::party::{Party, Role};
 
 const PREFIX: &str = "comity-screening-key-";
@@ -100,7 +100,8 @@ impl ReceiptKey {
     /// The code of a customer that was not checked. If its cells may be in other columns, any may have the name.
     pub(crate) fn not_checked_alert(&self, customer: Hex32, answer: &Answer<'_>) -> Option<Alert> {
         let cause = answer.not_checked?;
-        let cells = answer.cells.iter().filter(|_| !matches!(cause, Unchecked::Name(_)));
+        let is_doubtful = !matches!(cause, Unchecked::Name(_));
+        let cells = answer.cells.iter().filter(|cell| is_doubtful || cell.reading == Reading::UnreadableName);
         Some(Alert::of(self.hash("not checked", &(customer, cause, Vec::from_iter(cells.map(|cell| &cell.text))))))
     }
 

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
 use comity_import::ImportError;
-use comity_names::{Hit, Namesake, Screener, Verdict};
+use comity_names::{Hit, Namesake, NotChecked, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
-use crate::cell::RowKind;
+use crate::cell::{FurtherCell, Reading, RowKind};
 use crate::cell_search::{self, CellSearch, PartyFindings};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
@@ -87,8 +87,8 @@ impl Screening {
 
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
         let CustomerRow { id, sheet, row, mut parties, cells, kind, mut unread, doubt } = row;
-        let (mut hits, mut not_checked, mut not_checked_party) = (Vec::new(), doubt, None);
-        let mut also_not_checked = Vec::new();
+        let mut hits = Vec::new();
+        let mut unchecked = Vec::new();
         let mut namesakes = Vec::new();
         let mut findings = PartyFindings::default();
         for (position, Party { role, customer }) in parties.iter_mut().enumerate() {
@@ -103,26 +103,32 @@ impl Screening {
                 column: None,
                 position,
             };
-            match (finding.not_checked, not_checked) {
-                (Some(cause), None) => {
-                    not_checked = Some(Unchecked::Name(cause));
-                    not_checked_party = (position > 0).then(|| party(None));
-                }
-                (Some(_), Some(Unchecked::Name(_))) => also_not_checked.push(party(None)),
-                _ => {}
-            }
+            unchecked.extend(finding.not_checked.map(|cause| (cause, party(None))));
             namesakes.extend(finding.namesakes.into_iter().filter_map(|Namesake { subject, born }| {
                 let Entry { list, record, primary_name, .. } = self.entries.get(subject)?;
                 Some(ListNamesake { list, record, primary_name, born })
             }));
             hits.extend(finding.hits.into_iter().filter_map(|hit| self.list_hit(party(hit.holder()), hit)));
         }
+        let in_cell = |at: usize, cell: &FurtherCell, name: Option<&str>| PartyName {
+            role: Role::Text,
+            name: name.unwrap_or(&cell.text).to_owned(),
+            column: Some(Arc::clone(&cell.column)),
+            position: parties.len() + at,
+        };
         for (at, hit) in self.cells.hits(&self.screener, (&parties, &cells), findings, min_score) {
             let Some(cell) = cells.get(at) else { continue };
-            let name = hit.holder().unwrap_or(&cell.text).to_owned();
-            let column = Some(Arc::clone(&cell.column));
-            hits.extend(self.list_hit(PartyName { role: Role::Text, name, column, position: parties.len() + at }, hit));
+            hits.extend(self.list_hit(in_cell(at, cell, hit.holder()), hit));
         }
+        for (at, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.reading == Reading::UnreadableName) {
+            unchecked.push((NotChecked::UnknownLetters, in_cell(at, cell, None)));
+        }
+        // In a doubtful row, nobody knows which cell is whose name.
+        let mut unchecked = unchecked.into_iter().filter(|_| doubt.is_none());
+        let (cause, first_party) = unchecked.next().unzip();
+        let not_checked = doubt.or(cause.map(Unchecked::Name));
+        let not_checked_party = first_party.filter(|party| party.position > 0);
+        let also_not_checked = unchecked.map(|(_, party)| party).collect();
         hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
         let verdict = hits.first().map_or(Verdict::None, |hit| hit.verdict);
         let (has_id, number) = (id.is_some(), row.unwrap_or(1));

@@ -1,5 +1,7 @@
 //! Recognises a name whose letters were lost or changed in a wrong encoding.
 
+use crate::letters::{Script, tokens};
+
 /// Whether letters are missing, or stand for others: `J?rgen`, `J#rgen`, `JÃ¼rgen`, `J&uuml;rgen`, `Èâàíîâ`.
 pub(crate) fn is_garbled(text: &str) -> bool {
     // Without spaces, `_` and `|` separate words.
@@ -7,8 +9,16 @@ pub(crate) fn is_garbled(text: &str) -> bool {
     text.contains('?') || has_wrong_encoding(text) || text.split_whitespace().any(|it| has_sign(it, has_spaces))
 }
 
+/// Whether a name could stand in a text unnoticed, because its script is unknown or was lost.
+pub fn is_unreadable(text: &str) -> bool {
+    // An export in one code page writes a question mark for each letter of another.
+    let is_lost = |word: &str| word.contains("???") && !word.contains(char::is_alphanumeric);
+    let has_unknown_script = || tokens(text).iter().any(|token| token.script == Script::Other);
+    text.split_whitespace().any(is_lost) || has_wrong_encoding(text) || (!text.is_ascii() && has_unknown_script())
+}
+
 /// Like [`is_garbled`], for a text in which any punctuation is ordinary.
-pub(crate) fn has_wrong_encoding(text: &str) -> bool {
+fn has_wrong_encoding(text: &str) -> bool {
     let is_lost = |c: char| matches!(c, '\u{fffd}' | '\u{80}'..='\u{9f}' | '\u{2500}'..='\u{25a1}');
     let is_other_alphabet = |word: &str| {
         word.chars().filter(|c| ('À'..='ÿ').contains(c)).count() > 2

@@ -44,6 +44,7 @@ mod word_counts;
 mod word_set;
 
 pub use self::customer::Customer;
+pub use self::garbled::is_unreadable;
 pub use self::kept_pairs::{IndexedList, KeptPairs};
 pub use self::listed::{ANY_KIND, NameIndex};
 pub use self::pairs::candidates;

@@ -8,7 +8,7 @@ use comity_core::subject::{self, Subject};
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
-use crate::garbled::{has_wrong_encoding, is_garbled};
+use crate::garbled::{is_garbled, is_unreadable};
 use crate::holders::{self, Asked};
 use crate::inside::{SHORT_TEXT_WORDS, Sort};
 use crate::letters::{Script, Token, tokens};
@@ -140,8 +140,7 @@ impl NameIndex {
             [_] => drop(self.find_name(whole, OTHER_SPACES_SCORE, found)),
             _ => drop(self.find_name(whole, least, found)),
         }
-        let is_unknown = has_wrong_encoding(&whole.text) || tokens.iter().any(|token| token.script == Script::Other);
-        is_unknown.then_some(NotChecked::UnknownLetters)
+        is_unreadable(&whole.text).then_some(NotChecked::UnknownLetters)
     }
 
     fn find_equal(&self, tokens: &[Token], classes: &[Class], found: &mut BTreeMap<usize, Evidence>) {

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use comity_core::subject::{CountryCode, SubjectKind};
 use comity_import::spreadsheet::{self, Column, ColumnField as _, header_key};
 use comity_import::{Grid, letters};
-use comity_names::TEXT_MAX_CHARS;
+use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
+use super::looks::is_other_header;
 use crate::cell::{ColumnName, FurtherCell, Reading};
 use crate::customer_field::{CustomerField as Field, name_part};
 use crate::party::{Party, PartyField, Role};
@@ -33,6 +34,7 @@ struct FurtherColumn {
     name: Arc<ColumnName>,
     field: Option<PartyField>,
     is_of_craft: bool,
+    has_names: bool,
 }
 
 impl FurtherColumns {
@@ -44,7 +46,8 @@ impl FurtherColumns {
         };
         let further = columns.iter().map(|column| {
             let is_of_craft = is_of_craft(&column.header);
-            (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft })
+            let has_names = is_of_craft || has_names(column);
+            (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft, has_names })
         });
         let numbered = numbered(columns).into_iter().map(|lines| {
             let names = Vec::from_iter(lines.iter().copied().map(name));
@@ -77,7 +80,9 @@ impl FurtherColumns {
             });
             if !field.is_some_and(|it| is_covered(it.field, text, parties)) {
                 let is_craft = column.is_some_and(|it| it.is_of_craft);
-                cells.extend(is_craft.then(|| cell(Reading::Craft)).into_iter().chain([cell(Reading::Text)]));
+                let is_unreadable = column.is_some_and(|it| it.has_names) && is_unreadable(text);
+                cells.extend(is_craft.then(|| cell(Reading::Craft)));
+                cells.push(cell(if is_unreadable { Reading::UnreadableName } else { Reading::Text }));
             } else if is_company && !has_kind {
                 cells.push(cell(Reading::Company));
             }
@@ -147,6 +152,14 @@ pub(super) fn is_of_craft(header: &str) -> bool {
     let key = header_key(header);
     let word = key.trim_start_matches("nameof").trim_end_matches("name");
     matches!(spreadsheet::subject_kind(word), Ok(SubjectKind::Vessel | SubjectKind::Aircraft))
+}
+
+/// Whether the header or a map says that a column has names of people or firms.
+fn has_names(column: &Column<PartyField>) -> bool {
+    match column.field {
+        Some(known) => known.field.is_name(),
+        None => name_part(&column.header).is_some() && !is_other_header(&column.header),
+    }
 }
 
 /// Whether a cell with this field needs no search as a text.

@@ -157,6 +157,8 @@ impl Example {
     fn texts<'a>(&self, properties: impl IntoIterator<Item = &'a str>) -> Vec<String> {
         let values = properties.into_iter().filter_map(|property| self.properties.get(property)).flat_map(values);
         let text = |value: &Value| match value {
+            // Question marks for a name are not the same as no name.
+            Value::String(text) if comity_names::is_unreadable(text) => Some(Grid::as_read(text).to_string()),
             Value::String(text) => spreadsheet::known(&Grid::as_read(text)).map(str::to_owned),
             value => value.as_number().map(ToString::to_string),
         };

@@ -200,3 +200,17 @@ fn the_parts_of_a_further_name_are_joined_at_any_distance() {
         assert_eq!(hits(&file).len(), 1, "{given}");
     }
 }
+
+#[test]
+fn a_further_name_that_cannot_be_read_clears_nobody() {
+    let is_unchecked = |header: &str, cell: &str| {
+        answers(format!("name,{header}\nHelga Brandt,{cell}\n").as_bytes(), &[])[0].is_unchecked()
+    };
+    for header in ["Beneficial Owner", "Guarantor Name", "Nom du conjoint", "Vessel", "Payment Details"] {
+        for cell in ["????? ?????????", "สมชาย ใจดี", "Èâàí Èâàíîâ"] {
+            assert!(is_unchecked(header, cell), "{header}: {cell}");
+        }
+        assert!(!is_unchecked(header, "?"), "{header}");
+    }
+    assert!(!is_unchecked("Street Name", "????? 12"));
+}
