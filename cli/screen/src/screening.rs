@@ -199,10 +199,11 @@ impl Screening {
         }
         let mut summary = file.finish();
         // A file without a column of names can have hits, but it clears nobody.
-        match summary.no_names.take() {
-            Some(error) if !has_hits => return Err(Unfinished::NoNames(error)),
-            Some(error) => summary.notes.push(format!("warning: {error}, so all cells were searched only as texts")),
-            None => {}
+        if let Some(error) = summary.no_names.take_if(|_| !has_hits) {
+            return Err(Unfinished::NoNames(error));
+        }
+        if let Some(error) = &summary.no_names {
+            summary.notes.push(format!("warning: {error}, so all cells were searched only as texts"));
         }
         Ok(summary)
     }

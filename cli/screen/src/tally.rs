@@ -52,6 +52,8 @@ pub struct Tally {
     /// The customers with a hit that an earlier screening has not reported.
     to_review: u64,
     confirmed: u64,
+    /// The customers who were not checked, and for whom that is dismissed.
+    dismissed_unchecked: u64,
     /// Whether a party was not checked, also of a customer with a hit.
     has_unchecked: bool,
     /// What is said of each certain hit that is dismissed.
@@ -85,6 +87,7 @@ impl Tally {
             (Verdict::None, false) if has_dismissal => &mut self.counts.dismissed,
             (Verdict::None, false) => &mut self.counts.nothing_found,
         } += 1;
+        self.dismissed_unchecked += u64::from(answer.not_checked_dismissal.is_some());
         self.has_unchecked |= answer.is_unchecked();
         self.to_review += u64::from(answer.hits.iter().any(|hit| hit.status != Some(AlertStatus::StillOpen)));
         self.confirmed += answer.hits.iter().filter(|hit| hit.confirmation.is_some()).count() as u64;
@@ -116,6 +119,10 @@ impl Tally {
             counts.iter().filter(|it| it.0 > 0).map(|(count, what)| format!(", {count} {what}")).collect();
         let mut lines = vec![format!("{}{}.", counted(customers, "customer"), counts.replacen(',', ":", 1))];
         lines.extend((self.confirmed > 0).then(|| format!("Confirmed as true: {}.", counted(self.confirmed, "hit"))));
+        if self.dismissed_unchecked > 0 {
+            let who = counted(self.dismissed_unchecked, "customer");
+            lines.push(format!("NOT CHECKED BUT DISMISSED: {who}. Compare them with each new listing yourself."));
+        }
         lines.extend(
             self.dismissed_certain.iter().map(|(alert, said)| format!("CERTAIN BUT DISMISSED: {alert}, {said}.")),
         );
@@ -162,7 +169,9 @@ impl Tally {
         };
         let (kind, words) = match self.to_review {
             0 if customers == 0 => (OutcomeKind::NobodyChecked, "the file has no rows below its header".to_owned()),
-            0 if not_checked == customers => (OutcomeKind::NobodyChecked, "no customer could be checked".to_owned()),
+            0 if not_checked == customers || file.no_names.is_some() => {
+                (OutcomeKind::NobodyChecked, "no customer could be checked".to_owned())
+            }
             0 if faults.is_empty() => (OutcomeKind::Clear, no_hit),
             0 => (incomplete, format!("{no_hit}, but {}", faults.join("; "))),
             hits => (OutcomeKind::Hit, format!("{} to review", counted(hits, "customer"))),

@@ -162,7 +162,20 @@ async fn a_customer_who_cannot_be_checked_is_dismissed_until_the_row_changes() {
     let (exit, results) = with_receipt(&home, &ROWS.replace("12", "13"), STRICT).await;
     assert_eq!((exit, &results["counts"]["dismissed"]), (Exit::Ok, &json!(1)));
     assert_eq!(results["customers"][0]["not_checked"], "one_word");
+    let said = screen(&home, ROWS, &format!("{RECEIPTS} -o csv")).await.1.err();
+    assert!(said.contains("NOT CHECKED BUT DISMISSED: 1 customer"), "{said}");
     assert_eq!(with_receipt(&home, &ROWS.replace("Suharto", "Sukarno"), STRICT).await.0, Exit::Incomplete);
+}
+
+#[tokio::test]
+async fn a_file_without_a_column_of_names_clears_nobody_after_its_hits_are_dismissed() {
+    const ROWS: &str = "Kunde,Agent\nAda Tern,Oskar Dravenne\nAli Nour,\n";
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let results = with_receipt(&home, ROWS, "").await.1;
+    let alert = results["customers"][0]["hits"][0]["alert"].as_str().unwrap();
+    comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason namesake")).await;
+    assert_eq!(screen(&home, ROWS, RECEIPTS).await.0.code(), 1);
 }
 
 /// Version 0.4.0 wrote these receipts. It cleared the last customer by the other holder's date of birth.
