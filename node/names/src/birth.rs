@@ -1,6 +1,6 @@
 //! Compares dates of birth.
 
-use comity_core::edtf::DateRange;
+use comity_core::edtf::{DateRange, PartialDate};
 
 /// "About 1962" can be this many years off.
 const APPROXIMATE_YEARS: i16 = 3;
@@ -41,6 +41,11 @@ fn agreement(a: &DateRange, b: &DateRange) -> Agreement {
         _ if is_day(a) && is_day(b) && (a_first.1, a_first.2) == (b_first.1, b_first.2) => Agreement::Different,
         _ => Agreement::FarApart,
     }
+}
+
+/// Those that are known to the day.
+pub(crate) fn days(dates: &[DateRange]) -> impl Iterator<Item = PartialDate> {
+    dates.iter().filter(|date| is_day(date) && !is_placeholder(date)).map(|date| date.from)
 }
 
 /// The first of January does not count, because authorities and banks write it if they know only the year.

@@ -164,6 +164,12 @@ impl<'a> Comparison<'a> {
         }
     }
 
+    /// Whether the listed name has the customer's only word, or two words and all others but one.
+    pub(crate) fn has_most_words(&self) -> bool {
+        let common = self.main_pairs().filter(|pair| pair.likeness != Likeness::Shortened).count();
+        matches!((common, (self.extra & self.asked.main).count_ones()), (1.., 0) | (2.., 1))
+    }
+
     /// Whether only a syllable keeps it from being a hit.
     pub(crate) fn has_other_syllable(&self) -> bool {
         self.score() < SCORE_AT_ALLOWANCE && self.score_of_words() >= SCORE_AT_ALLOWANCE
@@ -457,6 +463,7 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
     let (short, long) = if a.letters.len() < b.letters.len() { (a, b) } else { (b, a) };
     let cost = match name.class {
         Class::Person if short.letters.len() == 1 && short.is_beginning_of(long) => INITIAL,
+        Class::Person if short.is_contraction_of(long) => ABBREVIATED,
         Class::Organization if short.abbreviates(long) => ABBREVIATED,
         Class::Organization if short.has_stem_of(long) => return Some((Likeness::Similar, OTHER_ENDING)),
         _ if asked.places == name.cut && a.is_beginning_of(b) => CUT,

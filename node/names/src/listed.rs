@@ -3,9 +3,11 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::hash::BuildHasher as _;
+use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use comity_core::designation::Designation;
+use comity_core::edtf::PartialDate;
 use comity_core::subject::{Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
@@ -13,7 +15,7 @@ use crate::index::Index;
 use crate::letters::{Letters, Token, tokens};
 use crate::name::{Class, Name, Term};
 use crate::table::Table;
-use crate::{codes, number, remarks};
+use crate::{birth, codes, number, remarks};
 
 /// The position of a subject, and that of one of its names or identifiers.
 pub(crate) type Place = (usize, usize);
@@ -34,6 +36,8 @@ pub struct NameIndex {
     /// Each with its subject, and its position there if a screening compares it. One with leading zeros is there with
     /// and without them.
     numbers: BTreeSet<(Box<str>, u32, Option<u32>)>,
+    /// The people whose day of birth is known.
+    birthdays: BTreeSet<(PartialDate, u32)>,
 }
 
 /// The names of one class.
@@ -80,6 +84,7 @@ impl NameIndex {
                 self.numbers.insert((written.into(), self.subjects, position));
             }
         }
+        self.birthdays.extend(birth::days(&subject.birth_dates).map(|day| (day, self.subjects)));
         let may_be_person = subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID);
         let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);
         self.without_kind.extend((may_be_person || is_of_any_kind).then_some(self.subjects as usize));
@@ -139,6 +144,10 @@ impl NameIndex {
         })
     }
 
+    pub(crate) fn born_on(&self, day: PartialDate) -> impl Iterator<Item = usize> {
+        self.birthdays.range((day, 0)..(day, u32::MAX)).map(|(_, subject)| *subject as usize)
+    }
+
     /// The subjects with a [plain](number::plain) number, each with the identifier's position if a screening compares it.
     pub(crate) fn with_number(&self, number: &str) -> impl Iterator<Item = (usize, Option<usize>)> + use<'_> {
         let holders = self.numbers.range((number.into(), 0, None)..(number.into(), u32::MAX, None));
@@ -156,6 +165,12 @@ impl Texts {
 impl<'a> Names<'a> {
     pub(crate) fn place(self, at: usize) -> Option<Place> {
         self.texts.names.get(at).map(|name| (name.subject as usize, name.position as usize))
+    }
+
+    /// The names of one subject.
+    pub(crate) fn of_subject(self, subject: usize) -> Range<usize> {
+        let first_of = |subject: usize| self.texts.names.partition_point(|name| (name.subject as usize) < subject);
+        first_of(subject)..first_of(subject + 1)
     }
 
     /// Whether the list does not have it in this form.

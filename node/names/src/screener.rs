@@ -16,7 +16,7 @@ use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::minor_words::{is_title, marks_a_name};
 use crate::name::{Class, Name, WORDS_MAX, merged};
 use crate::verdict::{Finding, NotChecked, Reason};
-use crate::{codes, inside, minor_words, number};
+use crate::{birth, codes, inside, minor_words, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
@@ -114,9 +114,29 @@ impl NameIndex {
         for other in holders::other_names(customer) {
             self.find_name(&other, least, &mut found);
         }
+        self.find_by_birthday(customer, &mut found);
         let has_garbled_part = customer.parts.iter().any(|part| is_garbled(part));
         let not_checked = not_checked.or(has_garbled_part.then_some(NotChecked::UnknownLetters));
         Leads { found, min_score, not_checked }
+    }
+
+    /// Few listed people share a customer's day of birth, so most of a name is enough there, however common it is.
+    fn find_by_birthday(&self, customer: &Customer, found: &mut BTreeMap<usize, Evidence>) {
+        let Some(names) = self.classes().find(|names| names.index.class == Class::Person) else { return };
+        let score = DEFAULT_MIN_SCORE.saturating_sub_signed(SAME_BIRTH_DAY);
+        for subject in birth::days(&customer.birth_dates).flat_map(|day| self.born_on(day)) {
+            let asked = names.index.read(tokens(&customer.name), false);
+            for at in names.of_subject(subject) {
+                let Some((_, position)) = names.place(at) else { continue };
+                let listed = names.name(at);
+                let comparison = Comparison::new(&asked, &listed);
+                if comparison.has_most_words() {
+                    let reasons = comparison.reasons();
+                    let name = NameMatch { position, score, reasons, has_kind: true, has_other_syllable: false };
+                    found.entry(subject).or_default().add(Whose::Customer, name);
+                }
+            }
+        }
     }
 
     fn find_number(&self, number: &str, is_own: bool, found: &mut BTreeMap<usize, Evidence>) {

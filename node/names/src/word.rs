@@ -261,6 +261,22 @@ impl Word {
             && is_contraction
             && self.letters.iter().skip(same).all(|letter| !is_vowel(*letter) && rest.any(|it| it == letter))
     }
+
+    /// Whether it is a frequent name without its middle, as passports have it: `Mohd`, `Md`, `Wm`.
+    pub(crate) fn is_contraction_of(&self, whole: &Self) -> bool {
+        let [.., before, last] = self.letters.as_slice() else { return false };
+        let mut rest = whole.letters.iter();
+        whole.is_frequent
+            && self.script == Script::Latin
+            && self.letters.len() <= 4
+            && whole.letters.len() >= self.letters.len() + 3
+            && !is_vowel(*before)
+            && !is_vowel(*last)
+            // A name that merely ends like the other, as `Ming` and `Mingfeng` do, is no contraction.
+            && whole.letters.ends_with(&[*last])
+            && !whole.letters.ends_with(&[*before, *last])
+            && self.letters.iter().filter(|letter| !is_vowel(**letter)).all(|letter| rest.any(|it| it == letter))
+    }
 }
 
 /// A frequent syllable is mostly Chinese, and not read as German: `Jian` is not `Yan`.

@@ -377,3 +377,19 @@ proptest! {
         prop_assert!(found.verdict() == Verdict::Possible || (found.hits.is_empty() && found.not_checked.is_some()));
     }
 }
+
+#[test]
+fn the_day_of_birth_with_most_of_a_name_is_a_possible_hit() {
+    for (full, name, born, verdict) in [
+        ("KIM, Yong Su", "Kim Yong Sx", "1961-03-04", Verdict::Possible),
+        ("XU, Bin", "David Bin Xu", "1961-03-04", Verdict::Possible),
+        ("Agus Suharwanto", "Suharwanto", "1961-03-04", Verdict::Possible),
+        ("XU, Bin", "David Bin Xu", "1961-03-05", Verdict::None),
+        ("KIM, Yong Su", "Kim Tae Hwan", "1961-03-04", Verdict::None),
+        ("AL-QASRAWI, Muhammad Samir", "Mohd Samir Al-Qasrawi", "", Verdict::Possible),
+    ] {
+        let subject =
+            Subject { birth_dates: vec!["1961-03-04".parse().unwrap()], ..listed(SubjectKind::Person, &[full]) };
+        assert_eq!(screen(subject, &customer(name, born, "")).verdict(), verdict, "{name} {born}");
+    }
+}
