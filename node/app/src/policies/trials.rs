@@ -4,7 +4,7 @@
 
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
-use comity_core::release::{Action as View, Party};
+use comity_core::release::{Action as View, Party, PartyStatus};
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 use comity_policy::{CaseOutcome, Cases, Explanation, InvalidPolicy, PartnerPolicy, Policies as PolicySet};
 use comity_store::outbox::Candidate;
@@ -119,7 +119,7 @@ impl Policies {
             Ok(policies) => policies,
             Err(invalid) => return Ok(Err(invalid)),
         };
-        let party = self.members.party(party).ok_or(AppError::NotFound("partner"))?;
+        let party = self.once_readmitted(party).ok_or(AppError::NotFound("partner"))?;
         let outbox = self.store.outbox();
         let mut simulation = Simulation::default();
         let mut after = None;
@@ -169,7 +169,7 @@ impl Policies {
     ) -> Result<Vec<RecordId>, AppError> {
         // An error is reported when the policy is approved.
         let Ok(Ok(policies)) = self.policies_with(Some((party, text))) else { return Ok(Vec::new()) };
-        let Some(party) = self.members.party(party) else { return Ok(Vec::new()) };
+        let Some(party) = self.once_readmitted(party) else { return Ok(Vec::new()) };
         let mut widened = Vec::new();
         for step in records.chunks(NAMED_MAX) {
             let candidates = self.store.outbox().candidates(party.member, step).await.map_err(InternalError::Store)?;
@@ -182,6 +182,15 @@ impl Policies {
             widened.extend(simulation.changes.iter().filter(|it| it.after > it.before).map(|it| it.record));
         }
         Ok(widened)
+    }
+
+    /// A suspended party's policy takes effect on its readmission, and nobody is asked again then.
+    fn once_readmitted(&self, member: MemberId) -> Option<Party> {
+        let mut party = self.members.party(member)?;
+        if party.status == PartyStatus::Suspended {
+            party.status = PartyStatus::Active;
+        }
+        Some(party)
     }
 
     fn simulate(

@@ -288,3 +288,14 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
     assert_eq!(with_conditions(&["discover", "read", "read_sources"]).await, [ids[0]]);
     assert_eq!(with_conditions(&["discover"]).await, []);
 }
+
+#[tokio::test]
+async fn a_policy_for_a_suspended_party_is_previewed_as_after_its_readmission() {
+    let node = node().await;
+    let id = shared(&node, "restricted").await;
+    decide_on_germany(&node, "suspend").await;
+    let wider = policy("DE", &["discover", "read", "read_sources"]);
+    let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await.unwrap().unwrap();
+    assert_eq!(simulation.gained, 1);
+    assert_eq!(node.policies.widened_among(&approver(), member("DE"), &wider, &[id]).await.unwrap(), [id]);
+}
