@@ -344,3 +344,19 @@ async fn a_party_that_holds_a_recalled_record_again_is_asked_again() {
     let told = recalls.to_send(de, 5, 10, at(102)).await.unwrap();
     assert_eq!(told.iter().map(|t| t.record).collect::<Vec<_>>(), [gone]);
 }
+
+#[tokio::test]
+async fn a_copy_that_was_retained_before_a_loss_is_still_held() {
+    let test = TestStore::with_drafts(1).await;
+    let outbox = test.store.outbox();
+    let de = member("DE");
+    test.share(1, 1, &["DE"]).await;
+    told(&test, de).await;
+    let started = test.store.recalls().start(recall(2, record("FR", 1))).await.unwrap();
+    let retained = comity_core::recall::Answer::Retained;
+    test.store.recalls().answered(de, started.recall, retained, vec![1], at(55)).await.unwrap();
+
+    outbox.resume_after_unknown(de, arrival(7, vec![1]), None).await.unwrap();
+    outbox.note_answered(de, at(60)).await.unwrap();
+    assert_eq!(outbox.sent_copies(Some(de), &[record("FR", 1)]).await.unwrap().len(), 1);
+}

@@ -118,7 +118,9 @@ impl History {
         let number = columns::count(row, "number")?;
         // After a loss the party has reported all that it holds up to that number, and these items became sure again.
         let is_unreported = columns::count(row, "unsure")? > 0 && number <= columns::count(row, "reported_up_to")?;
-        let is_stored = columns::count(row, "refused")? == 0 && !is_unreported;
+        // That report leaves out the copies that remain after a recall.
+        let remains = matches!(self.answer, Some(Answer::Retained | Answer::CannotComply));
+        let is_stored = columns::count(row, "refused")? == 0 && (remains || !is_unreported);
         let copy = match columns::text_if_any(row, "level")? {
             Some(level) if is_stored => Some((columns::parsed(row, "version")?, columns::action(&level, "level")?)),
             _ => None,
