@@ -60,6 +60,7 @@ impl Approvals {
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
                     self.recalls.cautions_of_erasure(person, erasure).await?
                 }
+                Action::Recall(action) => self.recalls.cautions_of_taking_back(person, action).await?,
                 _ => Vec::new(),
             };
             if let Action::Record(action) = &action {

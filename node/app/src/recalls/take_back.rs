@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{RecallAction, TakeBack};
+use comity_core::approval::Attention;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, Violations, counted};
@@ -46,6 +47,26 @@ impl Recalls {
         Ok(Asked::new(author, RecallAction::TakeBack(take_back), format!("take back from {party}: {what}"), None))
     }
 
+    /// Why a recall, or taking records back, would not do all that it says.
+    pub(crate) async fn cautions_of_taking_back(
+        &self,
+        person: &SpiffeId,
+        action: &RecallAction,
+    ) -> Result<Vec<Attention>, AppError> {
+        let mut cautions = Vec::new();
+        if let RecallAction::TakeBack(TakeBack { party, is_all: true, .. }) = *action
+            && self.records.may_hold_more(person, party).await?
+        {
+            cautions.push(Attention::LostRecordsStay { party });
+        }
+        let is_fetched =
+            matches!(action, RecallAction::Recall { .. } | RecallAction::RecallLost { .. } | RecallAction::TakeBack(_));
+        if is_fetched && self.members.is_suspended_or_expelled() {
+            cautions.push(Attention::NotFetched);
+        }
+        Ok(cautions)
+    }
+
     async fn all_with(&self, author: &SpiffeId, party: MemberId) -> Result<BTreeSet<RecordId>, AppError> {
         let mut all = BTreeSet::new();
         let mut after = None;
@@ -65,6 +86,11 @@ impl Recalls {
         if all.is_empty() {
             let problem = match self.may_hold_any(party).await? {
                 true => format!("since a loss of this node's store, nobody knows what {party} holds: name the records"),
+                false if self.records.may_hold_more(author, party).await? => {
+                    format!(
+                        "nothing can be taken back, but {party} may hold records that this node has lost: recall those"
+                    )
+                }
                 false => format!("of the records that you are cleared for, {party} holds none and can get none"),
             };
             return Err(AppError::Precondition { reason: Reason::NothingToRecall, problem });

@@ -11,6 +11,7 @@ use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::view::{Change, PageItem, Terms};
 use comity_core::{RecordId, RecordKind, SpiffeId, canonical};
+use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
 use crate::action::Asked;
@@ -298,4 +299,20 @@ async fn a_policy_for_a_suspended_party_is_previewed_as_after_its_readmission() 
     let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await.unwrap().unwrap();
     assert_eq!(simulation.gained, 1);
     assert_eq!(node.policies.widened_among(&approver(), member("DE"), &wider, &[id]).await.unwrap(), [id]);
+}
+
+#[tokio::test]
+async fn taking_all_back_names_the_lost_records_that_stay() {
+    let node = node().await;
+    let party = member("DE");
+    let access = PartyAccess { level: comity_core::release::Action::Read, shown: None, until: None };
+    let version = comity_core::VersionId::new([9; 16]);
+    let lost = HeldRecord { record: proposal_id(member("FR"), 9), number: 1, version, access };
+    node.store.outbox().note_held(party, vec![lost], HeldDecisions::default(), comity_system::now()).await.unwrap();
+    let ask = async || node.recalls.ask_take_back(&operator(), party, Chosen::All).await;
+    assert!(ask().await.is_err_and(|refusal| refusal.to_string().contains("has lost")));
+
+    shared(&node, "restricted").await;
+    let view = node.approvals.ask(ask().await.unwrap()).await.unwrap();
+    assert_eq!(view.warnings.cautions, [Attention::LostRecordsStay { party }]);
 }

@@ -188,6 +188,13 @@ crate::code::codes! {
         OtherEntries = "OTHER_ENTRIES" { entries: Vec<EntryId> },
         #[error("these entries were merged into it, and are annulled and erased with it: {}", listed(.entries))]
         AnnulsMerged = "ANNULS_MERGED" { entries: Vec<EntryId> },
+        #[error("{party} may hold records that this node's store has lost. They are not taken back: recall them")]
+        LostRecordsStay = "LOST_RECORDS_STAY" { party: MemberId },
+        #[error(
+            "this member is suspended or expelled, so no partner's node fetches this before a readmission: ask the \
+             partners in another way"
+        )]
+        NotFetched = "NOT_FETCHED",
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
             "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \

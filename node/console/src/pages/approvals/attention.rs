@@ -96,6 +96,10 @@ texts! { struct Words {
         "D’autres inscriptions semblent viser la même personne ou entité, et chacune exige sa propre proposition";
     annuls_merged: "The entries that were merged into it are annulled and erased, too",
         "Les inscriptions fusionnées avec elle sont également annulées et effacées";
+    lost_records_stay: "This partner may hold records that your node has lost. They are not taken back: recall them",
+        "Ce partenaire peut détenir des documents que votre nœud a perdus. Ils ne sont pas repris : rappelez-les";
+    not_fetched: "Your state is suspended or expelled, so this reaches no partner: ask them in another way",
+        "Votre État est suspendu ou exclu, et aucun partenaire ne recevra ceci : contactez-les par une autre voie";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -204,6 +208,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::NameStays { .. }) => words.name_stays,
         Some(Attention::OtherEntries { .. }) => words.other_entries,
         Some(Attention::AnnulsMerged { .. }) => words.annuls_merged,
+        Some(Attention::LostRecordsStay { .. }) => words.lost_records_stay,
+        Some(Attention::NotFetched) => words.not_fetched,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -315,6 +321,8 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             | Attention::NamesAnnulled { .. }
             | Attention::NoOwnReasons
             | Attention::ReleasesWait
+            | Attention::LostRecordsStay { .. }
+            | Attention::NotFetched
             | Attention::VoteAdopts
             | Attention::VoteRejects
             | Attention::ChangedAndSubmitted
