@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
-use comity_client::answer::{Approval, HeldRecords, Titles};
+use comity_client::answer::{Approval, HeldRecords, RecordTitle, Titles};
 use comity_core::{MemberId, RecordId};
 
 use crate::failure::Failure;
@@ -41,7 +41,7 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
     session.output.show(&held, |style| {
         let rows = held.records.iter().map(|held| {
             vec![
-                titles.of(held.id).map_or_else(|| "-".to_owned(), |found| title(&found.title)),
+                titles.of(held.id).map_or_else(|| "-".to_owned(), |found| title_under(found, &held.banner)),
                 held.id.to_string(),
                 banner_in_cell(&held.banner),
                 view_in_words(held.holder.view).to_owned(),
@@ -63,6 +63,11 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
     Ok(())
 }
 
+/// Today's title must not stand under the marking of the version that the party has, which may be lower.
+fn title_under(today: &RecordTitle, held_banner: &str) -> String {
+    if today.banner == held_banner { title(&today.title) } else { "(its marking has changed)".to_owned() }
+}
+
 pub(super) async fn take_back(session: &mut Session<'_>, options: TakeBackOptions) -> Result<Approval, Failure> {
     let TakeBackOptions { records, from: party, all } = options;
     let node = session.node().await?;
@@ -76,4 +81,17 @@ pub(super) async fn take_back(session: &mut Session<'_>, options: TakeBackOption
         _ => format!("records for {party}"),
     };
     asked.map_err(|error| Asked::about(what, format!("comity recall held --party {party}")).refused(error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_title_stands_only_under_its_own_marking() {
+        let title = comity_client::Coded { code: None, english: "Source Heron".into() };
+        let today = RecordTitle { title, banner: "SECRET".into() };
+        assert_eq!(title_under(&today, "SECRET"), "Source Heron");
+        assert_eq!(title_under(&today, "RESTRICTED"), "(its marking has changed)");
+    }
 }

@@ -66,7 +66,8 @@ impl Held {
         let HeldRecords { records, may_be_incomplete, .. } = HeldRecords::get(visit.node(), party).await?;
         let titles = Titles::get(visit.node(), records.iter().map(|held| held.id)).await?;
         let rows = records.iter().map(|held| {
-            let name = match titles.of(held.id) {
+            // Today's title must not stand beside the marking of an earlier version, which may be lower.
+            let name = match titles.of(held.id).filter(|today| today.banner == held.banner) {
                 Some(_) => Cell::link(name_of(language, &titles, held.id), address_of(held.id).unwrap_or_default())
                     .note(held.id.to_string()),
                 None => record(language, held.id),
