@@ -2,7 +2,7 @@
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
-use comity_client::answer::{Approval, NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
+use comity_client::answer::{Approval, NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms, Titles};
 use comity_client::wire::text_or_empty;
 use comity_core::document::{IntendedUse, Purpose};
 use comity_core::reason::Reason;
@@ -196,7 +196,10 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
         status.is_none_or(|status| status.matches(it.state))
             && selection.matches(&[&request, &grant, &record, it.requested_by.as_str(), it.to.as_str(), &it.purpose])
     });
+    let mut titles = Titles::default();
     if session.output.format() == Format::Table {
+        let open = found.iter().filter(|it| it.state == ReleaseState::Open).map(|it| it.record);
+        titles = Titles::get(&node, open).await.map_err(|error| asked.refused(error))?;
         // Open requests come first, then the grants that expire first.
         found.sort_by_key(|it| (it.state, it.until.map_or(i64::MAX, |until| until.as_second())));
     }
@@ -207,7 +210,7 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
             let until = when::local(r.until);
             vec![
                 text_or_empty(r.request.or(r.grant)),
-                r.state.to_string(),
+                if r.has_lapsed(&titles) { "lapsed".to_owned() } else { r.state.to_string() },
                 r.record.to_string(),
                 r.requested_by.to_string(),
                 r.to.to_string(),

@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::approval::Approval;
+use super::titles::Titles;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
@@ -62,6 +63,11 @@ pub struct ReleaseTerms {
 }
 
 impl OnwardRelease {
+    /// Whether no answer will come, because the record is gone. An earlier answer may be gone with it.
+    pub fn has_lapsed(&self, titles: &Titles) -> bool {
+        self.state == ReleaseState::Open && !titles.is_unsupported && titles.of(self.record).is_none()
+    }
+
     /// The requests that this member made and received, and the releases that it granted without a request.
     pub async fn all(node: &Node) -> Result<Vec<Self>, CallError> {
         let pages = collect(usize::MAX, |_, page_token| async move {

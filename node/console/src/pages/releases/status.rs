@@ -146,7 +146,7 @@ impl Releases {
             (ReleaseState::Ended, _) => Status::Expired,
             (ReleaseState::Unknown, _) => Status::Unknown,
             (ReleaseState::Open, Some(request)) if request.is_withdrawn_or_recalled() => Status::Withdrawn,
-            (ReleaseState::Open, _) if !self.is_held(release.record) => Status::Lapsed,
+            (ReleaseState::Open, _) if release.has_lapsed(&self.titles) => Status::Lapsed,
             (ReleaseState::Open, Some(request)) => self.of_own_request(request),
             (ReleaseState::Open, None) if !is_own_record => Status::Sent,
             (ReleaseState::Open, None) if self.has_pending_answer(release) => Status::AwaitingApproval,
