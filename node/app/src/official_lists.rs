@@ -366,6 +366,8 @@ mod every_change_tests;
 #[cfg(test)]
 mod following_tests;
 #[cfg(test)]
+mod redesignation_tests;
+#[cfg(test)]
 mod stated_sanctions_tests;
 #[cfg(test)]
 mod tests;

@@ -112,7 +112,7 @@ fn changed_at(record: &Value, pointer: &str) -> Vec<Designation> {
 }
 
 /// Imports the list of a state, which also has somebody else.
-async fn import_of(node: &TestNode, state: &str, records: &[Designation]) {
+pub(super) async fn import_of(node: &TestNode, state: &str, records: &[Designation]) {
     let mut other = Designation::new("us:8".parse().unwrap(), Subject::new(read(json!("person"))));
     other.subject.names = read(json!([{"full": "OTHER, Ann", "kind": "primary"}]));
     let documents = Vec::from_iter(records.iter().chain([&other]).map(canonical::to_vec));
@@ -175,14 +175,14 @@ pub(super) fn measures(node: &TestNode, entry: &EntryId) -> Vec<Measure> {
     node.agreed_list.consensus().read(|list| unended(list.entry(entry).unwrap()))
 }
 
-async fn end_measures(node: &TestNode, entry: &EntryId) {
+pub(super) async fn end_measures(node: &TestNode, entry: &EntryId) {
     for measure in measures(node, entry) {
         let day = "2026-06-02".parse().unwrap();
         node.approve(node.ballots.ask_end_measure(&operator(), entry.clone(), measure.id, day).await.unwrap()).await;
     }
 }
 
-async fn carry_out(node: &TestNode, made: GapDrafts) {
+pub(super) async fn carry_out(node: &TestNode, made: GapDrafts) {
     for draft in made.drafts {
         if let Drafted::Proposal(id) = draft.what {
             table(node, id, draft.entry).await;
@@ -208,7 +208,7 @@ pub(super) async fn tasks(node: &TestNode) -> Vec<Gap> {
     node.official_lists.own_gaps(&operator(), Duration::from_secs(180)).await.unwrap().unwrap()
 }
 
-async fn only_gap(node: &TestNode) -> Gap {
+pub(super) async fn only_gap(node: &TestNode) -> Gap {
     <[Gap; 1]>::try_from(gaps(node).await).unwrap().into_iter().next().unwrap()
 }
 

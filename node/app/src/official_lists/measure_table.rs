@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
-use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure};
+use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, lost_programmes};
 use comity_core::list::{EntryId, Measure};
 
 use crate::boxed::boxed;
@@ -42,15 +42,19 @@ impl OfficialLists {
         for view in surveyed.subjects.entries.iter().chain(&surveyed.former) {
             let entry = &view.entry;
             let records = bases.get(&Some(&entry.id)).map_or(&[][..], |basis| &basis.records);
-            let sources = match view.public_part.as_ref().filter(|_| !records.is_empty()) {
-                Some(part) => Self::stated_in(&self.histories_of(&surveyed.subjects, entry, part).await?, records),
+            let part = view.public_part.as_ref().filter(|_| !records.is_empty());
+            let histories = match part {
+                Some(part) => self.histories_of(&surveyed.subjects, entry, part).await?,
                 None => Vec::new(),
             };
+            let sources = Self::stated_in(&histories, records);
             let measures = entry.unended().filter(|it| it.member == own).map(|it| &it.measure);
             for measure in measures.filter(|it| !it.standing(None, comity_system::now()).is_over()) {
+                let has_moved =
+                    part.is_some_and(|part| !lost_programmes(measure, part, records, &histories).is_empty());
                 let is_about_it = |gap: &Gap| match gap.kind {
                     GapKind::DifferingMeasure => gap.id == GapId::of_differing(&entry.id, &measure.id),
-                    GapKind::MovedProgramme => gap.members.contains(&own),
+                    GapKind::MovedProgramme => has_moved && gap.members.contains(&own),
                     GapKind::DelistedAtSource => records.is_empty() && gap.members.contains(&own),
                     _ => false,
                 };

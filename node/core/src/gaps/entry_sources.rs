@@ -9,7 +9,7 @@ use crate::gaps::fact::Facts;
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::history::History;
 use crate::gaps::listed_measure::{GivenParts, ListedMeasure};
-use crate::gaps::moved::{lost_programmes, moved_programme};
+use crate::gaps::moved::{is_under, lost_programmes, moved_programme};
 use crate::gaps::remarks::new_at_source;
 use crate::gaps::removed::Removed;
 use crate::gaps::withdrawn::withdrawn_details;
@@ -102,7 +102,10 @@ impl EntrySources<'_> {
         let has_changed = self.histories.iter().any(|history| !history.earlier.is_empty());
         let facts = if has_changed { Facts::of_entry(self.part, self.network) } else { Facts::default() };
         let of_subject = self.histories.iter().filter_map(|history| match history.is_live {
-            true => self.other_subject(history).or_else(|| self.changes_of(history, &facts)),
+            true => self
+                .other_subject(history)
+                .or_else(|| self.changes_of(history, &facts))
+                .or_else(|| self.came_beside_another(history)),
             false => self.left_beside_another(history),
         });
         of_subject.chain(self.strangers.iter().filter_map(|history| self.other_subject(history))).collect()
@@ -136,11 +139,23 @@ impl EntrySources<'_> {
         Some(Gap { caused: Some(first.imported), ..self.changed(history.record(), &what) })
     }
 
+    /// A list has designated the subject once more, under a programme that none of its state's measures has.
+    fn came_beside_another(&self, history: &History) -> Option<Gap> {
+        let imported = history.first().imported;
+        let mut others = self.histories.iter().filter(|it| it.is_live && it.record().list == history.record().list);
+        let other = others.find(|it| it.first().imported.max(self.entry.listed_at) < imported)?;
+        let basis = self.bases.iter().find(|basis| basis.records.contains(history.record()))?;
+        let measures = self.measures_on(basis);
+        let mut codes = history.last.designation.subject.programmes.iter().map(|it| &it.code);
+        let code = codes.find(|code| !measures.iter().any(|measure| is_under(measure, code)))?;
+        let what = format!("it is new beside {}, and no measure is under {code}: attach one", other.record());
+        Some(Gap { caused: Some(imported), ..self.changed(history.record(), &what) })
+    }
+
     /// A list has removed one of several records of the subject. If it had only this one, that is another gap.
     fn left_beside_another(&self, history: &History) -> Option<Gap> {
-        let first_import = |history: &History| history.texts().next().map(|text| text.imported);
         // A record that came later may only be the new id of this one.
-        let was_there = |other: &&History| first_import(other) <= first_import(history).max(Some(self.tabled));
+        let was_there = |other: &&History| other.first().imported <= history.first().imported.max(self.tabled);
         let mut others = self.histories.iter().filter(|it| it.is_live && it.record().list == history.record().list);
         let other = others.find(was_there).filter(|_| self.names(history.record()))?;
         Some(self.changed(history.record(), &format!("it has left its list, which still has {}", other.record())))

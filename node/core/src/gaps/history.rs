@@ -71,6 +71,10 @@ impl History {
         &self.last.designation.record
     }
 
+    pub(super) fn first(&self) -> &RecordText {
+        self.earlier.first().unwrap_or(&self.last)
+    }
+
     pub(super) fn texts(&self) -> impl DoubleEndedIterator<Item = &RecordText> {
         self.earlier.iter().chain([&self.last])
     }

@@ -80,14 +80,31 @@ impl ListedMeasure {
     }
 
     /// The same for an existing measure. The record with its programme and its reference comes before the one that says
-    /// most.
+    /// most. `None` also if its own record stands, and `programmes` mean another designation of the subject.
     pub fn of_measure(
         old: &Measure,
         sources: &[Designation],
         programmes: &BTreeSet<String>,
         given: &GivenParts,
     ) -> Option<Self> {
-        Self::chosen(Some(old), sources, programmes, given)
+        let has_programme = |source: &Designation| source.subject.programmes.iter().any(|it| is_under(old, &it.code));
+        let is_own =
+            |source: &Designation| has_programme(source) && old.reference.as_deref() == Some(source.reference());
+        if !sources.iter().any(is_own) {
+            return Self::chosen(Some(old), sources, programmes, given);
+        }
+        // A designation under another programme needs a measure of its own. It only backs what this one has.
+        let mut sources = sources.to_vec();
+        sources.retain_mut(|source| {
+            if has_programme(source) || source.imposes.is_empty() {
+                return true;
+            }
+            source.imposes.retain(|imposed| old.imposes.contains(imposed));
+            !source.imposes.is_empty()
+        });
+        let listed = Self::chosen(Some(old), &sources, programmes, given)?;
+        let is_selected = programmes.is_empty() || !listed.selected.is_empty();
+        (is_selected && listed.programmes.iter().any(|code| is_under(old, code))).then_some(listed)
     }
 
     fn chosen(
@@ -311,6 +328,17 @@ mod tests {
         let (sources, wanted) =
             ([complete(), designation("1", "Iran", json!({}))], BTreeSet::from(["IRAN".to_owned()]));
         assert_eq!(ListedMeasure::of(&sources, &wanted, &GivenParts::default()).unwrap().record.id, "1");
+    }
+
+    #[test]
+    fn a_second_designation_neither_changes_nor_replaces_the_measure_of_the_first() {
+        let old = measure(&[complete()], &GivenParts::default()).unwrap();
+        for imposed in ["arms_embargo", "travel_ban"] {
+            let sources = [complete(), designation("1", "Iran", json!({"imposes": [imposed]}))];
+            let listed = |wanted| ListedMeasure::of_measure(&old, &sources, &wanted, &GivenParts::default());
+            assert_eq!(listed(BTreeSet::new()).unwrap().differences(&old), [""; 0]);
+            assert_eq!(listed(BTreeSet::from(["Iran".to_owned()])), None);
+        }
     }
 
     #[test]
