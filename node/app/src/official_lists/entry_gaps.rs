@@ -100,9 +100,14 @@ impl OfficialLists {
             false => Some(Listings::of_former(part, &subjects.groups)),
         };
         let mut histories = Vec::new();
+        let mut removed = BTreeSet::new();
         for profile in listings.map(|listings| listings.profiles).unwrap_or_default() {
             let is_live = profile.is_on_its_list() && !subjects.retired.contains(&profile.record().list);
             histories.extend(self.history_of(subjects, profile.record(), is_live).await?);
+            removed.extend(profile.delisted_on().map(|day| (day, profile.record())));
+        }
+        for (day, record) in removed {
+            History::continue_under_new_id(&mut histories, record, day);
         }
         Ok(histories)
     }
@@ -116,7 +121,7 @@ impl OfficialLists {
     ) -> Result<Vec<History>, AppError> {
         let mut strangers = Vec::new();
         for record in &part.subject.source_records {
-            if subjects.groups.of(record).is_some() && own.iter().all(|history| history.record() != record) {
+            if subjects.groups.of(record).is_some() && !own.iter().any(|history| history.is_of(record)) {
                 strangers.extend(self.history_of(subjects, record, false).await?);
             }
         }

@@ -4,7 +4,8 @@ use comity_core::designation::Designation;
 use comity_core::same_subject::Decision;
 use serde_json::json;
 
-use super::every_change_tests::{follow_routine, import_of, listed_by, measures, only_gap, read, whole_record};
+use super::every_change_tests::{follow_routine, import, import_of, listed_by, measures, only_gap, read, whole_record};
+use super::following_tests::gaps;
 use crate::test_node::{TestNode, operator};
 
 /// The same subject as record 70.
@@ -33,4 +34,23 @@ async fn a_second_designation_is_a_gap_and_leaves_the_first_measure_alone() {
     assert_eq!(measures(&node, &entry), before);
     let gap = only_gap(&node).await;
     assert!(gap.what.contains("no measure is under IRAN"), "{gap:?}");
+}
+
+#[tokio::test]
+async fn what_changes_with_the_id_gives_the_gaps_that_it_gives_without() {
+    let mut found = Vec::new();
+    for mut record in [whole_record(), with_new_id()] {
+        let (node, _) = listed_by("FR", &Designation { delisted_on: None, ..whole_record() }).await;
+        record.delisted_on = None;
+        record.subject.notes.push("Sunk.".into());
+        record.subject.identifiers.clear();
+        record.subject.positions.clear();
+        import(&node, &record).await;
+        if record.record != whole_record().record {
+            join(&node).await;
+        }
+        found.push(Vec::from_iter(gaps(&node).await.iter().map(|gap| (gap.what.replace("us:70", "us:7"), gap.remedy))));
+    }
+    assert_eq!(found[0].len(), 3, "{found:?}");
+    assert_eq!(found[0], found[1]);
 }

@@ -41,6 +41,26 @@ impl History {
         Some(Self { earlier: texts, last, is_live, of_other_subject })
     }
 
+    /// Joins the history of a record that has `left` its list on a day with that of its new id, if it has one among the
+    /// `histories` of its subject. Otherwise what changes with the id would be no change.
+    pub fn continue_under_new_id(histories: &mut Vec<Self>, record: &SourceRecord, left: PartialDate) {
+        let Some(old) = histories.iter().find(|history| history.record() == record).cloned() else { return };
+        let came_later = |new: &&mut Self| {
+            new.record().list == record.list
+                && new.of_other_subject.is_none()
+                && new.first().imported > old.last.imported
+                && !new.first().day.is_earlier(left)
+        };
+        let Some(new) = histories.iter_mut().filter(came_later).min_by_key(|new| new.first().imported) else { return };
+        new.earlier.splice(..0, old.texts().cloned());
+        histories.retain(|history| history.record() != record);
+    }
+
+    /// Whether that is its id, or was.
+    pub fn is_of(&self, record: &SourceRecord) -> bool {
+        self.texts().any(|text| text.designation.record == *record)
+    }
+
     /// What the record says now, if it counts.
     pub fn live(&self) -> Option<&Designation> {
         self.is_live.then_some(&self.last.designation)

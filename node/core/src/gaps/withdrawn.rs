@@ -99,7 +99,7 @@ impl Search<'_> {
 
     /// INVARIANT: a detail is removed only if every source record of the entry is known in full, and none has it.
     fn gap(&self, detail: &impl Compared, records: Vec<SourceRecord>, keeping: &[&SourceRecord]) -> Gap {
-        let is_known = |record: &SourceRecord| self.histories.iter().any(|it| it.record() == record);
+        let is_known = |record: &SourceRecord| self.histories.iter().any(|it| it.is_of(record));
         let unknown = self.subject.source_records.iter().filter(|it| it.entry().is_none() && !is_known(it));
         let obstacles = keeping.iter().map(|record| format!("; {record} still has it"));
         let obstacles = obstacles.chain(unknown.map(|record| format!("; this node lacks {record}")));
