@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, lost_programmes, moved_on};
+use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, lost_programmes, moved_on};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::{MemberId, SpiffeId};
 
@@ -105,8 +105,12 @@ impl OfficialLists {
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
             let Some(id) = listed.unused_id(is_used) else { continue };
+            let lacks_day = listed.from.is_none()
+                && listed.imposes.iter().any(|imposed| !old.imposes.contains(imposed))
+                && histories.iter().any(|history| history.is_of(&listed.record) && history.has_outgrown_its_day());
             let measure = match moved(old) {
                 Some(_) => listed.successor_of(old, id, given).map(Some),
+                None if lacks_day => Err(MissingParts { from: true, ..MissingParts::default() }),
                 None => Ok(listed.correction_of(old, id)),
             };
             let measure = match measure {

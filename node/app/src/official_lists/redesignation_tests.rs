@@ -1,11 +1,15 @@
 //! A list designates a subject anew: beside its record, under a new id, or with more than before.
 
 use comity_core::designation::Designation;
+use comity_core::gaps::GivenParts;
 use comity_core::same_subject::Decision;
 use serde_json::json;
 
-use super::every_change_tests::{follow_routine, import, import_of, listed_by, measures, only_gap, read, whole_record};
-use super::following_tests::gaps;
+use super::every_change_tests::{
+    carry_out, follow_routine, import, import_of, listed_by, measures, only_gap, read, whole_record,
+};
+use super::following_tests::{drafted, gaps};
+use crate::official_lists::gap_drafts::Drafting;
 use crate::test_node::{TestNode, operator};
 
 /// The same subject as record 70.
@@ -53,4 +57,24 @@ async fn what_changes_with_the_id_gives_the_gaps_that_it_gives_without() {
     }
     assert_eq!(found[0].len(), 3, "{found:?}");
     assert_eq!(found[0], found[1]);
+}
+
+#[tokio::test]
+async fn a_further_sanction_or_another_programme_is_not_backdated() {
+    let changes: [fn(&mut Designation); 2] =
+        [|it| it.imposes.push(read(json!("arms_embargo"))), |it| it.subject.programmes[0].code = "IRAN".into()];
+    for change in changes {
+        let mut record = whole_record();
+        let (node, entry) = listed_by("FR", &record).await;
+        change(&mut record);
+        record.legal_basis = vec!["Executive Order 14312".into()];
+        import(&node, &record).await;
+        assert!(drafted(&node, &[], Drafting::Replace(GivenParts::default())).await.incomplete[0].missing.from);
+
+        let from = "2026-07-01".parse().ok();
+        carry_out(&node, drafted(&node, &[], Drafting::Replace(GivenParts { from, ..Default::default() })).await).await;
+        follow_routine(&node).await;
+        assert_eq!(measures(&node, &entry).pop().map(|it| it.from), from);
+        assert_eq!(gaps(&node).await, []);
+    }
 }

@@ -4,8 +4,9 @@
 
 use crate::designation::{Designation, NON_SDN};
 use crate::edtf::PartialDate;
+use crate::list::Measure;
 use crate::same_subject::Profile;
-use crate::subject::SourceRecord;
+use crate::subject::{Programme, SourceRecord};
 use crate::timestamp::Timestamp;
 
 /// One text of a record.
@@ -74,7 +75,22 @@ impl History {
             let mut earlier = self.earlier.iter().rev().map(|text| &text.designation.imposes);
             live.imposes = earlier.find(|imposes| !imposes.is_empty()).cloned().unwrap_or_default();
         }
+        if self.has_outgrown_its_day() {
+            live.listed_on = None;
+        }
         Some(live)
+    }
+
+    /// Whether the record has gained a sanction or left all its programmes, and has kept its day of listing. A measure
+    /// with that day would be backdated.
+    pub fn has_outgrown_its_day(&self) -> bool {
+        let now = &self.last.designation;
+        let then = &self.since(Designation::first_listed_on).designation;
+        let is_new = |imposed| Measure::is_kind(imposed) && !then.imposes.contains(imposed);
+        let has_gained = then.imposes.iter().any(Measure::is_kind) && now.imposes.iter().any(is_new);
+        let is_left = |old: &Programme| now.subject.programmes.iter().all(|new| new.code != old.code);
+        let has_moved = !then.subject.programmes.is_empty() && then.subject.programmes.iter().all(is_left);
+        has_gained || has_moved
     }
 
     /// The text since which the record has had its present value of something.
