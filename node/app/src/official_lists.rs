@@ -128,7 +128,7 @@ enum KeptGaps {
 #[derive(Debug, Default)]
 struct OwnGaps {
     tasks: Vec<Gap>,
-    for_reviews: GapsOfEntries,
+    of_entries: GapsOfEntries,
 }
 
 /// The parameters of an import.

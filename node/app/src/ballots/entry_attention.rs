@@ -14,8 +14,14 @@ use crate::ballots::set_items::{SetItem, entry_of};
 use crate::delistings::DelistingState;
 use crate::error::AppError;
 
-/// The kinds of the open gaps that a review of each entry should consider.
-pub type GapsOfEntries = BTreeMap<EntryId, BTreeSet<GapKind>>;
+/// What the comparison with the official lists says of entries.
+#[derive(Debug, Clone, Default)]
+pub struct GapsOfEntries {
+    /// The kinds of the open gaps that a review of each entry should consider.
+    pub(crate) for_reviews: BTreeMap<EntryId, BTreeSet<GapKind>>,
+    /// The entries whose subjects this member's own list sanctions today.
+    pub(crate) on_own_list: BTreeSet<EntryId>,
+}
 
 impl Ballots {
     /// What speaks against the review that each item records, by its number.
@@ -44,12 +50,32 @@ impl Ballots {
                 requested.contains(entry).then_some(Attention::DelistingRequested),
                 is_bare.then_some(Attention::NoMeasureLeft),
                 naming.get(entry).map(|it| Attention::NamesAnnulled { entries: it.iter().cloned().collect() }),
-                gaps.get(entry)
+                gaps.for_reviews
+                    .get(entry)
                     .map(|it| Attention::OpenGaps { entry: entry.clone(), kinds: it.iter().copied().collect() }),
             ];
             found.into_iter().flatten().collect()
         };
         Ok(reviews.into_iter().map(|(number, entry)| (number, against(entry))).collect())
+    }
+
+    /// A list can take a subject back after the request, or after its measure has ended.
+    pub(super) async fn against_own_list(
+        &self,
+        action: &CommandAction,
+        gaps: &GapsOfEntries,
+    ) -> Result<Option<Attention>, AppError> {
+        let is_contradicted = match action {
+            CommandAction::Motion { motion: Motion::Delist { entry, .. }, .. } => {
+                gaps.on_own_list.contains(entry) && self.own_measure_left(action).is_none()
+            }
+            CommandAction::EndMeasure { entry, measure, command_id, .. } => {
+                gaps.on_own_list.contains(entry)
+                    && self.replacements(measure).await?.iter().all(|planned| planned.ended_by != *command_id)
+            }
+            _ => false,
+        };
+        Ok(is_contradicted.then_some(Attention::OnOwnList))
     }
 
     /// What speaks against the delisting that a command tables or votes for.

@@ -57,7 +57,14 @@ impl Ballots {
                     let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
                     let by_mistake = taken_along(item, requester, &usual);
                     let notes = self.notes_on(item, &mut on_drafts).await?;
-                    let found = changed.into_iter().chain(by_mistake).chain(secret).chain(duplicates).chain(notes);
+                    let own_list = self.against_own_list(&item.action, gaps).await?;
+                    let found = changed
+                        .into_iter()
+                        .chain(own_list)
+                        .chain(by_mistake)
+                        .chain(secret)
+                        .chain(duplicates)
+                        .chain(notes);
                     let found = found.chain(reviews.remove(&item.number).into_iter().flatten());
                     let found =
                         found.chain(self.own_measure_left(&item.action)).chain(self.against_delisting(&item.action));

@@ -175,7 +175,7 @@ pub(super) fn measures(node: &TestNode, entry: &EntryId) -> Vec<Measure> {
     node.agreed_list.consensus().read(|list| unended(list.entry(entry).unwrap()))
 }
 
-pub(super) async fn end_measures(node: &TestNode, entry: &EntryId) {
+async fn end_measures(node: &TestNode, entry: &EntryId) {
     for measure in measures(node, entry) {
         let day = "2026-06-02".parse().unwrap();
         node.approve(node.ballots.ask_end_measure(&operator(), entry.clone(), measure.id, day).await.unwrap()).await;

@@ -41,17 +41,18 @@ impl OfficialLists {
         Ok(Some(gaps.tasks.iter().filter(|gap| drafted.of(gap).is_none() && !is_tabled(gap)).cloned().collect()))
     }
 
-    /// The gaps that the approver of a waiting set of reviews is shown. Empty for any other approval.
+    /// The gaps that the approver of a waiting set of reviews, delistings or ends is shown. Empty for any other.
     ///
     /// # Errors
     /// The lists cannot be compared.
     #[boxed]
     pub async fn gaps_under_review(&self, person: &SpiffeId, view: &ApprovalView) -> Result<GapsOfEntries, AppError> {
-        let is_reviews = matches!(&view.action, Action::Set(set) if set.kind() == SetKind::Review);
-        if !is_reviews || view.approval.state != ApprovalState::Pending {
-            return Ok(GapsOfEntries::new());
+        let kinds = [SetKind::Review, SetKind::Delist, SetKind::EndMeasure];
+        let needs_gaps = matches!(&view.action, Action::Set(set) if kinds.contains(&set.kind()));
+        if !needs_gaps || view.approval.state != ApprovalState::Pending {
+            return Ok(GapsOfEntries::default());
         }
-        Ok(self.compare(person).await?.for_reviews.clone())
+        Ok(self.compare(person).await?.of_entries.clone())
     }
 
     async fn current_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Arc<OwnGaps>>, AppError> {
@@ -138,7 +139,7 @@ fn of_member(surveyed: &SurveyResult, member: MemberId, members: &BTreeSet<Membe
         Some(_) => gap.members.contains(&member),
     };
     let open = || surveyed.report.gaps.iter().filter(|gap| is_task(gap.kind));
-    let mut for_reviews = GapsOfEntries::new();
+    let mut of_entries = GapsOfEntries { on_own_list: on_list_of(surveyed, member), ..GapsOfEntries::default() };
     for gap in open() {
         let counts = match gap.kind {
             // The entry itself shows that.
@@ -148,8 +149,16 @@ fn of_member(surveyed: &SurveyResult, member: MemberId, members: &BTreeSet<Membe
             _ => true,
         };
         if let Some(entry) = gap.entry.clone().filter(|_| counts) {
-            for_reviews.entry(entry).or_default().insert(gap.kind);
+            of_entries.for_reviews.entry(entry).or_default().insert(gap.kind);
         }
     }
-    OwnGaps { tasks: open().filter(is_own).cloned().collect(), for_reviews }
+    OwnGaps { tasks: open().filter(is_own).cloned().collect(), of_entries }
+}
+
+/// The entries on which a member's list backs its measure, or asks for one.
+fn on_list_of(surveyed: &SurveyResult, member: MemberId) -> BTreeSet<EntryId> {
+    let own = || surveyed.report.gaps.iter().filter(|gap| gap.members.contains(&member));
+    let lifted = BTreeSet::from_iter(own().filter(|gap| gap.remedy == Some(Remedy::EndMeasures)).map(|gap| &gap.entry));
+    let backed = surveyed.own_measures.iter().filter(|basis| !lifted.contains(&basis.entry));
+    backed.chain(own().filter(|gap| gap.kind == GapKind::MissingMeasure)).filter_map(|gap| gap.entry.clone()).collect()
 }

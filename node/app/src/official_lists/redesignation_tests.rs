@@ -1,5 +1,6 @@
 //! A list designates a subject anew: beside its record, under a new id, or with more than before.
 
+use comity_core::action::CommandAction;
 use comity_core::designation::Designation;
 use comity_core::gaps::GivenParts;
 use comity_core::same_subject::Decision;
@@ -21,7 +22,7 @@ fn with_new_id() -> Designation {
 }
 
 async fn join(node: &TestNode) {
-    let decision = Decision { a: whole_record().record, b: with_new_id().record, is_same: true, because: "One.".into() };
+    let decision = Decision { a: whole_record().record, b: with_new_id().record, is_same: true, because: "One".into() };
     node.official_lists.decide_match(&operator(), decision, true).await.unwrap();
 }
 
@@ -77,4 +78,21 @@ async fn a_further_sanction_or_another_programme_is_not_backdated() {
         assert_eq!(measures(&node, &entry).pop().map(|it| it.from), from);
         assert_eq!(gaps(&node).await, []);
     }
+}
+
+#[tokio::test]
+async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subject_again() {
+    let (node, entry) = listed_by("FR", &whole_record()).await;
+    import_of(&node, "FR", &[]).await;
+    let measure = measures(&node, &entry).remove(0).id;
+    let command_id = crate::fresh::command_id().unwrap();
+    let end = CommandAction::EndMeasure { entry, measure, ended: read(json!("2026-06-02")), command_id };
+    let view = node.approvals.ask(node.ballots.ask_set(&operator(), vec![end]).unwrap()).await.unwrap();
+    let to_look_at = async || {
+        let gaps = node.official_lists.gaps_under_review(&operator(), &view).await.unwrap();
+        node.approvals.attention_count(&operator(), &view, &gaps).await.unwrap()
+    };
+    assert_eq!(to_look_at().await, 0);
+    import(&node, &whole_record()).await;
+    assert_eq!(to_look_at().await, 1);
 }

@@ -195,6 +195,8 @@ crate::code::codes! {
              partners in another way"
         )]
         NotFetched = "NOT_FETCHED",
+        #[error("this member's own official list has the subject")]
+        OnOwnList = "ON_OWN_LIST",
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
             "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \

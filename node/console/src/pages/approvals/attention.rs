@@ -100,6 +100,8 @@ texts! { struct Words {
         "Ce partenaire peut détenir des documents que votre nœud a perdus. Ils ne sont pas repris : rappelez-les";
     not_fetched: "Your state is suspended or expelled, so this reaches no partner: ask them in another way",
         "Votre État est suspendu ou exclu, et aucun partenaire ne recevra ceci : contactez-les par une autre voie";
+    on_own_list: "Your state’s own official list has this subject",
+        "La liste officielle de votre État comprend cette personne ou entité";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -210,6 +212,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::AnnulsMerged { .. }) => words.annuls_merged,
         Some(Attention::LostRecordsStay { .. }) => words.lost_records_stay,
         Some(Attention::NotFetched) => words.not_fetched,
+        Some(Attention::OnOwnList) => words.on_own_list,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -323,6 +326,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             | Attention::ReleasesWait
             | Attention::LostRecordsStay { .. }
             | Attention::NotFetched
+            | Attention::OnOwnList
             | Attention::VoteAdopts
             | Attention::VoteRejects
             | Attention::ChangedAndSubmitted
