@@ -272,6 +272,17 @@ async fn a_withdrawn_accusation_is_a_gap_while_the_entry_quotes_it() {
 }
 
 #[tokio::test]
+async fn a_shortened_sentence_is_shown_with_what_is_left_of_it() {
+    let mut record = whole_record();
+    record.reasons = vec![format!("{ACCUSATION} on the town and on its hospital")];
+    let (node, _) = listed_by("FR", &record).await;
+    record.reasons = vec![format!("{ACCUSATION} on the town")];
+    import(&node, &record).await;
+    let found = gaps(&node).await;
+    assert!(found.iter().any(|gap| gap.what.contains(&format!("is now “{ACCUSATION} on the town”"))), "{found:?}");
+}
+
+#[tokio::test]
 async fn a_dismissal_lapses_when_its_cause_is_imported_again() {
     let whole = whole_record();
     let changed = |change: fn(&mut Designation)| {

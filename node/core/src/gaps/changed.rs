@@ -87,7 +87,8 @@ impl Changes {
         push_once(&mut change.old, old);
         let is_new = |fact: &&Fact| match now.facts.has(old) {
             true => fact.is(old),
-            false => fact.field == old.field && !earlier.facts.has(fact),
+            // What is left of a shortened sentence is not new, but without it the whole would seem to be gone.
+            false => fact.field == old.field && earlier.facts.like(fact).next().is_none(),
         };
         now.facts.all.iter().filter(is_new).for_each(|fact| push_once(&mut change.new, fact));
     }
