@@ -38,6 +38,7 @@ mod waiting_measures;
 pub(crate) mod wording;
 
 use comity_consensus::{Consensus, MissingSegment};
+use comity_core::access::Touched;
 use comity_core::list::{Ballot, PublicText, Refusal};
 use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
@@ -100,6 +101,14 @@ pub struct BallotView {
     pub is_annulled: bool,
     /// Whether it is open, and about an entry that has left the list already.
     pub is_former: bool,
+}
+
+impl BallotView {
+    /// For the access log. A ballot without a view there means that its reader saw the subject's name.
+    pub fn touched(&self) -> Touched {
+        let touched = Touched::resource(self.ballot.id.to_string());
+        if self.ballot.motion.has_subject() && self.subject.is_empty() { touched.by("no_text") } else { touched }
+    }
 }
 
 impl Ballots {

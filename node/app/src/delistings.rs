@@ -98,6 +98,8 @@ pub struct DelistingView {
     pub(crate) undelivered: Option<Undelivered>,
     /// When the refusal was written or received, if the request is refused.
     pub(crate) refused: Option<Timestamp>,
+    /// The record with the reason for that.
+    pub refusal: Option<RecordId>,
 }
 
 /// An unanswered request, or its refusal, that two people decided to send and that the other member does not see.

@@ -34,8 +34,9 @@ fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
 
 /// Answers with a ballot and its text, and records that the caller saw the public part of its proposal.
 fn whole_ballot(view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
-    scope.touch(Touched::resource(view.ballot.id.to_string()));
-    scope.touch_all(view.ballot.motion.proposal().map(|proposal| Touched::record(proposal, None).by("public_part")));
+    scope.touch(view.touched());
+    let shown = view.ballot.motion.proposal().filter(|_| !view.text.is_empty());
+    scope.touch_all(shown.map(|proposal| Touched::record(proposal, None).by("public_part")));
     Response::new(convert::ballot(view, true))
 }
 
@@ -102,6 +103,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         if request.with_texts {
             return Ok(Response::new(self.with_texts(found, next, &scope).await?));
         }
+        scope.touch_all(found.iter().map(BallotView::touched));
         let mut ballots = Vec::with_capacity(found.len());
         for view in found {
             if request.with_consequences {
@@ -113,7 +115,6 @@ impl v1::ballot_service_server::BallotService for Ballots {
                 ballots.push(convert::ballot(view, false));
             }
         }
-        scope.touch_all(ballots.iter().map(|ballot| Touched::resource(&ballot.id)));
         let next_page_token = next.map(|last| last.to_string()).unwrap_or_default();
         Ok(Response::new(v1::ListBallotsResponse { ballots, next_page_token }))
     }

@@ -32,9 +32,9 @@ impl v1::case_service_server::CaseService for Cases {
         }
         let (entry, ballots) = case.map_err(status::of)?;
         let entry = entry.map(|view| convert::entry(view, false));
-        let ballots: Vec<v1::Ballot> = ballots.into_iter().map(|view| convert::ballot(view, false)).collect();
-        let ids = entry.iter().map(|entry| &entry.id).chain(ballots.iter().map(|ballot| &ballot.id));
-        scope.touch_all(ids.map(Touched::resource));
+        scope.touch_all(entry.iter().map(|entry| Touched::resource(&entry.id)));
+        scope.touch_all(ballots.iter().map(comity_app::BallotView::touched));
+        let ballots = ballots.into_iter().map(|view| convert::ballot(view, false)).collect();
         Ok(Response::new(v1::Case { entry, ballots }))
     }
 

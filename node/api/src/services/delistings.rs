@@ -73,7 +73,8 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let found = self.node.delistings.delisting_requests(&caller.peer.id).await.map_err(status::of)?;
         let place = |view: &comity_app::DelistingView| (view.due.to_string(), view.id);
         let (found, next_page_token) = page(found, (page_size, &page_token), place)?;
-        scope.touch_all(found.iter().map(|view| Touched::record(view.id, None)));
+        let ids = found.iter().flat_map(|view| [view.id].into_iter().chain(view.refusal));
+        scope.touch_all(ids.map(|id| Touched::record(id, None)));
         let requests = found.into_iter().map(convert::delisting_request).collect();
         Ok(Response::new(v1::ListDelistingRequestsResponse { requests, next_page_token }))
     }

@@ -54,6 +54,7 @@ impl v1::release_service_server::ReleaseService for Releases {
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
         let asked = call.ask_once(self.node.onward.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
+        scope.touch_all(asked.future_grant());
         // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
         if !asked.warnings.cautions.is_empty() {
             scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
@@ -70,7 +71,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         let v1::ListReleasesRequest { page_size, page_token } = request.into_inner();
         let found = self.node.onward.onward_releases(&caller.peer.id).await.map_err(status::of)?;
         let (found, next_page_token) = page(found, (page_size, &page_token), |view| view.place)?;
-        let ids = found.iter().filter_map(|view| view.request.or(view.grant));
+        let ids = found.iter().flat_map(|view| view.request.into_iter().chain(view.grant));
         scope.touch_all(ids.map(|id| Touched::record(id, None)));
         let releases = found.into_iter().map(convert::onward_release).collect();
         Ok(Response::new(v1::ListReleasesResponse { releases, next_page_token }))

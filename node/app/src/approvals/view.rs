@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::Touched;
-use comity_core::action::{Act, Action};
+use comity_core::action::{Act, Action, RecordAction};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
@@ -60,7 +60,14 @@ impl ApprovalView {
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
         named.extend(self.named_ballots());
+        named.extend(self.future_grant());
         named
+    }
+
+    /// The answer to a request is read in its approval, before it is a record.
+    pub fn future_grant(&self) -> Option<Touched> {
+        let Action::Record(RecordAction::Grant { id, .. }) = &self.action else { return None };
+        Some(Touched::record(*id, None).by("purpose"))
     }
 
     /// Only the ballots among them.

@@ -111,8 +111,8 @@ impl Message {
 
 #[derive(Default)]
 struct Refusals<'a> {
-    /// The reason and the time of each that counts, by its request and the proposal of the entry.
-    given: BTreeMap<(RecordId, RecordId), (&'a str, Timestamp)>,
+    /// The reason and the record of each that counts, by its request and the proposal of the entry.
+    given: BTreeMap<(RecordId, RecordId), (&'a str, &'a Message)>,
     /// By their requests.
     undelivered: BTreeMap<RecordId, Undelivered>,
 }
@@ -125,7 +125,7 @@ impl<'a> Refusals<'a> {
             let asker = refusal.request.originator();
             // INVARIANT: a refusal counts only if it is the proposer's, and is visible to the member that asked.
             if message.id.originator() == refusal.about.originator() && message.is_visible_to(asker) {
-                refusals.given.insert((refusal.request, refusal.about), (&refusal.reason, message.at));
+                refusals.given.insert((refusal.request, refusal.about), (&refusal.reason, message));
             }
             if let Some(undelivered) = message.undelivered_to(asker) {
                 refusals.undelivered.insert(refusal.request, undelivered);
@@ -148,13 +148,13 @@ fn view_of(
     let present = list.after_mergers(&entry.id)?;
     let ballot = ballot_since(list, request, &present.id);
     let mut undelivered = None;
-    let mut refused = None;
+    let mut refusal = None;
     let state = if ballot.is_some_and(|ballot| !matches!(ballot.state, BallotState::Rejected(_))) {
         DelistingState::Tabled
     } else if !present.is_listed() {
         DelistingState::LeftList
-    } else if let Some(&(reason, at)) = refusals.given.get(&(message.id, request.about)) {
-        refused = Some(at);
+    } else if let Some(&(reason, record)) = refusals.given.get(&(message.id, request.about)) {
+        refusal = Some(record);
         DelistingState::Refused(reason.to_owned())
     } else if !message.is_visible_to(entry.proposer) {
         undelivered = message.undelivered_to(entry.proposer);
@@ -178,7 +178,8 @@ fn view_of(
         ballot: ballot.map(|ballot| ballot.id),
         has_left_list: !present.is_listed(),
         undelivered,
-        refused,
+        refused: refusal.map(|record| record.at),
+        refusal: refusal.map(|record| record.id),
     })
 }
 

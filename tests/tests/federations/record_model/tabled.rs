@@ -8,6 +8,7 @@ use crate::record_model::calls::{BALLOT_READS, READS};
 use crate::record_model::ministries::{Ministries, head};
 use crate::record_model::model::Model;
 use crate::record_model::plan::{Level, MEMBERS, Policy};
+use crate::support::Setup;
 
 #[tokio::test]
 #[ignore = "slow"]
@@ -41,4 +42,31 @@ async fn whoever_got_a_tabled_canary_is_in_who_saw() {
             assert_eq!(&got - &seen.collect(), BTreeSet::new(), "{code}");
         }
     }
+}
+
+#[tokio::test]
+#[ignore = "slow"]
+async fn who_saw_has_the_readers_of_a_refusal_and_not_those_of_an_erased_ballot() {
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/3)").await;
+    let seen_by_lists = async |id: &str| {
+        let answer = setup.ok("FR", Auditor, &["audit", "who-saw", id]).await;
+        let mut rows = answer["people"].as_array().unwrap().clone();
+        rows.retain(|row| row["who"].as_str().unwrap().contains("/approver/"));
+        rows.retain(|row| row["action"].as_str().unwrap().contains("/List"));
+        Vec::from_iter(rows.iter().map(|row| row["view"].as_str().unwrap_or_default().to_owned()))
+    };
+    let proposal = setup.draft_of("FR", "CANARY, Zorvex", "The case.").await;
+    let ballot = setup.table("FR", &proposal).await;
+    setup.approved("FR", Operator, &["ballot", "withdraw", &ballot, "--yes"]).await;
+    setup.ballot("FR", &ballot, |ballot| ballot["state"] == "withdrawn").await;
+    setup.ok("FR", Approver, &["ballot", "list"]).await;
+    assert_eq!(seen_by_lists(&proposal).await, ["no_text"]);
+
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let register = ["delisting", "register", &entry, "--received", "2026-01-12", "--due", "2026-04-12"];
+    let request = setup.ok("FR", Operator, &register).await;
+    let refuse = ["delisting", "refuse", request["id"].as_str().unwrap(), "--reason", "The reasons hold."];
+    let refusal = setup.ok("FR", Operator, &refuse).await;
+    setup.ok("FR", Approver, &["delisting", "list"]).await;
+    assert_eq!(seen_by_lists(refusal["id"].as_str().unwrap()).await.len(), 1);
 }
