@@ -340,7 +340,9 @@ impl Report {
     /// How many keys each person has used for the first time.
     pub fn new_keys(&self) -> BTreeMap<&SpiffeId, u64> {
         let mut counts = BTreeMap::new();
-        self.anomalies.new_keys.iter().for_each(|key| *counts.entry(&key.who).or_default() += 1);
+        for key in self.anomalies.new_keys.iter().filter(|key| !key.is_known) {
+            *counts.entry(&key.who).or_default() += 1;
+        }
         counts
     }
 }

@@ -23,6 +23,9 @@ pub struct NewKey {
     pub serial: String,
     pub at: Timestamp,
     pub leaf: u64,
+    /// Whether the person has used it in this role on another port before.
+    #[serde(skip)]
+    pub is_known: bool,
 }
 
 #[derive(Debug, Default)]
@@ -49,7 +52,9 @@ impl Keys {
             if self.new.len() >= IDENTITIES_MAX {
                 self.new.pop_front();
             }
-            self.new.push_back(NewKey { who: who.clone(), port, key, serial, at, leaf });
+            let mut on_other_ports = self.histories.iter().filter(|((of, used), _)| *of == who && *used != port);
+            let is_known = on_other_ports.any(|(_, history)| history.has(key));
+            self.new.push_back(NewKey { who: who.clone(), port, key, serial, at, leaf, is_known });
         }
         let (rule, what) = match used {
             KeyUse::Older { newer } => {

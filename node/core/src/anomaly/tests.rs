@@ -167,6 +167,11 @@ fn a_known_key_on_another_port_and_its_renewals_are_no_finding() {
         AccessRecord { action: port.action().to_owned(), touched, ..read(now, "desk-1", 0) }
     });
     assert_eq!(run(Rules { older_key: true, ..Rules::default() }, &log).0, []);
+    let mut keys = super::keys::Keys::default();
+    for record in &log {
+        keys.take(0, record);
+    }
+    assert_eq!(Vec::from_iter(keys.new.iter().map(|it| it.is_known)), [false, false, true, false]);
 }
 
 #[test]

@@ -44,9 +44,14 @@ impl CaseFile {
         }
         let mut file = Box::<Self>::default();
         let mut record = None;
+        let mut missing = Problem::Missing;
         match &id {
             CaseId::Entry(id) => file.entry = Some(Entry::get(node, id).await?),
-            CaseId::Proposal(id) => record = if_found(Record::get(node, *id).await)?,
+            CaseId::Proposal(id) => match Record::get(node, *id).await {
+                // The node has logged this refusal. One of the console's own would count twice.
+                Err(refusal) if refusal.reason() == Some(Reason::NotFound) => missing = refusal.into(),
+                found => record = Some(found?),
+            },
             CaseId::Ballot(_) => {}
         }
         let mut outline = Box::pin(outline(visit, &id, record.as_ref())).await?;
@@ -77,7 +82,7 @@ impl CaseFile {
             (Some(_), entry, _) => file.entry = entry,
             (None, Some(entry), _) => file.entry = Some(Entry::get(node, &entry.id).await?),
             (None, None, Some(id)) => record = if_found(Record::get(node, id).await)?,
-            (None, None, None) if file.ballots.is_empty() && file.discussed.is_none() => return Err(Problem::Missing),
+            (None, None, None) if file.ballots.is_empty() && file.discussed.is_none() => return Err(missing),
             (None, None, None) => {}
         }
         file.opened = record.map(|record| {
