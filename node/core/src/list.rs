@@ -29,7 +29,7 @@ pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, Replace
 pub use ballot_outcome::{BallotOutcome, MootReason};
 pub use case::{
     CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, is_ballot_of_annulled, is_proposal_of_annulled,
-    origins,
+    origins, origins_by,
 };
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{

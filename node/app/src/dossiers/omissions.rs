@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::LinkTarget;
 use comity_core::dossier::{Omission, Selection, WhyOmitted};
-use comity_core::list::{EntryId, EntryStatus, ListState};
+use comity_core::list::{EntryId, EntryStatus, ListState, origins_by};
+use comity_core::news::may_precede;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 use comity_store::markings::MarkedVersion;
@@ -53,6 +54,8 @@ impl OtherLinks {
 struct Scope {
     /// The entry, and what it came from.
     related: Related,
+    /// Those of them that it certainly had at the request. A merger or an amendment brings others, with their evidence.
+    at_request: BTreeSet<LinkTarget>,
     /// The incidents of the evidence on those, each with whether it has only come in since the request.
     incidents: BTreeMap<LinkTarget, bool>,
     requested: Timestamp,
@@ -77,7 +80,11 @@ impl Scope {
     /// Whether evidence with these links concerns the dossier now, and did not at the request.
     fn has_only_since_request(&self, links: &[LinkTarget]) -> bool {
         let had_incident = links.iter().any(|link| self.incidents.get(link) == Some(&false));
-        self.has_any(links) && !self.related.has_any(links) && !had_incident
+        self.has_any(links) && !self.was_on_entry(links) && !had_incident
+    }
+
+    fn was_on_entry(&self, links: &[LinkTarget]) -> bool {
+        links.iter().any(|link| self.at_request.contains(link))
     }
 }
 
@@ -130,13 +137,20 @@ impl Dossiers {
         let on_entry = self.linking_to(related.targets.iter().cloned().collect()).await?;
         let mut own = self.all_visible(person, on_entry).await?;
 
-        let mut scope = Scope { related, incidents: BTreeMap::new(), requested };
+        let is_earlier = |list_time| !may_precede(requested, list_time);
+        let (entries, proposals) = self.consensus.read(|list| origins_by(list, &selection.entry, is_earlier));
+        let at_request =
+            entries.into_iter().map(LinkTarget::Entry).chain(proposals.into_iter().map(LinkTarget::Record));
+        let at_request = at_request.filter(|target| related.targets.contains(target)).collect();
+
+        let mut scope = Scope { related, at_request, incidents: BTreeMap::new(), requested };
         for row in &own {
-            scope.add_incidents(row.document.links(), row.written > requested);
+            let links = row.document.links();
+            scope.add_incidents(links, row.written > requested || !scope.was_on_entry(links));
         }
         for (links, copy) in &other.partners {
             if scope.related.has_any(links) {
-                scope.add_incidents(links, other.has_come_since(requested, links, copy));
+                scope.add_incidents(links, other.has_come_since(requested, links, copy) || !scope.was_on_entry(links));
             }
         }
         scope.add_incidents(&Vec::from_iter(selection.records().map(LinkTarget::Record)), false);

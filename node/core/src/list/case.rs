@@ -79,15 +79,25 @@ impl CaseId {
 
 /// An entry with those that were merged into it, and every proposal that was tabled for one of them.
 pub fn origins(list: &ListState, entry: &EntryId) -> (BTreeSet<EntryId>, BTreeSet<RecordId>) {
+    origins_by(list, entry, |_| true)
+}
+
+/// An entry's [`origins`] by only those mergers and amendments whose list time counts.
+pub fn origins_by(
+    list: &ListState,
+    entry: &EntryId,
+    has_happened: impl Fn(Timestamp) -> bool,
+) -> (BTreeSet<EntryId>, BTreeSet<RecordId>) {
     let merged_into = |id: &EntryId| match &list.entry(id)?.status {
-        EntryStatus::Merged { into, .. } => Some(into),
+        EntryStatus::Merged { into, at, .. } => has_happened(*at).then_some(into),
         EntryStatus::Listed | EntryStatus::Delisted { .. } => None,
     };
     let leads_there = |id: &&EntryId| std::iter::successors(Some(*id), |id| merged_into(id)).any(|id| id == entry);
     let entries: BTreeSet<EntryId> =
         list.entries_after(None).map(|it| &it.id).filter(leads_there).chain([entry]).cloned().collect();
     let ballots = list.ballots().filter(|ballot| entry_of_ballot(ballot).is_some_and(|id| entries.contains(id)));
-    let proposals = ballots.filter_map(Ballot::proposal).collect();
+    let counts = |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || has_happened(ballot.tabled_at);
+    let proposals = ballots.filter(counts).filter_map(Ballot::proposal).collect();
     (entries, proposals)
 }
 

@@ -159,3 +159,16 @@ fn a_merger_does_not_overtake_an_annulment() {
     assert_eq!(history.ballot(merger).state.outcome(), Some(BallotOutcome::Moot { reason: MootReason::AnnulmentOpen }));
     assert!(history.state.is_annulled(&entry));
 }
+
+#[test]
+fn a_later_merger_or_amendment_is_no_origin_of_the_entry_as_it_was() {
+    let (mut history, entry) = listed(4);
+    let other = history.list(fr());
+    let then = history.state.list_time();
+    let before = crate::list::origins(&history.state, &entry);
+    history.pass_time(days_after(then, 1));
+    history.decide(de(), Motion::Merge { entry: other, into: entry.clone() });
+    history.decide(fr(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(fr(), 900) });
+    assert_eq!(crate::list::origins(&history.state, &entry).1.len(), 3);
+    assert_eq!(crate::list::origins_by(&history.state, &entry, |at| at <= then), before);
+}
