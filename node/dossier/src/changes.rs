@@ -53,6 +53,10 @@ impl Given {
         let mut comparison = Comparison { replay, named, annulled, max_chars };
         let mut changes = Vec::new();
         for step in later {
+            if let Some(entry) = comparison.replay.relisting(step) {
+                let key = format!("{}/again", step.leaf);
+                changes.push(Change { what: DossierChange::ListedAgain { entry }, key, time: Some(step.time) });
+            }
             if let Some(what) = comparison.follow(step) {
                 changes.push(Change { what, key: step.leaf.to_string(), time: Some(step.time) });
             }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::contact::Contact;
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
 use comity_core::network::{Network, Standing, Tie};
+use comity_core::same_subject::Profile;
 use comity_core::{MemberId, Timestamp};
 
 use crate::facts::{Facts, addresses, measure_row, tie_row};
@@ -87,6 +88,14 @@ impl<'a> Replay<'a> {
             }
             _ => None,
         }
+    }
+
+    /// The new entry, if a step seems to list the subject of the dossier's delisted one.
+    pub(crate) fn relisting(&self, step: &Step) -> Option<EntryId> {
+        let PublishedEvent::Listed { entry, .. } = &step.event else { return None };
+        let own = self.entries.get(self.entry).filter(|own| matches!(own.end, Some(Standing::Delisted)))?;
+        let former = Profile::of_subject(self.entry, &own.text?.part.subject);
+        Profile::of_subject(entry, &step.text.as_ref()?.part.subject).seems_to_be(&former).then(|| entry.clone())
     }
 
     pub(crate) fn is_neighbour(&self, id: &EntryId) -> bool {

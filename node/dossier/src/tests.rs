@@ -169,6 +169,16 @@ fn a_newer_list_says_what_has_changed_since_and_nothing_that_came_before() {
     assert_eq!(signed.not_compared(&proven(&history).list), [commander]);
 }
 
+#[test]
+fn a_newer_list_says_that_a_delisted_subject_is_listed_again() {
+    let (mut history, [_, commander, _]) = chain();
+    delist(&mut history, &commander, Ground::Death);
+    let then = history.clone();
+    history.list_text(france(), text("A stranger", &[]));
+    history.list_text(france(), text("Samir Darwan", &[]));
+    assert_eq!(changes(&then, &history, &commander), ["its subject seems to be listed again, as 0005"]);
+}
+
 /// The comparison looks only at a part of the list. The reference is the network of the whole.
 #[test]
 fn each_decision_on_another_entry_is_a_change_exactly_if_the_index_would_have_another_network() {

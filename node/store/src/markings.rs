@@ -52,6 +52,17 @@ impl Markings {
         Self { database }
     }
 
+    /// The versions of evidence that were replaced or deleted.
+    #[boxed]
+    pub async fn former_evidence(&self) -> Result<Vec<(RecordId, MarkedVersion)>, StoreError> {
+        let select = query(
+            "SELECT f.record, f.version, f.since, m.text
+             FROM former_marking f JOIN marking m ON m.id = f.marking WHERE f.record LIKE '%-E-%' ORDER BY f.since",
+        );
+        let rows = select.fetch_all(&mut self.database.read().await?).await?;
+        rows.iter().map(|row| Ok((columns::parsed(row, "record")?, marked_version(row)?))).collect()
+    }
+
     /// The versions of each record, the newest last. A record of which none is known is left out.
     #[boxed]
     pub async fn histories(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<MarkedVersion>>, StoreError> {

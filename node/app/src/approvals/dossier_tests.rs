@@ -273,3 +273,22 @@ async fn the_recall_of_an_exhibit_takes_a_marking_that_was_raised_after_its_requ
     let recall = node.recalls.recall_status(&approver(), tape).await.unwrap().recall.recall;
     assert_eq!(node.records.record(&operator(), recall).await.unwrap_err().reason(), Reason::NotFound);
 }
+
+#[tokio::test]
+async fn an_authority_that_heard_of_a_partners_evidence_is_told_that_it_is_gone() {
+    let (node, entry, _) = with_evidence().await;
+    let id = ask(&node, &entry).await.unwrap();
+    approve(&node, &id).await.unwrap();
+    write(&node, operator(), &id, |_| ()).await.unwrap();
+    let record = RecordId::new(member("DE"), RecordKind::Evidence, [1; 10]);
+    let marking = json!({ "tier": "official", "releasable_to": ["FR"] });
+    let alibi = json!({ "title": "Alibi", "marking": marking, "material": "audio", "links": [entry] });
+    node.receive(record, Some(&alibi.to_string())).await;
+    let change = async || node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes.remove(0);
+    node.tasks.tick(&operator(), Tick::AuthorityTold, [change().await.task].into(), false).await.unwrap();
+
+    node.receive(record, None).await;
+    let gone = change().await;
+    assert_eq!(gone.change, DossierChange::EvidenceGone { record });
+    assert!(gone.told.is_none());
+}

@@ -75,7 +75,7 @@ impl Ballots {
         {
             let entries = [self.merged_into(entry), self.entries_that_name(entry).await?].concat();
             found.extend((!entries.is_empty()).then_some(Attention::NameStays { entries }));
-            found.extend(self.other_entries(entry).await?);
+            found.extend(self.records.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, false).await?);
         }
         if let Motion::Delist { entry, ground } = motion
@@ -83,7 +83,7 @@ impl Ballots {
         {
             let entries = self.merged_into(entry);
             found.extend((!entries.is_empty()).then_some(Attention::AnnulsMerged { entries }));
-            found.extend(self.other_entries(entry).await?);
+            found.extend(self.records.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, true).await?);
         }
         Ok(found)
@@ -91,11 +91,6 @@ impl Ballots {
 
     fn merged_into(&self, entry: &EntryId) -> Vec<EntryId> {
         self.consensus.read(|list| origins(list, entry).0).into_iter().filter(|id| id != entry).collect()
-    }
-
-    async fn other_entries(&self, entry: &EntryId) -> Result<Option<Attention>, AppError> {
-        let entries = self.records.other_entries(entry, record("subject", entry.to_string())?).await?;
-        Ok((!entries.is_empty()).then_some(Attention::OtherEntries { entries }))
     }
 
     /// The cautions of each command, in the same order.

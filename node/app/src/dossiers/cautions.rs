@@ -11,13 +11,13 @@ use crate::records::ROWS_PER_PAGE;
 use crate::records::early_links::numbers;
 
 impl Dossiers {
-    /// The exhibits that had the entry's number before the entry did.
+    /// The subject's other entries, whose evidence stays out, and the exhibits that had the entry's number too early.
     pub(crate) async fn cautions_of_dossier(&self, selection: &Selection) -> Result<Vec<Attention>, AppError> {
         let listed: Vec<(EntryId, Timestamp)> = self.consensus.read(|list| {
             let entries = origins(list, &selection.entry).0.into_iter();
             entries.filter_map(|id| list.entry(&id).map(|entry| (id, entry.listed_at))).collect()
         });
-        let mut found = Vec::new();
+        let mut found = Vec::from_iter(self.records.other_entries(&selection.entry).await?);
         for step in selection.exhibits.chunks(ROWS_PER_PAGE) {
             let ids = Vec::from_iter(step.iter().map(|it| it.record));
             for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {

@@ -12,6 +12,7 @@ use comity_core::task::Tick;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, Given, named_entries};
 use comity_store::approvals::Approval;
+use comity_store::markings::MarkedVersion;
 use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
@@ -102,6 +103,7 @@ impl Dossiers {
         }
         let mut ticks = self.store.ticks().of(Tick::AuthorityTold, person).await.map_err(InternalError::Store)?;
         let links = self.other_links(person).await?;
+        let former = self.former_copies(person).await?;
         let mut views = Vec::new();
         for (approval, selection) in all {
             let action = Action::Record(RecordAction::Dossier(Box::new(selection.clone())));
@@ -113,6 +115,10 @@ impl Dossiers {
             if is_given {
                 let was_told = |key: &str| ticks.contains_key(&task_id(&approval, key));
                 let of_list = self.changes_of_list(&selection.entry, written.as_ref(), approved, &was_told).await?;
+                let omitted = self.omissions(person, &selection, approval.created, &links).await?;
+                let told = former.iter().filter(|copy| was_told(&key_of(copy)));
+                let gone = told.filter(|copy| omitted.iter().all(|still| still.id != copy.id));
+                let gone = BTreeMap::from_iter(gone.map(|copy| (copy.id, copy.clone())));
                 let mut add = |key: &str, change, evidence| {
                     let task = task_id(&approval, key);
                     changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
@@ -125,11 +131,11 @@ impl Dossiers {
                 }
                 // The newest dossier comes first, so `views` has those that followed this one.
                 let sent_since = versions_given(&views, &selection.to);
-                for record in self.omissions(person, &selection, approval.created, &links).await? {
-                    if record.is_later && !sent_since.contains(&record.version) {
-                        let key = format!("{}/{}/{}", record.id, record.version, record.why == WhyOmitted::TakenBack);
-                        add(&key, DossierChange::NewEvidence { record: record.id }, Some(record));
-                    }
+                for record in omitted.into_iter().filter(|it| it.is_later && !sent_since.contains(&it.version)) {
+                    add(&key_of(&record), DossierChange::NewEvidence { record: record.id }, Some(record));
+                }
+                for (record, copy) in gone {
+                    add(&format!("{}/gone", key_of(&copy)), DossierChange::EvidenceGone { record }, Some(copy));
                 }
             }
             views.push(DossierView {
@@ -145,6 +151,20 @@ impl Dossiers {
         }
         views.reverse();
         Ok(views)
+    }
+
+    /// The versions of partners' evidence that this node no longer has, and for which the person is cleared.
+    async fn former_copies(&self, person: &SpiffeId) -> Result<Vec<OmittedRecord>, AppError> {
+        let mut copies = Vec::new();
+        for (id, marked) in self.store.markings().former_evidence().await.map_err(InternalError::Store)? {
+            let MarkedVersion { version, marking, since } = marked;
+            let origin = id.originator();
+            if origin != self.members.member() && self.policies.is_cleared(person, origin, &marking, since) {
+                let why = WhyOmitted::OfPartner;
+                copies.push(OmittedRecord { id, version, title: String::new(), marking, why, is_later: true });
+            }
+        }
+        Ok(copies)
     }
 
     /// Without a note, what came after the approval counts. `was_told` gets the key of a change.
@@ -284,6 +304,10 @@ impl Dossiers {
 fn task_id(approval: &Approval, key_of_change: &str) -> String {
     let digest = Hex32(sha256(key_of_change.as_bytes())).to_string().to_uppercase();
     format!("{}/{digest:.10}", approval.id)
+}
+
+fn key_of(evidence: &OmittedRecord) -> String {
+    format!("{}/{}/{}", evidence.id, evidence.version, evidence.why == WhyOmitted::TakenBack)
 }
 
 /// The versions of the exhibits that an authority got with these dossiers.

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::annulment::annulled_origins;
+use comity_core::approval::Attention;
 use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::list::{Delisting, EntryId};
 use comity_core::same_subject::{Decision, Group, Groups, Profile, Support};
@@ -51,21 +52,19 @@ impl Records {
         }))
     }
 
-    /// The other entries, listed or delisted, that seem to be about the subject of this one. It is compared as the record
-    /// `stand_in` of another list, because two records of one list count as different subjects.
-    pub(crate) async fn other_entries(
-        &self,
-        entry: &EntryId,
-        stand_in: SourceRecord,
-    ) -> Result<Vec<EntryId>, AppError> {
+    /// Warns of the other entries, listed or delisted, that seem to be about the subject of this one.
+    pub(crate) async fn other_entries(&self, entry: &EntryId) -> Result<Option<Attention>, AppError> {
         let names = self.agreed_list.names().await?;
         let own_record = SourceRecord::of_entry(entry);
         let all = names.profiles().chain(&names.delisted).cloned();
         let (own, others): (Vec<_>, Vec<_>) = all.partition(|profile| *profile.record() == own_record);
-        let Some(subject) = own.first().map(|own| own.as_record(stand_in)) else { return Ok(Vec::new()) };
+        // Two records of one list count as different subjects.
+        let of_other_list = "subject:1".parse().ok();
+        let Some(subject) = own.first().zip(of_other_list).map(|(own, id)| own.as_record(id)) else { return Ok(None) };
         let found = tokio::task::spawn_blocking(move || same_subjects(others, &[vec![subject]], &[])).await;
         let found = found.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        Ok(found.into_iter().flatten().collect())
+        let entries = Vec::from_iter(found.into_iter().flatten());
+        Ok((!entries.is_empty()).then_some(Attention::OtherEntries { entries }))
     }
 
     /// The proposals of annulled entries that a person may know of, each with its entry.

@@ -182,7 +182,7 @@ crate::code::codes! {
         )]
         NameStays = "NAME_STAYS" { entries: Vec<EntryId> },
         #[error(
-            "these entries seem to be about the same subject, and each needs a motion of its own: {}",
+            "these entries seem to be about the same subject, and this does not cover them: {}",
             listed(.entries)
         )]
         OtherEntries = "OTHER_ENTRIES" { entries: Vec<EntryId> },

@@ -256,6 +256,13 @@ impl Profile {
             || names_agree(self, earlier, SAME_NAME)
     }
 
+    /// Whether they have a record or a number in common, or a name and no other dates of birth.
+    pub fn seems_to_be(&self, other: &Self) -> bool {
+        self.references.iter().any(|record| other.references.contains(record))
+            || self.numbers.iter().any(|number| other.numbers.iter().any(|other| number.may_be(other)))
+            || (has_same_name(self, other) && !self.dates_differ(other))
+    }
+
     /// Whether both their dates and their names differ.
     pub(super) fn contradicts(&self, other: &Self) -> bool {
         self.dates_differ(other) && !self.may_be(other)

@@ -147,7 +147,7 @@ pub(super) const WORDS: Words = Words {
     wrong_number: "Give the number of the entry:",
 
     left: "No longer on this list",
-    left_note: "This entry was delisted. Its page stays, so that older references lead somewhere.",
+    left_note: "This entry was delisted. A new listing would have another number: search for the name, too.",
     erased_note: "This entry was delisted, and the members have erased its texts.",
     left_measures: "Delisting ends nothing that a state has imposed under its own law.",
     relisted: "But an entry with the same official record is on this list:",

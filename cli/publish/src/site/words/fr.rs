@@ -148,7 +148,7 @@ pub(super) const WORDS: Words = Words {
     wrong_number: "Indiquez le numéro de l’inscription :",
 
     left: "Ne figure plus sur cette liste",
-    left_note: "Cette inscription a été radiée de la liste. Sa page demeure, afin que les anciennes références mènent quelque part.",
+    left_note: "Cette inscription a été radiée de la liste. Une nouvelle inscription porterait un autre numéro : cherchez aussi le nom.",
     erased_note: "Cette inscription a été radiée de la liste, et les membres en ont effacé les textes.",
     left_measures: "La radiation ne met fin à rien de ce qu’un État a imposé selon son propre droit.",
     relisted: "Mais une inscription portant la même référence officielle figure sur cette liste :",

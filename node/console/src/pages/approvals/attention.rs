@@ -92,8 +92,8 @@ texts! { struct Words {
     erases: "A published text is erased permanently", "Un texte publié est effacé définitivement";
     erased_text: "Read text no. {}. What the entry loses: {}", "Lire le texte nº {}. Ce que l’inscription perd : {}";
     name_stays: "The name stays published in other entries", "Le nom reste publié dans d’autres inscriptions";
-    other_entries: "Other entries seem to be about the same subject, and each needs a motion of its own",
-        "D’autres inscriptions semblent viser la même personne ou entité, et chacune exige sa propre proposition";
+    other_entries: "Other entries seem to be about the same subject, and this does not cover them",
+        "D’autres inscriptions semblent viser la même personne ou entité, et ne sont pas couvertes";
     annuls_merged: "The entries that were merged into it are annulled and erased, too",
         "Les inscriptions fusionnées avec elle sont également annulées et effacées";
     lost_records_stay: "This partner may hold records that your node has lost. They are not taken back: recall them",

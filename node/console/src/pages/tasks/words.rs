@@ -77,6 +77,10 @@ texts! { pub(super) struct Words {
     dossier_network: "Entry {}, which is in its network, was annulled", "L’inscription liée {} a été annulée";
     dossier_listed: "Entry {} was added to the list", "L’inscription {} a été ajoutée à la liste";
     dossier_neighbour: "{}, which concerns the dossier’s network", "{}, ce qui touche le réseau décrit dans le dossier";
+    listed_again: "Its subject seems to be listed again, as {}",
+        "La personne ou l’entité semble de nouveau inscrite, sous le numéro {}";
+    evidence_gone: "Evidence {}, of which you told it, was taken back by its originator or is about something else",
+        "La preuve {}, que vous lui avez signalée, a été reprise par son émetteur ou porte sur autre chose";
     dossier_erased: "All texts of entry {} were erased", "Tous les textes de l’inscription {} ont été effacés";
     dossier_contact: "Your state has another contact address", "Votre État a changé d’adresse de contact";
     dossier_differences: "{}. {}", "{}. Le dossier est cité en anglais. {}";
