@@ -212,3 +212,14 @@ async fn permanent_wording_is_checked_for_every_listed_name_and_is_named_at_an_a
     assert_eq!(cautions, [Attention::NameInWording { cases: vec![firm.to_string()] }, Attention::NamesSubject]);
     assert_eq!(node.approvals.warnings(&asked.action).await.unwrap().still_named_in, [firm]);
 }
+
+#[tokio::test]
+async fn a_merger_names_what_only_the_entry_that_goes_has() {
+    let node = TestNode::with_rules(4).await;
+    let entry = table(&node, draft(&node, "Anna Orlo", "A court has acquitted her.", json!([])).await, None).await;
+    let into = table(&node, draft(&node, "Anna Orlo", "The case.", json!([])).await, None).await;
+    let motion = json!({ "merge": { "entry": entry, "into": into } }).to_string();
+    let asked = node.ballots.ask_motion(&operator(), motion.as_bytes(), "One.".into()).await.unwrap();
+    let cautions = node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
+    assert!(cautions[0].to_string().contains("has acquitted her"), "{cautions:?}");
+}

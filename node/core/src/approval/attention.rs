@@ -197,6 +197,8 @@ crate::code::codes! {
         NotFetched = "NOT_FETCHED",
         #[error("this member's own official list has the subject")]
         OnOwnList = "ON_OWN_LIST",
+        #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
+        MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String> },
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
             "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \

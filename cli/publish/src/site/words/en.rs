@@ -160,7 +160,7 @@ pub(super) const WORDS: Words = Words {
     withheld: "Withheld, not yet agreed: do not rely on this entry any more",
     withheld_note: "The members have decided to annul it, and its text is erased from this list. Too few of their systems are working to confirm that decision. Their signed decisions are in the proof of the list.",
     merged: "Merged into another entry",
-    merged_note: "Both were about one subject. Everything is here:",
+    merged_note: "Both were about one subject. This entry remains:",
 
     incident: "Incident",
     date: "Date",

@@ -161,7 +161,7 @@ pub(super) const WORDS: Words = Words {
     withheld: "Retirée, en attente de confirmation : ne vous fondez plus sur cette inscription",
     withheld_note: "Les membres ont décidé de l’annuler, et son texte est effacé de cette liste. Trop peu de leurs systèmes fonctionnent pour confirmer cette décision. Leurs décisions signées figurent dans la preuve de la liste.",
     merged: "Fusionnée avec une autre inscription",
-    merged_note: "Les deux concernaient une seule personne ou entité. Tout figure ici :",
+    merged_note: "Les deux concernaient une seule personne ou entité. L’inscription conservée :",
 
     incident: "Incident",
     date: "Date",

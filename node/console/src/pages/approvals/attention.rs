@@ -102,6 +102,8 @@ texts! { struct Words {
         "Votre État est suspendu ou exclu, et aucun partenaire ne recevra ceci : contactez-les par une autre voie";
     on_own_list: "Your state’s own official list has this subject",
         "La liste officielle de votre État comprend cette personne ou entité";
+    merger_loses: "The entry that stays lacks these parts of the other: amend it first if they should stay",
+        "L’inscription conservée n’a pas ces éléments de l’autre : modifiez-la d’abord s’ils doivent subsister";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -213,6 +215,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::LostRecordsStay { .. }) => words.lost_records_stay,
         Some(Attention::NotFetched) => words.not_fetched,
         Some(Attention::OnOwnList) => words.on_own_list,
+        Some(Attention::MergerLoses { .. }) => words.merger_loses,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -243,9 +246,11 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         Some(Attention::DelistedBefore { entry, ground }) => {
             Cell::link(format!("{entry} ({})", language.term("ground", ground.as_str())), format!("/list/{entry}"))
         }
-        Some(Attention::Removes { removed: parts, .. } | Attention::Restores { restored: parts, .. }) => {
-            parts.join(" – ").into()
-        }
+        Some(
+            Attention::Removes { removed: parts, .. }
+            | Attention::Restores { restored: parts, .. }
+            | Attention::MergerLoses { lost: parts, .. },
+        ) => parts.join(" – ").into(),
         Some(Attention::EndedBefore { ended }) => language.date(*ended).into(),
         Some(Attention::AmendedSince { entry, added, removed }) => {
             Cell::link(fill(Words::of(language).since, &[&parts(added), &parts(removed)]), format!("/list/{entry}"))
