@@ -231,6 +231,9 @@ pub struct Caution {
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
     /// For a raise of the rules: RECIPIENTS_BEHIND (parties) and READERS_MUST_UPGRADE (program).
     /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
+    /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
+    /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED.
+    /// For an item that delists an entry or ends a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
@@ -10356,7 +10359,8 @@ pub struct Dossier {
 pub struct DossierChange {
     /// AMENDED (entry), DELISTED (entry, ground), ANNULLED (entry), MERGED (entry, into), NETWORK_ANNULLED (entry),
     /// NETWORK_CHANGED (entry, decision), TEXTS_ERASED (entry), CONTACT_CHANGED,
-    /// EXHIBIT_CHANGED or EXHIBIT_WITHDRAWN (exhibit, record), or NEW_EVIDENCE (record).
+    /// EXHIBIT_CHANGED or EXHIBIT_WITHDRAWN (exhibit, record), NEW_EVIDENCE or EVIDENCE_GONE (record),
+    /// or LISTED_AGAIN (entry).
     /// A change of the list can also have `differences`: a JSON array of objects with `fact`, `was` and `now`.
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
