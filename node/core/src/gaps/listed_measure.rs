@@ -175,13 +175,17 @@ impl ListedMeasure {
     }
 
     /// `old` under a new id, with the act, the date and the kinds that are known here, and under the selected
-    /// programme. `None` if it has this act, this date and these kinds already.
+    /// programme. `None` if it has this act, this date and these kinds already, or stands under another of the
+    /// record's programmes.
     pub fn correction_of(&self, old: &Measure, id: MeasureId) -> Option<Measure> {
         let mut new = self.corrected(old);
         if new == *old {
             return None;
         }
         if !self.selected.is_empty() && !self.selected.iter().any(|code| is_under(old, code)) {
+            if self.programmes.iter().any(|code| is_under(old, code)) {
+                return None;
+            }
             new.programme = joined(&self.selected);
         }
         Some(Measure { id, ..new })
@@ -199,7 +203,9 @@ impl ListedMeasure {
         let new = Measure { id, programme, reference, ..self.corrected(old) };
         let imposes = new.imposes.is_empty();
         if !imposes && codes.iter().all(|code| is_under(old, code)) {
-            return Ok(new);
+            // The old act and day may be those of the programme that is lost.
+            let missing = MissingParts { legal_act: self.legal_act.is_none(), from: self.from.is_none(), imposes };
+            return if missing == MissingParts::default() { Ok(new) } else { Err(missing) };
         }
         let act = given.or_listed(given.legal_act.clone(), self.listed_act.clone().filter(|act| *act != old.legal_act));
         match (act, given.or_listed(given.from, self.listed_from.filter(|day| old.from.is_earlier(*day)))) {
@@ -339,6 +345,26 @@ mod tests {
             assert_eq!(listed(BTreeSet::new()).unwrap().differences(&old), [""; 0]);
             assert_eq!(listed(BTreeSet::from(["Iran".to_owned()])), None);
         }
+    }
+
+    #[test]
+    fn of_two_programmes_in_one_record_neither_gets_the_others_act() {
+        let only = |code| [designation("1", code, json!({}))];
+        let mut both = only("NPWMD");
+        both[0].subject.programmes.extend(only("SYRIA")[0].subject.programmes.clone());
+        let id = || "M-2".parse().unwrap();
+
+        let old = measure(&only("NPWMD"), &given(false)).unwrap();
+        let other_act = GivenParts { legal_act: Some("Act 8".into()), ..given(false) };
+        let gained = ListedMeasure::of_measure(&old, &both, &["SYRIA".to_owned()].into(), &other_act).unwrap();
+        assert_eq!(gained.correction_of(&old, id()), None);
+
+        let old = measure(&both, &given(false)).unwrap();
+        let successor = |given: &GivenParts| {
+            ListedMeasure::of_measure(&old, &only("NPWMD"), &[].into(), given).unwrap().successor_of(&old, id(), given)
+        };
+        assert!(successor(&GivenParts::default()).unwrap_err().legal_act);
+        assert_eq!(successor(&other_act).unwrap().legal_act, "Act 8");
     }
 
     #[test]
