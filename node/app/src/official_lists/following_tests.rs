@@ -211,3 +211,12 @@ async fn a_new_name_takes_none_of_several_withdrawn_ones_along() {
     import(&node, "us", with(&["Abu Karim"])).await;
     assert_eq!(drafted(&node, &[GapKind::MissingDetail], official()).await.drafts[0].gaps.len(), 1);
 }
+
+#[tokio::test]
+async fn routine_takes_no_name_from_a_record_that_is_about_somebody_else_now() {
+    let (node, _) = listed(&["us"]).await;
+    let names = json!([{"full": "VERIK, Yusuf", "kind": "primary"}]);
+    import(&node, "us", Some(json!({"names": names, "birth_dates": []}))).await;
+    assert_eq!(told(&node, GapKind::MissingDetail).await[0].1, Some(Remedy::Reconsider));
+    assert!(drafted(&node, &[], Drafting::Singly(Marking::originator_only(Tier::Official))).await.drafts.is_empty());
+}

@@ -53,12 +53,25 @@ impl EntrySources<'_> {
             gaps.extend(missing_details(&entry.id, part, histories, whose, self.removed));
             gaps.extend(withdrawn_details(&entry.id, part, histories, whose, self.unread));
             keep_corrections(&mut gaps);
+            self.hold_back_details_of_others(&mut gaps);
             gaps.extend(new_at_source(&entry.id, part, self.tabled, histories, whose));
             gaps.extend(self.bases.iter().filter_map(|basis| moved_programme(entry, part, basis, histories, self.now)));
             let own = self.bases.iter().filter(|basis| basis.members.contains(&self.own));
             gaps.extend(own.flat_map(|basis| self.differing_measures(basis)));
         }
         gaps
+    }
+
+    /// Routine must not make a brother's name an alias.
+    fn hold_back_details_of_others(&self, gaps: &mut [Gap]) {
+        let reused = Vec::from_iter(self.histories.iter().filter(|it| self.other_subject(it).is_some()));
+        let is_reused = |record: &SourceRecord| reused.iter().any(|history| history.record() == record);
+        for gap in gaps.iter_mut().filter(|gap| gap.kind == GapKind::MissingDetail) {
+            if gap.records.iter().all(is_reused) {
+                gap.remedy = Some(Remedy::Reconsider);
+                gap.what.push_str(", from a record that may be about somebody else now");
+            }
+        }
     }
 
     /// The measures of a basis that are not over.
