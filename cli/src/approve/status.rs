@@ -24,6 +24,7 @@ pub(super) fn show(page: &mut Page, view: &Approval) {
     page.field("requested", when::local(view.create_time));
     page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
     page.field("decided", when::local(view.decide_time));
+    page.field("ballot due", when::local(view.ballot_due_time));
     page.field("expires", when::local(view.expire_time));
     page.field("outcome", outcome::in_words(view));
     page.field("if approved", consequences::in_words(&view.consequences));

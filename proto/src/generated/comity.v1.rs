@@ -127,6 +127,9 @@ pub struct Approval {
     /// How many pages its records fill. `details` has one of them, and `etag` is the same for all. Only from GetApproval.
     #[prost(uint32, tag = "31")]
     pub pages: u32,
+    /// The next deadline of the open ballots that it answers. It can come long before `expire_time`.
+    #[prost(message, optional, tag = "32")]
+    pub ballot_due_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// One step of what the rules would do. The steps come in order.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -232,7 +235,8 @@ pub struct Caution {
     /// For a raise of the rules: RECIPIENTS_BEHIND (parties) and READERS_MUST_UPGRADE (program).
     /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
-    /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED.
+    /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
+    /// For the admission of an expelled party: SHARES_RETURN (party).
     /// For an item that delists an entry or ends a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
@@ -3259,6 +3263,9 @@ pub struct ListAccessRecordsResponse {
     /// Leaves before this one are in archive files and were not searched.
     #[prost(uint64, tag = "3")]
     pub archived: u64,
+    /// When the newest loss was declared, unless the filter begins later. Leaves from before that may be missing.
+    #[prost(message, optional, tag = "4")]
+    pub loss_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchAccessRecordsRequest {
@@ -3291,6 +3298,9 @@ pub struct WatchAccessRecordsResponse {
     /// In the first message: the origin of the log, such as fr.comity.example/access-log/1.
     #[prost(string, tag = "5")]
     pub log: ::prost::alloc::string::String,
+    /// In the first message: as in ListAccessRecordsResponse.
+    #[prost(message, optional, tag = "6")]
+    pub loss_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadAccessLeavesRequest {

@@ -102,6 +102,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         resource: a.resource,
         create_time: time(a.created),
         expire_time: time(a.expires),
+        ballot_due_time: view.ballot_due.and_then(time),
         decided_by: a.decided_by.map(|id| id.to_string()).unwrap_or_default(),
         decide_time: a.decided.and_then(time),
         outcome,

@@ -6,7 +6,7 @@ use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::shown::Shown;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings, Undecided};
+use crate::approvals::view::{ApprovalView, ApprovalWarnings, Undecided, ballot_due};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::tabling::proposal_of;
@@ -82,7 +82,9 @@ impl Approvals {
         warnings.markings.extend(of_dossiers);
         let set = self.set_view(&approval, &action).await?;
         let named_ballots = self.ballots_named_in(&approval.summary);
-        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis, named_ballots })
+        let ballot_due = self.agreed_list.consensus().read(|list| ballot_due(list, &action));
+        let ballot_due = ballot_due.filter(|_| approval.state == ApprovalState::Pending);
+        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis, named_ballots, ballot_due })
     }
 
     /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry

@@ -8,8 +8,8 @@ use comity_core::access::Touched;
 use comity_core::action::{Act, Action, RecordAction};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{BallotId, EntryId, Motion};
-use comity_core::{Marking, MemberId};
+use comity_core::list::{BallotId, EntryId, ListState, Motion};
+use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
 
 use crate::ballots::Tabled;
@@ -30,6 +30,13 @@ pub struct ApprovalView {
     pub(crate) basis: Basis,
     /// The other ballots whose subjects its summary names.
     pub(crate) named_ballots: Vec<BallotId>,
+    /// While it waits, the next deadline of the ballots that it answers.
+    pub ballot_due: Option<Timestamp>,
+}
+
+/// An answer to a ballot is due by the ballot's next deadline, which may come long before its approval expires.
+pub(crate) fn ballot_due(list: &ListState, action: &Action) -> Option<Timestamp> {
+    action.commands().iter().filter_map(|command| list.ballot(&command.about().ballot?)?.due()).min()
 }
 
 impl ApprovalView {

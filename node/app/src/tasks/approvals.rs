@@ -4,7 +4,7 @@ use comity_core::action::Action;
 use comity_core::task::{Deadline, TaskKind};
 use comity_store::approvals::ApprovalState;
 
-use crate::approvals::view::Undecided;
+use crate::approvals::view::{Undecided, ballot_due};
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
@@ -21,8 +21,7 @@ impl Rooms {
         let Undecided { approval, action, basis } = undecided;
         let commands: Vec<_> = action.commands().iter().map(|command| command.about()).collect();
         let ballots = || commands.iter().filter_map(|about| about.ballot);
-        // An answer to a ballot is due by the ballot's next deadline, which may come long before the approval expires.
-        let due = self.agreed_list.consensus().read(|list| ballots().filter_map(|id| list.ballot(&id)?.due()).min());
+        let due = self.agreed_list.consensus().read(|list| ballot_due(list, action));
         let (kind, key, expires) = match (action, &approval.outcome) {
             (Action::Set(_), Some(_)) => (TaskKind::ContinueSet, "interrupted", None),
             _ => (TaskKind::Approve, "approval", Some(approval.expires)),

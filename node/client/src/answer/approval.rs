@@ -61,6 +61,9 @@ pub struct Approval {
     pub create_time: Option<Timestamp>,
     /// Nobody can decide after this time.
     pub expire_time: Option<Timestamp>,
+    /// The next deadline of the ballots that it answers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ballot_due_time: Option<Timestamp>,
     #[serde(serialize_with = "or_empty")]
     pub decided_by: Option<SpiffeId>,
     pub decide_time: Option<Timestamp>,
@@ -235,6 +238,7 @@ impl TryFrom<v1::Approval> for Approval {
             state,
             author: parse("author", &approval.author)?,
             create_time: instant(approval.create_time.as_ref()),
+            ballot_due_time: instant(approval.ballot_due_time.as_ref()),
             expire_time: instant(approval.expire_time.as_ref()),
             decided_by: parse_optional("decided_by", &approval.decided_by)?,
             decide_time: instant(approval.decide_time.as_ref()),

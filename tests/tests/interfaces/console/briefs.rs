@@ -18,7 +18,9 @@ async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
     let amendment = setup
         .moved("FR", &["proposal", "table", &setup.draft_of("FR", "DOE, Ada", &long).await, "--amends", &entry])
         .await;
-    setup.ballot("DE", &amendment, |_| true).await;
+    let due = setup.ballot("DE", &amendment, |_| true).await["silence"]["notice_until"].clone();
+    let objection = setup.ok("DE", Operator, &["ballot", "object", &amendment, "--reason", "No.", "--yes"]).await;
+    assert_eq!(objection["ballot_due_time"].as_str().unwrap(), due);
     setup.approved("DE", Operator, &["ballot", "hold", &amendment, "--reason", &"We need time. ".repeat(30)]).await;
     setup.ballot("CA", &amendment, |ballot| ballot["silence"]["holds"][0].is_object()).await;
 

@@ -38,7 +38,8 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
         Fact::new(list.asked, language.time(approval.create_time)),
     ];
     if approval.state == ApprovalState::Pending {
-        about.push(Fact::new(words.until, language.end(approval.expire_time)));
+        let due = approval.ballot_due_time.into_iter().chain(approval.expire_time).min();
+        about.push(Fact::new(words.until, language.end(due)));
         about.push(Fact::new(words.why_two, words.because));
         let already = approval.listed_already.iter().map(|found| listed_already(language, found));
         about.extend(Fact::several(words.already, already));
