@@ -165,6 +165,7 @@ fn next_command(task: &Task) -> String {
         | TaskKind::Acknowledge { ballot, .. } => format!("comity ballot show {ballot}"),
         TaskKind::AnswerDelisting { request, .. }
         | TaskKind::TellApplicant { request, .. }
+        | TaskKind::TellDelisted { request, .. }
         | TaskKind::DelistingNotSent { request, .. } => {
             format!("comity delisting list --name {request}")
         }

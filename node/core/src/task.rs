@@ -97,6 +97,9 @@ crate::code::codes! {
         /// This member registered the request, and so passes the refusal on.
         #[error("tell the applicant that the delisting request was refused")]
         TellApplicant = "TELL_APPLICANT" { request: RecordId, entry: EntryId },
+        /// It has the same word. Released clients would call it a refusal if it had the same code.
+        #[error("tell the applicant that the entry has left the list")]
+        TellDelisted = "TELL_DELISTED" { request: RecordId, entry: EntryId },
         /// A request or its refusal was approved, and the other member does not see it.
         #[error(
             "a delisting request{} has not reached {to}: {}",
@@ -151,6 +154,7 @@ impl TaskKind {
     pub fn word(&self) -> String {
         match self {
             Self::CloseGap { kind, .. } => kind.as_str().to_owned(),
+            Self::TellDelisted { .. } => Tick::ApplicantTold.task_word().to_owned(),
             other => other.code().to_ascii_lowercase(),
         }
     }
@@ -159,7 +163,7 @@ impl TaskKind {
     pub const fn tick(&self) -> Option<Tick> {
         match self {
             Self::DestroyPrintouts { .. } => Some(Tick::PrintoutsDestroyed),
-            Self::TellApplicant { .. } => Some(Tick::ApplicantTold),
+            Self::TellApplicant { .. } | Self::TellDelisted { .. } => Some(Tick::ApplicantTold),
             Self::TellAuthority { .. } => Some(Tick::AuthorityTold),
             Self::TellCourt { .. } => Some(Tick::CourtTold),
             Self::DecideHeldRecords { .. } => Some(Tick::RecordsKept),
@@ -172,7 +176,7 @@ impl TaskKind {
     /// Every [word](Self::word).
     pub fn words() -> &'static [String] {
         static WORDS: LazyLock<Vec<String>> = LazyLock::new(|| {
-            let codes = TaskKind::CODES.iter().filter(|code| **code != "CLOSE_GAP");
+            let codes = TaskKind::CODES.iter().filter(|code| !["CLOSE_GAP", "TELL_DELISTED"].contains(code));
             let gaps = GapKind::ALL.iter().filter(|kind| is_task(**kind)).map(ToString::to_string);
             codes.map(|code| code.to_ascii_lowercase()).chain(gaps).collect()
         });

@@ -146,16 +146,19 @@ fn view_of(
     let entry = list.entry(&request.entry).filter(|entry| entry.proposal == request.about)?;
     // A merger answers nothing: the applicant is still listed, and the member that was asked still owes the answer.
     let present = list.after_mergers(&entry.id)?;
-    let ballot = ballot_since(list, request, &present.id);
+    let mut ballot = ballot_since(list, request, &present.id);
+    let is_rejected = |ballot: &&Ballot| matches!(ballot.state, BallotState::Rejected(_));
     let mut undelivered = None;
     let mut refusal = None;
-    let state = if ballot.is_some_and(|ballot| !matches!(ballot.state, BallotState::Rejected(_))) {
+    // A refusal stays the answer, whatever becomes of the entry later: the applicant may be contesting it.
+    let state = if let Some(&(reason, record)) = refusals.given.get(&(message.id, request.about)) {
+        refusal = Some(record);
+        ballot = ballot.filter(is_rejected);
+        DelistingState::Refused(reason.to_owned())
+    } else if !ballot.as_ref().is_none_or(is_rejected) {
         DelistingState::Tabled
     } else if !present.is_listed() {
         DelistingState::LeftList
-    } else if let Some(&(reason, record)) = refusals.given.get(&(message.id, request.about)) {
-        refusal = Some(record);
-        DelistingState::Refused(reason.to_owned())
     } else if !message.is_visible_to(entry.proposer) {
         undelivered = message.undelivered_to(entry.proposer);
         DelistingState::NotSent

@@ -206,9 +206,10 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
         (DelistingState::Refused(_), None) if request.originator() == of.own => {
             TaskKind::TellApplicant { request, entry }
         }
+        _ if view.has_left_list && request.originator() == of.own => TaskKind::TellDelisted { request, entry },
         _ => return None,
     };
-    let key = if view.refused.is_some() { "applicant" } else { "delisting" };
+    let key = if view.refused.is_some() || view.has_left_list { "applicant" } else { "delisting" };
     let item = Item::new(kind, request).notified(key).due(Deadline::Day(view.due));
     // The request itself was notified under the first key, and its task has not ended since.
     Some(if view.undelivered.is_some_and(|it| it.is_refusal) { item.notified("unsent") } else { item })

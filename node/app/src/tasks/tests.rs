@@ -1,7 +1,7 @@
 use comity_core::calendar::days_after;
 use comity_core::list::{Choice, EntryId};
 use comity_core::outcome::Outcome;
-use comity_core::task::Tick;
+use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, Timestamp};
 use comity_store::judgements::Judgement;
@@ -222,6 +222,26 @@ async fn a_request_for_delisting_follows_a_merger() {
     assert_eq!(request.entry, stays);
     assert_eq!(keys(&node, &operator()).await, [format!("delisting/{}", request.id)]);
     node.delistings.refuse_delisting(&operator(), request.id, "It stays.".into()).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_delisting_is_told_to_its_applicant_and_leaves_an_earlier_refusal_as_it_was() {
+    let node = TestNode::with_rules(3).await;
+    let entry = listed(&node, "Orlo", None).await;
+    for day in ["2020-01-12", "2020-02-12"].map(|day| day.parse().unwrap()) {
+        let entry = entry.clone();
+        let new = NewDelistingRequest { entry, received: day, due: day, note: String::new(), from: String::new() };
+        node.delistings.register_delisting(&operator(), new).await.unwrap();
+    }
+    let requests = node.delistings.delisting_requests(&operator()).await.unwrap();
+    node.delistings.refuse_delisting(&operator(), requests[0].id, "It stays.".into()).await.unwrap();
+    delist(&node, &entry, "death").await;
+
+    let filter = TaskFilter { kind: Some("tell_applicant".into()), ..TaskFilter::default() };
+    let tasks = page(&node, &operator(), filter).await.tasks;
+    let refused = TaskKind::TellApplicant { request: requests[0].id, entry: entry.clone() };
+    let granted = TaskKind::TellDelisted { request: requests[1].id, entry };
+    assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.kind)), [refused, granted]);
 }
 
 #[tokio::test]

@@ -87,7 +87,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let withdraw = (visit.person.role == Role::Operator
         && not_sent.is_some_and(|it| it.cause == NoAccess::HeldBack && !it.is_refusal))
     .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
-    let told = match is_own && request.state == DelistingState::Refused {
+    let told = match is_own && is_settled {
         true => tick::offer(visit, Tick::ApplicantTold, request.id.to_string()).await?,
         false => None,
     };

@@ -169,6 +169,9 @@ impl Describing<'_> {
                     .note(if *was_rejected { shared.after_ballot } else { &registered })
                     .button(words.reply_to_request)
             }
+            TaskKind::TellDelisted { request, entry } => {
+                self.say(words.delisted_applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
+            }
             TaskKind::TellApplicant { request, entry } => {
                 self.say(words.applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
             }

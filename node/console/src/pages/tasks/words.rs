@@ -91,6 +91,7 @@ texts! { pub(super) struct Words {
         "Une pièce hors du dossier est nouvelle ou a changé : {}";
     applicant: "Tell the applicant that the request to delist {} was refused",
         "Informer le demandeur du rejet de la demande de radiation de {}";
+    delisted_applicant: "Tell the applicant that {} has left the list", "Informer le demandeur de la radiation de {}";
     request_not_sent: "The request to delist {} has not reached {}",
         "La demande de radiation de {} n’est pas parvenue {}";
     refusal_not_sent: "Your refusal of the request to delist {} has not reached {}",
