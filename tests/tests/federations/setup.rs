@@ -260,6 +260,7 @@ fn found_alone(folder: &Path) -> String {
     done(folder, &format!("{set_up} --found --endpoint {peer}"));
     done(folder, "comity member genesis safe/fr/member.json --name P -O genesis.json");
     let name = comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join("genesis.json")).unwrap()));
+    let name = format!("{}-{}", &name.to_string()[..4], &name.to_string()[4..]);
     let listen = format!("--listen {peer} --operator-listen {operator} --health-listen {health}");
     format!("{set_up} --genesis genesis.json --federation {name} {listen}")
 }
@@ -452,4 +453,12 @@ async fn a_restore_with_an_old_keys_folder_gives_no_key_to_a_revoked_person() {
         "{said}"
     );
     assert!(!folder.join("safe/fr/people/desk-1").exists());
+}
+
+#[test]
+fn a_setup_can_be_repeated_with_the_federations_name_in_groups() {
+    let room = tempfile::tempdir().unwrap();
+    let set_up = found_alone(room.path());
+    done(room.path(), &set_up);
+    done(room.path(), &set_up);
 }

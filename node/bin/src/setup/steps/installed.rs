@@ -26,7 +26,9 @@ pub(super) fn read(layout: &Layout, options: &Options) -> Result<Option<Config>,
             given: given.to_string(),
         });
     }
-    if let Some(given) = options.federation.as_ref().map(|given| given.trim().to_ascii_lowercase()) {
+    if let Some(given) = &options.federation {
+        // The name is written in groups, and pasted with any dashes.
+        let given = given.to_ascii_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
         let found = federation(layout, &config)?.to_string();
         if !found.starts_with(&given) {
             return Err(SetupError::Differs { path, setting: "the federation", found, given });
