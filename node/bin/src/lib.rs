@@ -16,6 +16,7 @@ mod disk_space;
 mod disk_usage;
 mod doctor;
 mod firewall;
+mod folder_revocations;
 mod health;
 mod kept_roster;
 mod known_parties;

@@ -90,7 +90,11 @@ pub(crate) fn run(args: Args) -> Result<(), SetupError> {
         Purpose::Genesis(genesis) => setup.begin(&genesis)?,
         Purpose::Join(invitation) => setup.join(&invitation)?,
         Purpose::Replace(invitation) => match setup.replace(&invitation)? {
-            Some(prepared) => prepared,
+            Some(prepared) if same_machine => prepared,
+            Some(prepared) => {
+                report::no_pins();
+                prepared
+            }
             None => return Ok(()),
         },
     };

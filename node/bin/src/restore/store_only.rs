@@ -8,6 +8,7 @@ use super::unpacked::Unpacked;
 use super::{database, report};
 use crate::backup::signers;
 use crate::config::Config;
+use crate::folder_revocations::adopt_revocations;
 use crate::local_status::ask::{AskError, ask};
 use crate::materials::store_location;
 use crate::node_user::NodeUser;
@@ -31,6 +32,9 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
         Ok((found, files.put_in_place(store_key, &archive_dir, newer)?))
     };
     let (found, kept) = user.run(work).map_err(RestoreError::User)??;
+    if let Some(keys) = &args.setup.keys {
+        adopt_revocations(keys, &config);
+    }
     report::restored(&backup.manifest, found.as_ref(), kept);
     report::after_store_only(config.data_dir.join("consensus.db").exists());
     Ok(())

@@ -28,12 +28,8 @@ pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
     ]);
 }
 
-pub(super) fn warn_of_missing_revocations(keys: &Path) {
-    let _ = writeln!(
-        std::io::stderr(),
-        "warning: the node may accept certificates that {} has revoked: run  comity-node doctor  while that is mounted",
-        keys.display()
-    );
+pub(super) fn no_pins() {
+    say("A new node has no pinned keys. If you had pinned any, or restricted a program, do that again first");
 }
 
 /// If the removable disk is not mounted, the keys are written below its mount point, and would be lost or stolen with the machine.

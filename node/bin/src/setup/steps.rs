@@ -21,6 +21,7 @@ use super::settings::Prepared;
 use super::{ask, check, contexts, report, service};
 use crate::backup;
 use crate::config::Config;
+use crate::folder_revocations::adopt_revocations;
 use crate::local_status::Standing;
 use crate::signing_key_files::token_key;
 
@@ -157,24 +158,13 @@ impl Setup {
         install::config(&self.layout, &prepared.text(), |path| check::would_start(&self.layout, path))?;
         self.end_replacing()?;
         let config = check::load(&self.layout.config())?;
-        if !self.adopt_revocations(&config.data_dir).is_ok_and(|has_all| has_all) {
-            report::warn_of_missing_revocations(&self.keys);
-        }
+        adopt_revocations(&self.keys, &config);
         contexts::correct(&self.member_folder(), &config.operator.listen, self.installed.is_none())?;
         report::installed(&self.layout, &config, &contexts::row(&self.member_folder())?, &self.keys);
         let started = self.start_units(&config);
         report::first_steps(&self.layout, &config, &self.member_folder(), prepared.needs_admission);
         report::warn_of_keys_on_own_disk(&self.layout, &self.keys);
         started
-    }
-
-    /// What was revoked while the machine was lost is only in the keys folder. Returns whether the node has all of it.
-    fn adopt_revocations(&self, data_dir: &Path) -> std::io::Result<bool> {
-        let mut has_all = true;
-        for (_, list) in folder::beside_keys(&self.member_folder(), self.member)? {
-            has_all &= self.layout.as_node(|| folder::adopt(data_dir, &list))??;
-        }
-        Ok(has_all)
     }
 
     /// Starts the node that is installed, unless it runs.
