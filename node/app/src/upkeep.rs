@@ -148,6 +148,15 @@ impl Upkeep {
         self.greetings.connection(member, Moment::now())
     }
 
+    /// A node can miss its own suspension. Then it only sees that no partner sends it anything.
+    pub(crate) fn caution_if_cut_off(&self) -> Option<Attention> {
+        let mut partners = self.members.recall_sources();
+        partners.retain(|party| self.members.exchanges_with(*party));
+        let is_cut_off =
+            self.members.is_suspended_or_expelled() || self.fetches.fail_for_all(&partners, Instant::now());
+        is_cut_off.then_some(Attention::NotFetched)
+    }
+
     /// Forgets all partners except these.
     pub fn retain_partners(&self, members: &[MemberId]) {
         self.greetings.known().retain(|member, _| members.contains(member));

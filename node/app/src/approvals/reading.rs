@@ -60,7 +60,9 @@ impl Approvals {
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
                     self.recalls.cautions_of_erasure(person, erasure).await?
                 }
-                Action::Recall(action) => self.recalls.cautions_of_taking_back(person, action).await?,
+                Action::Recall(RecallAction::TakeBack(chosen)) => {
+                    Vec::from_iter(self.recalls.caution_of_take_back(person, chosen).await?)
+                }
                 _ => Vec::new(),
             };
             if let Action::Record(action) = &action {
@@ -75,6 +77,9 @@ impl Approvals {
             };
             warnings.cautions.extend(more);
             warnings.markings.extend(markings);
+            if can_take_back(&action) {
+                warnings.cautions.extend(self.upkeep.caution_if_cut_off());
+            }
             if changes_releases(&action) {
                 warnings.cautions.extend(self.upkeep.caution_of_release().await);
             }
@@ -224,6 +229,15 @@ fn changes_releases(action: &Action) -> bool {
         Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_)) => true,
         _ => false,
     }
+}
+
+/// Whether people rely on an action to end what partners have.
+const fn can_take_back(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Recall(RecallAction::Recall { .. } | RecallAction::RecallLost { .. } | RecallAction::TakeBack(_))
+            | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_))
+    )
 }
 
 /// Whether an action is about a record, a policy, or an item of a set with this id.

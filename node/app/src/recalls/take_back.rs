@@ -47,24 +47,15 @@ impl Recalls {
         Ok(Asked::new(author, RecallAction::TakeBack(take_back), format!("take back from {party}: {what}"), None))
     }
 
-    /// Why a recall, or taking records back, would not do all that it says.
-    pub(crate) async fn cautions_of_taking_back(
+    /// Whether "all" leaves something with the party.
+    pub(crate) async fn caution_of_take_back(
         &self,
         person: &SpiffeId,
-        action: &RecallAction,
-    ) -> Result<Vec<Attention>, AppError> {
-        let mut cautions = Vec::new();
-        if let RecallAction::TakeBack(TakeBack { party, is_all: true, .. }) = *action
-            && self.records.may_hold_more(person, party).await?
-        {
-            cautions.push(Attention::LostRecordsStay { party });
-        }
-        let is_fetched =
-            matches!(action, RecallAction::Recall { .. } | RecallAction::RecallLost { .. } | RecallAction::TakeBack(_));
-        if is_fetched && self.members.is_suspended_or_expelled() {
-            cautions.push(Attention::NotFetched);
-        }
-        Ok(cautions)
+        take_back: &TakeBack,
+    ) -> Result<Option<Attention>, AppError> {
+        let party = take_back.party;
+        let leaves_some = take_back.is_all && self.records.may_hold_more(person, party).await?;
+        Ok(leaves_some.then_some(Attention::LostRecordsStay { party }))
     }
 
     async fn all_with(&self, author: &SpiffeId, party: MemberId) -> Result<BTreeSet<RecordId>, AppError> {

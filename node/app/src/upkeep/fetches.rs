@@ -46,6 +46,15 @@ impl FailingFetches {
         self.since().retain(|(partner, _), _| members.contains(partner));
     }
 
+    /// Whether no pages have come from any of these partners for a while.
+    pub(super) fn fail_for_all(&self, partners: &[MemberId], now: Instant) -> bool {
+        /// Longer than a partner takes to restart.
+        const A_WHILE: Duration = Duration::from_secs(30);
+        let since = self.since();
+        let fails = |partner: &MemberId| since.get(&(*partner, Fetch::Pages)).is_some_and(|at| *at + A_WHILE <= now);
+        !partners.is_empty() && partners.iter().all(fails)
+    }
+
     /// One for each partner. The error is left out, because it may name a record.
     pub(super) fn warnings(&self, is_recipient: bool, now: Instant) -> Vec<Warning> {
         let since = self.since();
@@ -59,6 +68,18 @@ impl FailingFetches {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_is_cut_off_once_no_partner_has_sent_pages_for_a_while() {
+        let start = Instant::now();
+        let later = start + Duration::from_secs(30);
+        let fetches = FailingFetches::new(Duration::MAX);
+        let [de, ca] = ["DE", "CA"].map(|code| code.parse().unwrap());
+        fetches.failed(de, Fetch::Pages, start);
+        assert!(fetches.fail_for_all(&[de], later));
+        assert!(!fetches.fail_for_all(&[de], start));
+        assert!(!fetches.fail_for_all(&[de, ca], later));
+    }
 
     #[test]
     fn a_partner_is_named_once_until_pages_and_recalls_are_fetched_again() {

@@ -191,8 +191,8 @@ crate::code::codes! {
         #[error("{party} may hold records that this node's store has lost. They are not taken back: recall them")]
         LostRecordsStay = "LOST_RECORDS_STAY" { party: MemberId },
         #[error(
-            "this member is suspended or expelled, so no partner's node fetches this before a readmission: ask the \
-             partners in another way"
+            "this member is suspended, expelled or cut off. While that lasts, no partner's node learns of this: ask \
+             the partners in another way"
         )]
         NotFetched = "NOT_FETCHED",
         #[error("this member's own official list has the subject")]

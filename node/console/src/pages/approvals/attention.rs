@@ -98,8 +98,8 @@ texts! { struct Words {
         "Les inscriptions fusionnées avec elle sont également annulées et effacées";
     lost_records_stay: "This partner may hold records that your node has lost. They are not taken back: recall them",
         "Ce partenaire peut détenir des documents que votre nœud a perdus. Ils ne sont pas repris : rappelez-les";
-    not_fetched: "Your state is suspended or expelled, so this reaches no partner: ask them in another way",
-        "Votre État est suspendu ou exclu, et aucun partenaire ne recevra ceci : contactez-les par une autre voie";
+    not_fetched: "Your state is suspended, expelled or cut off, so no partner gets this now: ask them in another way",
+        "Votre État est suspendu, exclu ou isolé, et aucun partenaire ne reçoit ceci : contactez-les autrement";
     on_own_list: "Your state’s own official list has this subject",
         "La liste officielle de votre État comprend cette personne ou entité";
     merger_loses: "The entry that stays lacks these parts of the other: amend it first if they should stay",

@@ -14,7 +14,10 @@ use crate::visit::Visit;
 texts! { struct Words {
     title: "Withdraw this record", "Retirer ce document";
     unshared: "No partner has access to this record at present. Once withdrawn, it can no longer be edited, shared or tabled.", "Aucun partenaire n’a actuellement accès à ce document. Une fois retiré, il ne pourra plus être modifié, partagé ni déposé.";
-    shared: "This record is shared with {}. If you withdraw it, that access ends, and it can no longer be edited, shared or tabled.", "Ce document est partagé avec {}. Si vous le retirez, cet accès prend fin et il ne pourra plus être modifié, partagé ni déposé.";
+    shared: "This record is shared with {}. If you withdraw it, it can no longer be edited, shared or tabled. That \
+        access ends once their nodes learn of it, which they cannot while your state is suspended or cut off.",
+        "Ce document est partagé avec {}. Si vous le retirez, il ne pourra plus être modifié, partagé ni déposé. Cet \
+        accès prend fin dès que leurs nœuds l’apprennent, ce qui est exclu tant que votre État est suspendu ou isolé.";
     or_recall: "A withdrawal gets no signed reply. If you need every partner that received any version to destroy it and confirm this, recall it, before or after withdrawing it.", "Un retrait ne donne lieu à aucune réponse signée. Pour que chaque partenaire en ayant reçu une version la détruise et le confirme, rappelez le document, avant ou après son retrait.";
     recall: "Recall from partners", "Rappeler auprès des partenaires";
     recall_status: "See the status of the recall", "Voir le suivi du rappel";
