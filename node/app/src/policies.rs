@@ -109,7 +109,10 @@ impl Policies {
     /// # Errors
     /// The party is not a partner. An invalid policy is an answer, not an error.
     pub fn check_policy(&self, party: MemberId, text: &str) -> Result<Result<PartnerPolicy, InvalidPolicy>, AppError> {
-        self.members.ensure_partner(party, "party")?;
+        // The policy of an expelled party applies again if it is admitted anew, so it can be narrowed first.
+        if !self.members.recall_sources().contains(&party) {
+            self.members.ensure_partner(party, "party")?;
+        }
         Ok(PartnerPolicy::parse(party, text))
     }
 

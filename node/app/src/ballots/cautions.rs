@@ -67,7 +67,7 @@ impl Ballots {
         Ok(found)
     }
 
-    /// The cautions of a raise of the rules, an annulment, a merger, or an erasure of texts.
+    /// The cautions of a raise of the rules, an admission, an annulment, a merger, or an erasure of texts.
     async fn cautions_of_motion(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
         let mut found = [self.cautions_of_raise(motion), self.agreed_list.cautions_of_erasure(motion).await?].concat();
         if let Motion::EraseTexts { entry, count } = motion
@@ -85,6 +85,11 @@ impl Ballots {
             found.extend((!entries.is_empty()).then_some(Attention::AnnulsMerged { entries }));
             found.extend(self.records.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, true).await?);
+        }
+        if let Motion::Admit { member: row } = motion
+            && self.members.party(row.member).is_some()
+        {
+            found.push(Attention::SharesReturn { party: row.member });
         }
         if let Motion::Merge { entry, into } = motion
             && let Some(goes) = self.agreed_list.entry(entry).await?.public_part

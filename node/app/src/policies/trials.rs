@@ -184,13 +184,9 @@ impl Policies {
         Ok(widened)
     }
 
-    /// A suspended party's policy takes effect on its readmission, and nobody is asked again then.
+    /// A suspended or expelled party's policy takes effect on its readmission, and nobody is asked again then.
     fn once_readmitted(&self, member: MemberId) -> Option<Party> {
-        let mut party = self.members.party(member)?;
-        if party.status == PartyStatus::Suspended {
-            party.status = PartyStatus::Active;
-        }
-        Some(party)
+        Some(Party { status: PartyStatus::Active, ..self.members.party(member)? })
     }
 
     fn simulate(

@@ -291,14 +291,17 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
 }
 
 #[tokio::test]
-async fn a_policy_for_a_suspended_party_is_previewed_as_after_its_readmission() {
-    let node = node().await;
-    let id = shared(&node, "restricted").await;
-    decide_on_germany(&node, "suspend").await;
-    let wider = policy("DE", &["discover", "read", "read_sources"]);
-    let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await.unwrap().unwrap();
-    assert_eq!(simulation.gained, 1);
-    assert_eq!(node.policies.widened_among(&approver(), member("DE"), &wider, &[id]).await.unwrap(), [id]);
+async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_return() {
+    for verb in ["suspend", "expel"] {
+        let node = node().await;
+        let id = shared(&node, "restricted").await;
+        decide_on_germany(&node, verb).await;
+        let wider = policy("DE", &["discover", "read", "read_sources"]);
+        let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await;
+        assert_eq!(simulation.unwrap().unwrap().gained, 1);
+        assert_eq!(node.policies.widened_among(&approver(), member("DE"), &wider, &[id]).await.unwrap(), [id]);
+        node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
+    }
 }
 
 #[tokio::test]

@@ -199,6 +199,8 @@ crate::code::codes! {
         OnOwnList = "ON_OWN_LIST",
         #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
         MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String> },
+        #[error("{party} gets what is still shared with it, under its old policy: take that back or narrow it first")]
+        SharesReturn = "SHARES_RETURN" { party: MemberId },
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
             "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \

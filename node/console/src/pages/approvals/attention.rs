@@ -104,6 +104,8 @@ texts! { struct Words {
         "La liste officielle de votre État comprend cette personne ou entité";
     merger_loses: "The entry that stays lacks these parts of the other: amend it first if they should stay",
         "L’inscription conservée n’a pas ces éléments de l’autre : modifiez-la d’abord s’ils doivent subsister";
+    shares_return: "It gets what is still shared with it, under its old policy: take that back or narrow it first",
+        "Il recevra ce qui reste partagé avec lui, selon son ancienne politique : reprenez-le ou restreignez-la avant";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -216,6 +218,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::NotFetched) => words.not_fetched,
         Some(Attention::OnOwnList) => words.on_own_list,
         Some(Attention::MergerLoses { .. }) => words.merger_loses,
+        Some(Attention::SharesReturn { .. }) => words.shares_return,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -331,6 +334,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             | Attention::ReleasesWait
             | Attention::LostRecordsStay { .. }
             | Attention::NotFetched
+            | Attention::SharesReturn { .. }
             | Attention::OnOwnList
             | Attention::VoteAdopts
             | Attention::VoteRejects
