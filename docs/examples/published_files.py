@@ -90,7 +90,7 @@ class Proven:
         by = listing["by"]["ballot"]
         return {
             "id": entry,
-            "part": part,
+            "part": {**part, "subject": self.with_merged(part["subject"], entry, size)} if self.edition >= 9 else part,
             "measures": self.measures(entry, size),
             "proposer": by["proposer"],
             "consents": [consent["member"] for consent in by["consents"]],
@@ -98,6 +98,27 @@ class Proven:
             "listed": listing["list_time"],
             "changed": changes[-1][1]["list_time"],
         }
+
+    def with_merged(self, subject: dict, entry: str, size: int) -> dict:
+        """A subject with the names, dates of birth and identifiers of the entries that were merged into its entry."""
+        subject = dict(subject)
+        for leaf, publication in self.changes(entry, size):
+            if publication["event"] != "merged" or publication["about"]["into"] != entry:
+                continue
+            gone = publication["about"]["entry"]
+            texts = [p["text"] for _, p in self.changes(gone, leaf) if p["event"] in ("listed", "amended")]
+            merged = texts[-1]["subject"]
+            for name in merged["names"]:
+                known = [(it["full"], it.get("quality") == "weak") for it in subject["names"]]
+                if (name["full"], name.get("quality") == "weak") not in known:
+                    alias = {**name, "kind": "alias"} if name.get("kind") == "primary" else name
+                    subject["names"] = [*subject["names"], alias]
+            for field in ("birth_dates", "identifiers"):
+                for value in merged.get(field, []):
+                    if value not in subject.get(field, []):
+                        subject[field] = [*subject.get(field, []), value]
+            subject = self.with_merged(subject, gone, leaf)
+        return subject
 
     def measures(self, entry, size):
         """The measures on an entry, those of entries that were merged into it among them."""

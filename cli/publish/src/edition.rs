@@ -29,7 +29,7 @@ pub enum Edition {
     /// document version 4.
     Eighth = 8,
     /// Nothing but the proof has the texts of an entry that was merged into a wholly erased one. The ids of all
-    /// measures are valid in FollowTheMoney.
+    /// measures are valid in FollowTheMoney. An entry has the names and numbers of those that were merged into it.
     Ninth = 9,
 }
 

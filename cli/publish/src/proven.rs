@@ -13,6 +13,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, EntryTexts, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
+use comity_core::subject::{Name, NameKind, Subject};
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
 
@@ -236,7 +237,7 @@ impl Proven {
         let part = entry.public_part.as_ref().filter(|_| entry.status == PublishedStatus::Listed)?;
         Some(Standing {
             id: &entry.id,
-            part: Cow::Borrowed(part),
+            part: self.with_merged(Cow::Borrowed(part), entry, self.list.size),
             measures: entry.measures.iter().map(|(member, measure, ended)| (*member, measure, *ended)).collect(),
             proposer: entry.proposer,
             consents: &entry.consents,
@@ -245,6 +246,24 @@ impl Proven {
             changed: changes(entry, self.list.size).last().map_or(entry.list_time, |(_, p)| p.list_time),
             edition: self.edition,
         })
+    }
+
+    /// A text with the names, dates of birth and numbers of the entries that were merged into its entry by this size of
+    /// the log. Their measures are that entry's now, so a bank that loads a file must still find their subject.
+    fn with_merged<'a>(&self, mut part: Cow<'a, PublicPart>, entry: &PublicEntry, size: u64) -> Cow<'a, PublicPart> {
+        if self.edition < Edition::Ninth {
+            return part;
+        }
+        for (leaf, publication) in changes(entry, size) {
+            if let PublishedEvent::Merged { entry: gone, .. } = &publication.event
+                && let Some(gone) = self.list.list.get(gone).filter(|gone| gone.id != entry.id)
+                && let Some(text) = &gone.public_part
+            {
+                add_what_identifies(&mut part.to_mut().subject, &text.subject);
+                part = self.with_merged(part, gone, *leaf);
+            }
+        }
+        part
     }
 
     /// Whether an entry was on the list at this size of the log.
@@ -286,7 +305,7 @@ impl Proven {
         Some(Standing {
             id: &entry.id,
             // INVARIANT: every text was read when the export was proved.
-            part: Cow::Owned(PublicPart::from_json(text.text.as_bytes()).ok()?),
+            part: self.with_merged(Cow::Owned(PublicPart::from_json(text.text.as_bytes()).ok()?), entry, size),
             measures: self.measures_at(id, size),
             proposer: entry.proposer,
             consents: &entry.consents,
@@ -367,4 +386,23 @@ fn changes(entry: &PublicEntry, size: u64) -> impl Iterator<Item = &(u64, Public
     before.filter(|(_, publication)| {
         !matches!(publication.event, PublishedEvent::Reviewed { .. } | PublishedEvent::TextsErased { .. })
     })
+}
+
+fn add_what_identifies(subject: &mut Subject, merged: &Subject) {
+    for name in &merged.names {
+        if subject.names.iter().all(|known| (&known.full, known.quality) != (&name.full, name.quality)) {
+            let kind = if name.kind == NameKind::Primary { NameKind::Alias } else { name.kind };
+            subject.names.push(Name { kind, ..name.clone() });
+        }
+    }
+    for date in &merged.birth_dates {
+        if !subject.birth_dates.contains(date) {
+            subject.birth_dates.push(*date);
+        }
+    }
+    for identifier in &merged.identifiers {
+        if !subject.identifiers.contains(identifier) {
+            subject.identifiers.push(identifier.clone());
+        }
+    }
 }

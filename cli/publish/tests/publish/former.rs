@@ -21,6 +21,27 @@ fn erase(coalition: &mut Coalition, entry: &EntryId) {
 
 #[test]
 #[ignore = "needs Python"]
+fn the_files_for_banks_keep_the_names_and_numbers_of_merged_entries() {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let mut coalition = coalition();
+    let mut part = person("Talvorin");
+    part["subject"]["identifiers"] = json!([{ "kind": "passport", "value": "P7720415" }]);
+    let [stays, second, third] = [person("Borskavi"), person("Vek"), part].map(|part| coalition.list(&part));
+    coalition.publish_site(&dir);
+    for (entry, into) in [(&third, &second), (&second, &stays)] {
+        coalition.merge(entry, into);
+        coalition.publish_site(&dir);
+    }
+    for file in ["targets.simple.csv", "entities.ftm.json", "list.xml"] {
+        let found = std::fs::read_to_string(dir.join(file)).unwrap();
+        assert_eq!(["Talvorin", "P7720415"].map(|word| found.contains(word)), [true; 2], "{file}");
+    }
+    assert_accepted(&coalition, &dir);
+}
+
+#[test]
+#[ignore = "needs Python"]
 fn only_the_proof_names_the_duplicates_of_a_wholly_erased_entry() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
