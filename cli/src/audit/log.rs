@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::filter::Filter;
 use super::parts;
-use super::walk::{Reach, note_archived, walk};
+use super::walk::{Reach, note_archived, note_loss, walk};
 use crate::failure::Failure;
 use crate::output::Format;
 use crate::page::{log_table, one_line};
@@ -81,7 +81,8 @@ async fn newest(
     let node = session.node().await?;
     let asked = Asked::about("access log", "comity node status");
     let found = NewestAccesses::get(&node, &filter.at(&node)?, limit).await.map_err(|error| asked.refused(error))?;
-    note_archived(session, found.archived);
+    note_archived(session, found.unsearched.archived);
+    note_loss(session, found.unsearched.loss_time);
     Ok((found.accesses, found.has_more))
 }
 

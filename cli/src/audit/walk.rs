@@ -77,6 +77,15 @@ pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
     }
 }
 
+pub(super) fn note_loss(session: &mut Session<'_>, declared: Option<jiff::Timestamp>) {
+    if declared.is_some() {
+        let at = crate::when::local(declared);
+        session.output.note(&format!(
+            "warning: a loss was declared at {at}, so accesses from before that may be missing: see comity audit verify"
+        ));
+    }
+}
+
 struct Walk<'a, T> {
     filter: &'a Filter,
     follows: bool,
@@ -139,10 +148,11 @@ where
             };
             connection.heard();
             // More may have been archived while the connection was down.
-            if batch.archived > self.archived.max(self.order.next().unwrap_or_default()) {
-                self.archived = batch.archived;
-                note_archived(session, batch.archived);
+            if batch.unsearched.archived > self.archived.max(self.order.next().unwrap_or_default()) {
+                self.archived = batch.unsearched.archived;
+                note_archived(session, batch.unsearched.archived);
             }
+            note_loss(session, batch.unsearched.loss_time.filter(|_| !self.follows));
             if self.follows && self.order.next().is_none() {
                 session.output.note(&format!("following from leaf {}; Ctrl-C stops it", batch.next));
             }

@@ -13,7 +13,7 @@ mod watched;
 pub use self::access::{Access, InvalidAccess, Part, Touch};
 pub use self::calls::{
     AccessBatch, AccessExport, AccessWatch, ExportChunk, ExportSelection, IndexCheck, IndexProgress, NewestAccesses,
-    WatchRange,
+    Unsearched, WatchRange,
 };
 pub use self::cursor::Cursor;
 pub use self::filter::AccessFilter;
@@ -79,23 +79,23 @@ pub enum NotRead {
     Invalid(#[from] InvalidAccess),
 }
 
-/// Calls `take` for every access that matches, oldest first, up to the leaf that is the last one now. Returns the first leaf that is not
-/// in an archive. Archived leaves are not searched.
+/// Calls `take` for every access that matches, oldest first, up to the leaf that is the last one now.
 ///
 /// # Errors
 /// The log was not read completely.
-pub async fn each(node: &Node, filter: &AccessFilter, mut take: impl FnMut(&Access)) -> Result<u64, NotRead> {
+pub async fn each(node: &Node, filter: &AccessFilter, mut take: impl FnMut(&Access)) -> Result<Unsearched, NotRead> {
     let mut watch = AccessWatch::open(node, filter, WatchRange::ToPresent { from: 0 }).await?;
-    let (mut order, mut archived) = (InOrder::default(), 0);
+    let mut order = InOrder::default();
+    let mut of_first_batch = None;
     while let Some(batch) = watch.next().await? {
-        archived = archived.max(batch.archived);
+        let unsearched = *of_first_batch.get_or_insert(batch.unsearched);
         for access in batch.accesses {
             order.take(access.leaf)?;
             take(&Access::read(access)?);
         }
         order.skip_to(batch.next)?;
         if batch.is_last {
-            return Ok(archived);
+            return Ok(unsearched);
         }
     }
     Err(NotRead::Truncated)

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use comity_core::access::review::SignOff;
-use comity_core::access::{AccessLeaf, LostRange};
+use comity_core::access::{AccessLeaf, DeclaredLoss, LostRange};
 use comity_core::anomaly::Rules;
 use comity_core::{Marking, MemberId, SpiffeId, Timestamp};
 use jiff::ToSpan as _;
@@ -162,6 +162,8 @@ struct Counting {
     /// In seconds. A leaf with a later time is in the future.
     latest: i64,
     ahead: u64,
+    /// The leaf after the last one that is not later than the period.
+    end_leaf: u64,
     fault: Option<LogFault>,
 }
 
@@ -187,6 +189,7 @@ impl Counting {
             archived: None,
             late: 0,
             ahead: 0,
+            end_leaf: 0,
         }
     }
 
@@ -207,7 +210,9 @@ impl Counting {
         self.ahead += u64::from(at.as_seconds() > self.latest);
         if at <= self.selection.until {
             self.anomalies.take(&access);
+            self.end_leaf = number + 1;
         }
+        self.take_loss(&access);
         if !self.selection.contains(&access) {
             return;
         }
@@ -220,10 +225,17 @@ impl Counting {
             let fits = self.leaves.len() < LEAF_ROWS_MAX || self.leaves.contains_key(&figure);
             *self.leaves.entry(if fits { figure } else { Figure::other_leaves() }).or_default() += 1;
         });
-        self.losses.extend(access.record.loss.map(|loss| {
-            let (declared_by, approved_by) = (loss.declared_by, loss.approved_by);
-            Loss { leaf: number, at, declared_by, approved_by, reason: loss.reason, lost: loss.lost }
-        }));
+    }
+
+    /// A loss that is declared after the period can have taken a part of it.
+    fn take_loss(&mut self, access: &Access) {
+        let Some(loss) = &access.record.loss else { return };
+        let at = access.record.at;
+        let first_lost = loss.lost.iter().map(|range| range.first).min().unwrap_or(0);
+        if self.selection.contains(access) || (at > self.selection.until && first_lost <= self.end_leaf) {
+            let DeclaredLoss { declared_by, approved_by, reason, lost, .. } = DeclaredLoss::clone(loss);
+            self.losses.push(Loss { leaf: access.leaf, at, declared_by, approved_by, reason, lost });
+        }
     }
 
     /// The times of archived leaves are not known, only that they come before the first leaf that was read.

@@ -206,6 +206,7 @@ impl v1::audit_service_server::AuditService for Audits {
         Ok(Response::new(v1::ListAccessRecordsResponse {
             records,
             next_page_token,
+            loss_time: self.node.access_log.loss_after(filter.since).await.map_err(status::of)?.and_then(convert::time),
             archived: self.node.access_log.first_unarchived().await.map_err(status::of)?,
         }))
     }
@@ -225,11 +226,13 @@ impl v1::audit_service_server::AuditService for Audits {
             request_id: caller.request_id.clone(),
             looked_for,
         };
+        let loss_time =
+            self.node.access_log.loss_after(filter.since).await.map_err(status::of)?.and_then(convert::time);
         let reach = WatchRange { from, follow, only_new };
         let watch = self.node.access_log.watch_access_log(reader, filter, reach).await.map_err(status::of)?;
         let (next, archived) = (watch.position(), watch.archived());
         let log = self.node.access_log.access_log_origin();
-        let begins = v1::WatchAccessRecordsResponse { next, archived, log, ..Default::default() };
+        let begins = v1::WatchAccessRecordsResponse { next, archived, log, loss_time, ..Default::default() };
         let answers = try_unfold(Some(watch), |watch: Option<AccessWatch>| async move {
             let Some(mut watch) = watch else { return Ok(None) };
             let Some(batch) = watch.next().await? else {

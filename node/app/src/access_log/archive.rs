@@ -161,6 +161,16 @@ impl AccessLog {
         Ok(views.map_err(|error| InternalError::Stopped(error.to_string()))?)
     }
 
+    /// When the newest loss was declared, if a search from this time on can lack leaves because of it.
+    ///
+    /// # Errors
+    /// The log cannot be read.
+    #[boxed]
+    pub async fn loss_after(&self, since: Option<Timestamp>) -> Result<Option<Timestamp>, AppError> {
+        let opening = self.stored.opening().await.map_err(InternalError::from)?;
+        Ok(opening.and_then(|leaf| Some(leaf.record().ok()?.at)).filter(|at| Some(*at) > since))
+    }
+
     /// The first leaf that is not archived. A read that ended before this call missed no leaf from this one on.
     ///
     /// # Errors

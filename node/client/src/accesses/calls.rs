@@ -1,6 +1,6 @@
 //! The calls that search, export and check a node's access log.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 use comity_core::MemberId;
 use comity_proto::v1;
@@ -12,7 +12,16 @@ use super::logged::LoggedAccess;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
-use crate::wire::{text_or_empty, to_wire};
+use crate::wire::{instant, text_or_empty, to_wire};
+
+/// What a search could not read.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Unsearched {
+    /// Leaves before this one are archived.
+    pub archived: u64,
+    /// When a loss was declared. Leaves from before that may be missing.
+    pub loss_time: Option<Timestamp>,
+}
 
 /// The newest accesses that match a filter.
 #[derive(Debug, Clone)]
@@ -20,21 +29,22 @@ pub struct NewestAccesses {
     /// Newest first.
     pub accesses: Vec<LoggedAccess>,
     pub has_more: bool,
-    /// Leaves before this one are archived, and were not searched.
-    pub archived: u64,
+    pub unsearched: Unsearched,
 }
 
 impl NewestAccesses {
     pub async fn get(node: &Node, filter: &AccessFilter, limit: usize) -> Result<Self, CallError> {
-        let archived = &AtomicU64::new(0);
+        let last = &Mutex::new(Unsearched::default());
         let (accesses, has_more) = collect(limit, |page_size, page_token| async move {
             let request = v1::ListAccessRecordsRequest { page_size, page_token, filter: Some(filter.to_proto()) };
             let page = node.audit().list_access_records(request).await?.into_inner();
-            archived.store(page.archived, Ordering::Relaxed);
+            *last.lock().unwrap_or_else(PoisonError::into_inner) =
+                Unsearched { archived: page.archived, loss_time: instant(page.loss_time.as_ref()) };
             Ok((page.records.into_iter().map(LoggedAccess::from).collect(), page.next_page_token))
         })
         .await?;
-        Ok(Self { accesses, has_more, archived: archived.load(Ordering::Relaxed) })
+        let unsearched = *last.lock().unwrap_or_else(PoisonError::into_inner);
+        Ok(Self { accesses, has_more, unsearched })
     }
 }
 
@@ -63,8 +73,8 @@ pub struct AccessBatch {
     /// All leaves before this one were searched.
     pub next: u64,
     pub is_last: bool,
-    /// Leaves before this one are archived, and are not searched.
-    pub archived: u64,
+    /// Only in the first batch.
+    pub unsearched: Unsearched,
 }
 
 impl AccessWatch {
@@ -90,7 +100,7 @@ impl AccessWatch {
             accesses: batch.records.into_iter().map(|it| LoggedAccess { log: self.log.clone(), ..it.into() }).collect(),
             next: batch.next,
             is_last: batch.done,
-            archived: batch.archived,
+            unsearched: Unsearched { archived: batch.archived, loss_time: instant(batch.loss_time.as_ref()) },
         }))
     }
 }

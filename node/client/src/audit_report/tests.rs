@@ -147,3 +147,18 @@ fn findings_go_into_the_file_once() {
     assert_eq!(with_findings(&file, "Ask \"desk-7\".\nSoon."), Ok(file.clone()));
     assert_eq!(with_findings(&file, "Nothing."), Err(NotSignable::OtherFindings));
 }
+
+#[test]
+fn a_loss_counts_for_the_period_that_it_reaches_into_although_it_was_declared_later() {
+    let lost = vec![comity_core::access::LostRange { origin: "o".into(), first: 2, end: 9, root: Hex32([1; 32]) }];
+    let loss = DeclaredLoss {
+        incarnation: 2,
+        lost,
+        declared_by: auditor(),
+        approved_by: auditor(),
+        reason: String::new(),
+        signature: String::new(),
+    };
+    let log = [read_on(1), read_on(3), Some(AccessRecord { loss: Some(Box::new(loss)), ..read_on(9).unwrap() })];
+    assert_eq!([2, 5, 9].map(|until| counted(Some(0), until, &log).losses.len()), [0, 1, 1]);
+}

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use askama::Template;
-use comity_client::accesses::{Seen, Tally, Touch, each};
+use comity_client::accesses::{Seen, Tally, Touch, Unsearched, each};
 use comity_client::answer::Titles;
 use comity_core::RecordId;
 
@@ -75,7 +75,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
         return PageContent::new(kind.title(language), HighestMarking::default(), &page);
     };
     question.follow_ballots(visit).await?;
-    let (found, archived, left_out) = find(visit, &question).await?;
+    let (found, unsearched, left_out) = find(visit, &question).await?;
     let (titles, has_all_titles) = titles_of(visit, &found).await?;
     let names = Names { language, people: &visit.display_names, titles: &titles };
     let (about, period) = (about(visit, &question), question.period.in_words(language));
@@ -112,7 +112,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
         question.watched.as_ref().filter(|it| it.lacks_ballots).map(|_| words.no_ballots.to_owned()),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];
-    let notes = rows::notes(language, &titles, archived).chain(notes.into_iter().flatten()).collect();
+    let notes = rows::notes(language, &titles, unsearched).chain(notes.into_iter().flatten()).collect();
     let record = record.map(|id| Cell { to: String::new(), ..rows::record(language, &titles, id) });
     page.answer = Some(Answer { record, listing, caption, links, proof, notes });
     PageContent::new(kind.title(language), HighestMarking::of(titles.banners()), &page)
@@ -151,11 +151,11 @@ fn listed<T: Clone>(visit: &Visit, mut table: Table, items: &[T]) -> (Listing, V
     (listing, shown)
 }
 
-/// All rows, in the order of their first access, so that later accesses do not move them. Also the first entry that is not archived,
+/// All rows, in the order of their first access, so that later accesses do not move them. Also what was not searched,
 /// and the number of accesses that are left out.
-async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>, u64, u64), Problem> {
+async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>, Unsearched, u64), Problem> {
     let mut tally = Tally::default();
-    let mut archived = 0;
+    let mut unsearched = Unsearched::default();
     for filter in question.filters() {
         // Several searches can find one entry.
         let is_its = |row: &Touch| question.watched.is_none() || filter.resource.as_ref() == Some(&row.resource);
@@ -163,11 +163,11 @@ async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>,
             let times = if question.counts_entries() { 1 } else { access.record.count };
             question.rows(access).into_iter().filter(is_its).for_each(|row| tally.add_times(row, access, times));
         });
-        archived = search.await.map_err(|error| unverified::not_read(visit.language, error))?;
+        unsearched = search.await.map_err(|error| unverified::not_read(visit.language, error))?;
     }
     let mut rows: Vec<(Touch, Seen)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
     rows.sort_by_key(|(_, seen)| seen.first_leaf);
-    Ok((rows, archived, tally.left_out()))
+    Ok((rows, unsearched, tally.left_out()))
 }
 
 /// The titles of the records in these rows, and whether all were asked for.

@@ -67,8 +67,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         }
     };
     let mut accessed = Accessed::new();
-    let archived = each(visit.node(), &filter, |access| count(&mut accessed, access)).await;
-    let archived = archived.map_err(|error| unverified::not_read(language, error))?;
+    let unsearched = each(visit.node(), &filter, |access| count(&mut accessed, access)).await;
+    let unsearched = unsearched.map_err(|error| unverified::not_read(language, error))?;
     let mut accessed = Vec::from_iter(accessed);
     accessed.sort_unstable_by_key(|(id, (_, last))| Reverse((*last, *id)));
     let too_many = (accessed.len() > SHOWN_MAX).then(|| fill(words.too_many, &[&SHOWN_MAX.to_string()]));
@@ -87,7 +87,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = Page {
         words,
         listing: visit.listing(table),
-        notes: too_many.into_iter().chain(rows::notes(language, &titles, archived)).collect(),
+        notes: too_many.into_iter().chain(rows::notes(language, &titles, unsearched)).collect(),
         form: visit.form(),
         fields: question::fields(visit, Kind::Records).await?,
     };

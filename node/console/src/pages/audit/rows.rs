@@ -1,6 +1,6 @@
 //! The rows of an answer in words. Ids are links to further questions.
 
-use comity_client::accesses::{Part, Seen, Touch};
+use comity_client::accesses::{Part, Seen, Touch, Unsearched};
 use comity_client::answer::{BallotKind, DisplayNames, Titles};
 use comity_core::access::NOTHING_SHOWN;
 use comity_core::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
@@ -57,6 +57,8 @@ texts! { struct Words {
     rule: "Rule for ballots: {}", "Règle pour les scrutins : {}";
     official_list: "Official list: {}", "Liste officielle : {}";
     page: "tried to use the console page {}", "tentative d’accès à la page {} de la console";
+    loss: "Entries may be missing: a part of the log was declared lost on {}.",
+        "Des entrées peuvent manquer : une partie du journal a été déclarée perdue le {}.";
     archived: "Entries before number {} have been archived and are not searched here. Your administrator holds the archive files.", "Les entrées antérieures au numéro {} ont été archivées et sont exclues de cette recherche. Votre administrateur détient les fichiers d’archive.";
     withheld: "You do not have the right to see titles. A policy officer can request it for you under Staff, and an approver must approve it.", "Vous n’avez pas le droit de voir les titres. Un responsable des politiques de partage peut le demander pour vous dans la rubrique Personnel, sous réserve de l’accord d’un approbateur.";
     more: "{} more", "{} autres";
@@ -123,11 +125,17 @@ pub(super) fn readers(names: &Names<'_>, caption: &str, readers: &[Reader], deta
     Table::new(language, caption, &headings, readers.iter().map(row).collect())
 }
 
-/// What an answer leaves out. `archived` is the first entry that was searched.
-pub(super) fn notes(language: Language, titles: &Titles, archived: u64) -> impl Iterator<Item = String> + use<> {
+/// What an answer leaves out.
+pub(super) fn notes(
+    language: Language,
+    titles: &Titles,
+    unsearched: Unsearched,
+) -> impl Iterator<Item = String> + use<> {
+    let Unsearched { archived, loss_time } = unsearched;
     let words = Words::of(language);
     let archived = (archived > 0).then(|| fill(words.archived, &[&archived.to_string()]));
-    archived.into_iter().chain(titles.is_withheld.then(|| words.withheld.to_owned()))
+    let loss = loss_time.map(|_| fill(words.loss, &[&language.time(loss_time)]));
+    loss.into_iter().chain(archived).chain(titles.is_withheld.then(|| words.withheld.to_owned()))
 }
 
 /// A record's kind and, if the auditor may see it, its title, as a link to the question who saw it.
