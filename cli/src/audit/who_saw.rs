@@ -45,6 +45,11 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
     if watched.lacks_ballots {
         session.output.note("left out: who read only its name in a list of ballots. Upgrade the node to see them");
     }
+    if watched.is_shown_with_another() {
+        session
+            .output
+            .note("if it is about another record, ask for that, too: its readers may have seen parts of this");
+    }
     let mut seen = WhoSaw { watched: watched.clone(), rows: Tally::default() };
     for id in &watched.ids {
         let filter = Filter { record: id.parse().ok(), time: time.clone(), ..Filter::default() };

@@ -108,7 +108,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
         // The documents of a set come with its items, and are recorded then.
         scope.touch_all(found.named_ballots());
-        scope.touch_all(found.future_grant());
+        scope.touch_all(found.future_record());
         scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
         // Each page has the conditions of all records.
         let elsewhere = BTreeSet::from_iter(found.with_conditions().filter(|id| versions.iter().all(|it| it.0 != *id)));

@@ -54,7 +54,7 @@ impl v1::release_service_server::ReleaseService for Releases {
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
         let asked = call.ask_once(self.node.onward.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
-        scope.touch_all(asked.future_grant());
+        scope.touch_all(asked.future_record());
         // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
         if !asked.warnings.cautions.is_empty() {
             scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));

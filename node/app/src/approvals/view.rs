@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::Touched;
-use comity_core::action::{Act, Action, RecordAction};
+use comity_core::action::{Act, Action, RecallAction, RecordAction};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, ListState, Motion};
@@ -67,14 +67,18 @@ impl ApprovalView {
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
         named.extend(self.named_ballots());
-        named.extend(self.future_grant());
+        named.extend(self.future_record());
         named
     }
 
-    /// The answer to a request is read in its approval, before it is a record.
-    pub fn future_grant(&self) -> Option<Touched> {
-        let Action::Record(RecordAction::Grant { id, .. }) = &self.action else { return None };
-        Some(Touched::record(*id, None).by("purpose"))
+    /// A grant, a reply and a recall are read in their approval, before they are records.
+    pub fn future_record(&self) -> Option<Touched> {
+        let id = match &self.action {
+            Action::Record(RecordAction::Grant { id, .. }) | Action::Recall(RecallAction::Recall { id, .. }) => id,
+            Action::Record(RecordAction::Reply(planned)) => &planned.id,
+            _ => return None,
+        };
+        Some(Touched::record(*id, None).by("approval"))
     }
 
     /// Only the ballots among them.

@@ -47,6 +47,12 @@ impl Watched {
         }
     }
 
+    /// Whether it answers another record, whose pages show parts of it and are logged under that record's id.
+    pub fn is_shown_with_another(&self) -> bool {
+        let kind = self.ids.first().and_then(|id| id.parse::<RecordId>().ok()).map(|id| id.kind());
+        kind.is_some_and(|kind| ![RecordKind::Proposal, RecordKind::Incident, RecordKind::Evidence].contains(&kind))
+    }
+
     /// The rows of an access under all ids. A ballot adds none if the leaf says what was shown of its proposal.
     pub fn touches(&self, access: &Access) -> Vec<Touch> {
         let mut touches = access.touches();

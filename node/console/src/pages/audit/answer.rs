@@ -37,6 +37,8 @@ texts! { struct Words {
     few_titles: "Titles are shown for the first {} records only. Choose a shorter period to see the others.", "Seuls les titres des {} premiers documents sont affichés. Choisissez une période plus courte pour voir les autres.";
     no_ballots: "Those who read only its name in a list of ballots are not shown until your node is upgraded.",
         "Ceux qui n’ont lu que son nom dans une liste de scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
+    with_another: "If it is about another record, ask for that, too: its readers may have seen parts of this one.",
+        "S’il porte sur un autre document, interrogez aussi celui-ci : ses lecteurs ont pu en voir des éléments.";
     others: "Access to a partner’s copy is recorded in that partner’s own log.", "Les accès à la copie d’un partenaire sont consignés dans le journal de ce partenaire.";
 } }
 
@@ -110,6 +112,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
         (left_out > 0).then(|| fill(words.left_out, &[&left_out.to_string()])),
         (!has_all_titles).then(|| fill(words.few_titles, &[&TITLES_MAX.to_string()])),
         question.watched.as_ref().filter(|it| it.lacks_ballots).map(|_| words.no_ballots.to_owned()),
+        question.watched.as_ref().filter(|it| it.is_shown_with_another()).map(|_| words.with_another.to_owned()),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];
     let notes = rows::notes(language, &titles, unsearched).chain(notes.into_iter().flatten()).collect();
