@@ -102,15 +102,18 @@ pub(crate) fn is_former_surname(header: &str) -> bool {
     key == "née" || (has(FORMER) && has("name|nom") && !has("mother|mutter|mère"))
 }
 
-/// Splits a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which part.
-pub(crate) fn name_part(header: &str) -> Option<(String, CustomerField)> {
+/// Each way to split a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which
+/// part. There can be several, because `First Name (Spouse)` also begins with `First Names`.
+pub(crate) fn as_name_part(header: &str) -> Vec<(String, CustomerField)> {
     let (digits, letters): (String, String) = header_key(header).chars().partition(char::is_ascii_digit);
+    let part_of = |key: &str| match key {
+        "first" | "given" | "fname" | "firstnm" => Some(CustomerField::GivenNames),
+        "last" | "family" | "lname" | "lastnm" => Some(CustomerField::FamilyName),
+        _ => of_key(key).filter(|field| field.is_name()),
+    };
     let halves = letters.char_indices().take(HEADER_MAX_BYTES).map(|(at, _)| letters.split_at(at));
     let readings = halves.flat_map(|(first, second)| [(first, second), (second, first)]);
-    let parts = readings.filter_map(|(whose, part)| Some((whose, of_key(part).filter(|field| field.is_name())?)));
-    // `Last Name` says more than `Name`.
-    let (whose, part) = parts.min_by_key(|(whose, _)| whose.len())?;
-    Some((format!("{whose}{digits}"), part))
+    readings.filter_map(|(whose, part)| part_of(part).map(|part| (format!("{whose}{digits}"), part))).collect()
 }
 
 /// The field of a header, given as its [`header_key`].

@@ -30,7 +30,7 @@ pub enum Unfinished<E> {
     #[error("{0}")]
     Stopped(E),
     /// The file is damaged.
-    #[error("{0}. The customers from there on were NOT screened")]
+    #[error("{0}. The customers that are not counted were NOT screened: screen the whole file again")]
     Read(ImportError),
     /// It has no column of names, and no hit.
     #[error("{0}")]

@@ -8,12 +8,12 @@ use std::sync::Arc;
 
 use comity_core::subject::{CountryCode, SubjectKind};
 use comity_import::spreadsheet::{self, Column, ColumnField as _, header_key};
-use comity_import::{Grid, letters};
+use comity_import::{Grid, is_formula_error, letters};
 use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
 use super::looks::is_other_header;
 use crate::cell::{ColumnName, FurtherCell, Reading};
-use crate::customer_field::{CustomerField as Field, name_part};
+use crate::customer_field::{CustomerField as Field, as_name_part};
 use crate::party::{Party, PartyField, Role};
 
 /// A given name or a surname has no more words.
@@ -26,7 +26,7 @@ pub(super) struct FurtherColumns {
     /// The lines of one text, such as `Details 1` and `Details 2`.
     numbered: Vec<(Vec<usize>, Arc<ColumnName>)>,
     /// The parts of one person's name, such as `Spouse First Name` and `Spouse Last Name`.
-    name_parts: Vec<Vec<usize>>,
+    name_parts: BTreeSet<Vec<usize>>,
 }
 
 #[derive(Debug)]
@@ -80,7 +80,8 @@ impl FurtherColumns {
             });
             if !field.is_some_and(|it| is_covered(it.field, text, parties)) {
                 let is_craft = column.is_some_and(|it| it.is_of_craft);
-                let is_unreadable = column.is_some_and(|it| it.has_names) && is_unreadable(text);
+                let is_unreadable =
+                    column.is_some_and(|it| it.has_names) && (is_unreadable(text) || is_formula_error(text));
                 cells.extend(is_craft.then(|| cell(Reading::Craft)));
                 cells.push(cell(if is_unreadable { Reading::UnreadableName } else { Reading::Text }));
             } else if is_company && !has_kind {
@@ -158,7 +159,7 @@ pub(super) fn is_of_craft(header: &str) -> bool {
 fn has_names(column: &Column<PartyField>) -> bool {
     match column.field {
         Some(known) => known.field.is_name(),
-        None => name_part(&column.header).is_some() && !is_other_header(&column.header),
+        None => !as_name_part(&column.header).is_empty() && !is_other_header(&column.header),
     }
 }
 
@@ -201,10 +202,10 @@ fn numbered(columns: &[Column<PartyField>]) -> Vec<Vec<&Column<PartyField>>> {
 }
 
 /// The groups of unknown columns whose headers differ only in the part of a name. Given names come first.
-fn name_parts(columns: &[Column<PartyField>]) -> Vec<Vec<usize>> {
+fn name_parts(columns: &[Column<PartyField>]) -> BTreeSet<Vec<usize>> {
     let mut people = BTreeMap::<String, BTreeSet<(Field, usize)>>::new();
     for column in columns.iter().filter(|column| column.field.is_none()) {
-        if let Some((whose, part)) = name_part(&column.header) {
+        for (whose, part) in as_name_part(&column.header) {
             people.entry(whose).or_default().insert((part, column.at));
         }
     }

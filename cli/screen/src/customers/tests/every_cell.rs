@@ -194,6 +194,8 @@ fn the_parts_of_a_further_name_are_joined_at_any_distance() {
     for (given, family) in [
         ("Guarantor First Name", "Guarantor Last Name"),
         ("spouse_firstname_2", "spouse_surname_2"),
+        ("First Name (Spouse)", "Last Name (Spouse)"),
+        ("BENE_FNAME", "BENE_LAST_NM"),
         ("Prénom du conjoint", "Nom du conjoint"),
     ] {
         let file = format!("name,{given},Sex,No,Title,{family}\nHelga Brandt,Oskar,male,4411,Dr,Dravenne\n");
@@ -212,5 +214,6 @@ fn a_further_name_that_cannot_be_read_clears_nobody() {
         }
         assert!(!is_unchecked(header, "?"), "{header}");
     }
+    assert!(is_unchecked("Beneficial Owner", "#REF!"));
     assert!(!is_unchecked("Street Name", "????? 12"));
 }
