@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod cautions;
+mod evidence_changes;
 pub(crate) mod export;
 pub(crate) mod given;
 mod list_changes;

@@ -148,8 +148,8 @@ impl TestNode {
         self.receive_change(record, document.map_or(Change::Retract, |json| upsert(record, version, json, None))).await;
     }
 
-    pub(crate) async fn receive_on_terms(&self, record: RecordId, document: &str, terms: Terms) {
-        self.receive_change(record, upsert(record, crate::fresh::version().unwrap(), document, Some(terms))).await;
+    pub(crate) async fn receive_on_terms(&self, record: RecordId, version: u8, document: &str, terms: Terms) {
+        self.receive_change(record, upsert(record, VersionId::new([version; 16]), document, Some(terms))).await;
     }
 
     async fn receive_change(&self, record: RecordId, change: Change) {

@@ -176,7 +176,7 @@ crate::code::codes! {
         ExhibitWithdrawn = "EXHIBIT_WITHDRAWN" { exhibit: u32, record: RecordId },
         #[error("{record}, which is evidence outside the dossier, is new or has changed")]
         NewEvidence = "NEW_EVIDENCE" { record: RecordId },
-        #[error("{record}, of which the authority was told, was taken back by its originator or is about something else")]
+        #[error("{record}, of which the authority was told, was changed or taken back by its originator")]
         EvidenceGone = "EVIDENCE_GONE" { record: RecordId },
         #[error("its subject seems to be listed again, as {entry}")]
         ListedAgain = "LISTED_AGAIN" { entry: EntryId },

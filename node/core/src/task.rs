@@ -65,7 +65,7 @@ crate::code::codes! {
         #[error(
             "tell the court that {} {} a record that you could use in proceedings ({})",
             record.originator(),
-            if *is_recalled { "has recalled" } else { "has ended its consent for" },
+            if *is_recalled { "has recalled" } else { "has changed, or has ended its consent for," },
             purposes.join("; ")
         )]
         TellCourt = "TELL_COURT" { record: RecordId, purposes: Vec<String>, is_recalled: bool },

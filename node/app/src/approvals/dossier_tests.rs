@@ -275,7 +275,7 @@ async fn the_recall_of_an_exhibit_takes_a_marking_that_was_raised_after_its_requ
 }
 
 #[tokio::test]
-async fn an_authority_that_heard_of_a_partners_evidence_is_told_that_it_is_gone() {
+async fn an_authority_that_heard_of_a_partners_evidence_is_told_whenever_it_goes_or_comes_back() {
     let (node, entry, _) = with_evidence().await;
     let id = ask(&node, &entry).await.unwrap();
     approve(&node, &id).await.unwrap();
@@ -283,12 +283,13 @@ async fn an_authority_that_heard_of_a_partners_evidence_is_told_that_it_is_gone(
     let record = RecordId::new(member("DE"), RecordKind::Evidence, [1; 10]);
     let marking = json!({ "tier": "official", "releasable_to": ["FR"] });
     let alibi = json!({ "title": "Alibi", "marking": marking, "material": "audio", "links": [entry] });
-    node.receive(record, Some(&alibi.to_string())).await;
-    let change = async || node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes.remove(0);
-    node.tasks.tick(&operator(), Tick::AuthorityTold, [change().await.task].into(), false).await.unwrap();
-
-    node.receive(record, None).await;
-    let gone = change().await;
-    assert_eq!(gone.change, DossierChange::EvidenceGone { record });
-    assert!(gone.told.is_none());
+    let comes = (Some(alibi.to_string()), DossierChange::NewEvidence { record });
+    let goes = (None, DossierChange::EvidenceGone { record });
+    for (document, expected) in [&comes, &goes, &comes, &goes] {
+        node.receive_version(record, VersionId::new([1; 16]), document.as_deref()).await;
+        let found = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes.remove(0);
+        assert_eq!(found.change, *expected);
+        assert!(found.told.is_none());
+        node.tasks.tick(&operator(), Tick::AuthorityTold, [found.task].into(), false).await.unwrap();
+    }
 }

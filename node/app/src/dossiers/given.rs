@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
+use crate::dossiers::evidence_changes::{FormerCopy, changes_of_evidence};
 use crate::dossiers::omissions::OmittedRecord;
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
@@ -116,9 +117,9 @@ impl Dossiers {
                 let was_told = |key: &str| ticks.contains_key(&task_id(&approval, key));
                 let of_list = self.changes_of_list(&selection.entry, written.as_ref(), approved, &was_told).await?;
                 let omitted = self.omissions(person, &selection, approval.created, &links).await?;
-                let told = former.iter().filter(|copy| was_told(&key_of(copy)));
-                let gone = told.filter(|copy| omitted.iter().all(|still| still.id != copy.id));
-                let gone = BTreeMap::from_iter(gone.map(|copy| (copy.id, copy.clone())));
+                // The newest dossier comes first, so `views` has those that followed this one.
+                let sent_since = versions_given(&views, &selection.to);
+                let of_evidence = changes_of_evidence(omitted, &former, &sent_since, &was_told);
                 let mut add = |key: &str, change, evidence| {
                     let task = task_id(&approval, key);
                     changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
@@ -129,13 +130,8 @@ impl Dossiers {
                 for (key, change) in self.changes_of_exhibits(&selection).await? {
                     add(&key, change, None);
                 }
-                // The newest dossier comes first, so `views` has those that followed this one.
-                let sent_since = versions_given(&views, &selection.to);
-                for record in omitted.into_iter().filter(|it| it.is_later && !sent_since.contains(&it.version)) {
-                    add(&key_of(&record), DossierChange::NewEvidence { record: record.id }, Some(record));
-                }
-                for (record, copy) in gone {
-                    add(&format!("{}/gone", key_of(&copy)), DossierChange::EvidenceGone { record }, Some(copy));
+                for (key, change, record) in of_evidence {
+                    add(&key, change, Some(record));
                 }
             }
             views.push(DossierView {
@@ -154,14 +150,15 @@ impl Dossiers {
     }
 
     /// The versions of partners' evidence that this node no longer has, and for which the person is cleared.
-    async fn former_copies(&self, person: &SpiffeId) -> Result<Vec<OmittedRecord>, AppError> {
+    async fn former_copies(&self, person: &SpiffeId) -> Result<Vec<FormerCopy>, AppError> {
         let mut copies = Vec::new();
         for (id, marked) in self.store.markings().former_evidence().await.map_err(InternalError::Store)? {
             let MarkedVersion { version, marking, since } = marked;
             let origin = id.originator();
             if origin != self.members.member() && self.policies.is_cleared(person, origin, &marking, since) {
                 let why = WhyOmitted::OfPartner;
-                copies.push(OmittedRecord { id, version, title: String::new(), marking, why, is_later: true });
+                let record = OmittedRecord { id, version, title: String::new(), marking, why, is_later: true };
+                copies.push(FormerCopy { record, arrived: since });
             }
         }
         Ok(copies)
@@ -304,10 +301,6 @@ impl Dossiers {
 fn task_id(approval: &Approval, key_of_change: &str) -> String {
     let digest = Hex32(sha256(key_of_change.as_bytes())).to_string().to_uppercase();
     format!("{}/{digest:.10}", approval.id)
-}
-
-fn key_of(evidence: &OmittedRecord) -> String {
-    format!("{}/{}/{}", evidence.id, evidence.version, evidence.why == WhyOmitted::TakenBack)
 }
 
 /// The versions of the exhibits that an authority got with these dossiers.

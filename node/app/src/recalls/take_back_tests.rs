@@ -251,7 +251,7 @@ async fn the_court_is_told_of_a_retraction_and_again_of_a_recall() {
     let open = async || tasks(&node, &operator(), "tell_court").await;
     let task = |is_recalled| [TaskKind::TellCourt { record, purposes: vec!["Paris, 7/27".into()], is_recalled }];
     for _ in 0..2 {
-        node.receive_on_terms(record, &document, terms.clone()).await;
+        node.receive_on_terms(record, 1, &document, terms.clone()).await;
     }
     assert_eq!(open().await, []);
 
@@ -318,4 +318,18 @@ async fn taking_all_back_names_the_lost_records_that_stay() {
     shared(&node, "restricted").await;
     let view = node.approvals.ask(ask().await.unwrap()).await.unwrap();
     assert_eq!(view.warnings.cautions, [Attention::LostRecordsStay { party }]);
+}
+
+#[tokio::test]
+async fn only_the_same_version_for_the_same_court_ends_the_task_to_tell_it() {
+    let record = proposal_id(member("DE"), 1);
+    let document = proposal("Theirs").replace(r#""DE""#, r#""FR""#);
+    let terms = |court| Terms { until: None, purpose: Some(format!("[Use: in proceedings] {court}")) };
+    for (version, court, open) in [(1, "Paris", 0), (2, "Paris", 1), (1, "Lyon", 1)] {
+        let node = node().await;
+        node.receive_on_terms(record, 1, &document, terms("Paris")).await;
+        node.receive(record, None).await;
+        node.receive_on_terms(record, version, &document, terms(court)).await;
+        assert_eq!(tasks(&node, &operator(), "tell_court").await.len(), open, "{version} {court}");
+    }
 }

@@ -47,7 +47,7 @@ impl Rooms {
     }
 
     /// One for each partner's record that was released for proceedings, and that the person cannot read for them
-    /// any more. A retraction has no reason, so an edit or an expiry gives this task, too, until a consent comes back.
+    /// any more. A retraction has no reason, so an edit or an expiry gives this task, too.
     pub(super) async fn courts_to_tell(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let mut consents = BTreeMap::<RecordId, Vec<FormerConsent>>::new();
         for consent in self.store.copies().former_consents().await.map_err(InternalError::Store)? {
@@ -56,14 +56,32 @@ impl Rooms {
             }
         }
         let mut items = Vec::new();
-        for (record, consents) in consents {
+        for (record, mut consents) in consents {
             match self.records.visible(of.person, record).await {
-                Ok(RecordView::Received(copy)) if is_for_proceedings(&copy) => {}
-                Ok(_) | Err(AppError::NotFound(_)) => items.push(self.court_item(record, &consents).await?),
+                Ok(RecordView::Received(copy)) => self.leave_out_renewed(record, &copy, &mut consents).await?,
+                Ok(RecordView::Own(_)) | Err(AppError::NotFound(_)) => {}
                 Err(error) => return Err(error),
+            }
+            if !consents.is_empty() {
+                items.push(self.court_item(record, &consents).await?);
             }
         }
         self.with_ticks(Tick::CourtTold, of, items).await
+    }
+
+    /// A consent renews an earlier one only for the same court and the same version.
+    async fn leave_out_renewed(
+        &self,
+        record: RecordId,
+        copy: &ReceivedCopy,
+        consents: &mut Vec<FormerConsent>,
+    ) -> Result<(), AppError> {
+        let Some(court) = court_of(copy) else { return Ok(()) };
+        let histories = self.store.markings().histories(&[record]).await.map_err(InternalError::Store)?;
+        let of_version = histories.values().flatten().filter(|it| it.version == copy.discover.version);
+        let arrivals = BTreeSet::from_iter(of_version.map(|it| it.since));
+        consents.retain(|consent| consent.purpose != court || !arrivals.contains(&consent.since));
+        Ok(())
     }
 
     async fn court_item(&self, record: RecordId, consents: &[FormerConsent]) -> Result<Item, AppError> {
@@ -81,7 +99,8 @@ impl Rooms {
     }
 }
 
-fn is_for_proceedings(copy: &ReceivedCopy) -> bool {
-    let purpose = copy.discover.terms.as_ref().and_then(|terms| terms.purpose.as_deref()).map(Purpose::from_text);
-    copy.body.is_some() && purpose.is_some_and(|it| it.intended_use == Some(IntendedUse::Proceedings))
+/// The purpose of a copy that may be read for proceedings.
+fn court_of(copy: &ReceivedCopy) -> Option<String> {
+    let purpose = Purpose::from_text(copy.discover.terms.as_ref()?.purpose.as_deref()?);
+    (copy.body.is_some() && purpose.intended_use == Some(IntendedUse::Proceedings)).then_some(purpose.text)
 }

@@ -39,10 +39,10 @@ texts! { struct Words {
     reason: "Why are they left out?", "Pourquoi sont-ils écartés ?";
     reason_hint: "Only your ministry reads this.", "Seul votre ministère lit ce motif.";
     no_reason: "Enter why these records are left out.", "Indiquez pourquoi ces documents sont écartés.";
-    sentence: "no sharing policy applies: you and the approver alone decide. After the approval, this page shows the \
-        command with which you write the dossier.",
+    sentence: "no sharing policy applies: you and the approver alone decide. After the approval, you can \
+        download the dossier.",
         "aucune politique de partage ne s’applique : la décision n’appartient qu’à vous et à l’approbateur. Après \
-        l’approbation, cette page indique la commande qui exporte le dossier.";
+        l’approbation, vous pourrez télécharger le dossier.";
 } }
 
 /// This ministry's records of a kind that belong to an entry or an attack.

@@ -26,8 +26,8 @@ texts! { struct Words {
     replies: "Replies to requests for assistance sent by {}: {} in all", "Réponses à des demandes d’assistance envoyées par {} : {} au total";
     refusal: "Delisting request refused by {}: {}", "Demande de radiation rejetée par {} : {}";
     refusals: "Delisting requests refused by {}: {} in all", "Demandes de radiation rejetées par {} : {} au total";
-    grant: "Consent given by {} for: {}", "Accord donné par {} pour : {}";
-    grants: "Consents given by {}: {} in all", "Accords donnés par {} : {} au total";
+    grant: "Released by {} on its own terms: {}", "Communication accordée par {}, à ses conditions : {}";
+    grants: "Releases granted by {}: {} in all", "Communications accordées par {} : {} au total";
     denial: "Consent refused by {} for: {}", "Accord refusé par {} pour : {}";
     denials: "Consents refused by {}: {} in all", "Accords refusés par {} : {} au total";
     recall: "Record recalled by {}", "Document rappelé par {}";

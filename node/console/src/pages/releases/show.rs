@@ -96,7 +96,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// Says that the partner that asked cannot see this ministry's decision. Empty if it can.
 async fn unseen_decision(visit: &Visit, release: &OnwardRelease, status: Status) -> Result<String, Problem> {
-    let is_decided = matches!(status, Status::Granted | Status::Refused);
+    let is_decided = matches!(status, Status::Granted | Status::GrantedAsLead | Status::Refused);
     let Some(grant) = release.grant.filter(|grant| is_decided && grant.originator() == visit.person.member) else {
         return Ok(String::new());
     };

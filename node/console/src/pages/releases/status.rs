@@ -6,6 +6,7 @@ use comity_client::answer::{
     Approval, ApprovalFilter, ApprovalState, OnwardRelease, Record, RecordFilter, ReleaseState, Titles,
 };
 use comity_core::action::ActKind;
+use comity_core::document::IntendedUse;
 use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};
 
@@ -36,6 +37,7 @@ texts! { struct Words {
     withdrawn_lead: "Your ministry has withdrawn this request.", "Votre ministère a retiré cette demande.";
     lapsed: "Lapsed", "Sans objet";
     lapsed_lead: "The record is no longer available to you, for example because it has been withdrawn or recalled. No action is needed.", "Vous ne disposez plus de ce document, par exemple parce qu’il a été retiré ou rappelé. Aucune action n’est requise.";
+    as_lead: "Granted as a lead only", "Acceptée à titre de piste seulement";
     granted: "Granted", "Acceptée";
     granted_lead: "The recipient gets the record directly from the originator, as far as the originator’s sharing policy allows.", "Le destinataire reçoit le document directement de l’émetteur, dans la mesure où la politique de partage de celui-ci le permet.";
     refused: "Refused", "Refusée";
@@ -61,6 +63,8 @@ pub(super) enum Status {
     /// The reader no longer holds the record.
     Lapsed,
     Granted,
+    /// Whoever has asked for a court must not take this for a consent.
+    GrantedAsLead,
     Refused,
     Expired,
     Unknown,
@@ -81,6 +85,7 @@ impl Status {
             Self::Withdrawn => (words.withdrawn, words.withdrawn_lead, Tone::Neutral),
             Self::Lapsed => (words.lapsed, words.lapsed_lead, Tone::Neutral),
             Self::Granted => (words.granted, words.granted_lead, Tone::Calm),
+            Self::GrantedAsLead => (words.as_lead, words.granted_lead, Tone::Neutral),
             Self::Refused => (words.refused, words.refused_lead, Tone::Alarm),
             Self::Expired => (words.expired, words.expired_lead, Tone::Neutral),
             Self::Unknown => (record_page::Words::of(language).unknown, "", Tone::Neutral),
@@ -141,6 +146,7 @@ impl Releases {
             (ReleaseState::Granted | ReleaseState::Ended, _) if is_own_record && !self.is_held(release.record) => {
                 Status::Lapsed
             }
+            (ReleaseState::Granted, _) if release.intended_use == Some(IntendedUse::Lead) => Status::GrantedAsLead,
             (ReleaseState::Granted, _) => Status::Granted,
             (ReleaseState::Refused, _) => Status::Refused,
             (ReleaseState::Ended, _) => Status::Expired,

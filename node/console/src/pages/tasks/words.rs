@@ -29,8 +29,8 @@ texts! { pub(super) struct Words {
     annulled_name: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
     court_recalled: "Tell the court that an exhibit was recalled by {}",
         "Informer la juridiction du rappel d’une pièce par {}";
-    court_retracted: "Tell the court that an exhibit is no longer released for proceedings by {}",
-        "Informer la juridiction qu’une pièce n’est plus communiquée pour un usage en justice par {}";
+    court_retracted: "Tell the court that an exhibit was changed or is no longer released for proceedings by {}",
+        "Informer la juridiction qu’une pièce a été modifiée ou n’est plus communiquée pour la procédure par {}";
     court_note: "{} was released for use in proceedings: {}", "{} avait été communiqué pour un usage en justice : {}";
     held_records: "Take back the records held by {}, or decide that they may be kept",
         "Reprendre les documents détenus par {}, ou décider de les lui laisser";
@@ -79,8 +79,8 @@ texts! { pub(super) struct Words {
     dossier_neighbour: "{}, which concerns the dossier’s network", "{}, ce qui touche le réseau décrit dans le dossier";
     listed_again: "Its subject seems to be listed again, as {}",
         "La personne ou l’entité semble de nouveau inscrite, sous le numéro {}";
-    evidence_gone: "Evidence {}, of which you told it, was taken back by its originator or is about something else",
-        "La preuve {}, que vous lui avez signalée, a été reprise par son émetteur ou porte sur autre chose";
+    evidence_gone: "Evidence {}, of which you told it, was changed or taken back by its originator",
+        "La preuve {}, que vous lui avez signalée, a été modifiée ou reprise par son émetteur";
     dossier_erased: "All texts of entry {} were erased", "Tous les textes de l’inscription {} ont été effacés";
     dossier_contact: "Your state has another contact address", "Votre État a changé d’adresse de contact";
     dossier_differences: "{}. {}", "{}. Le dossier est cité en anglais. {}";
