@@ -6,6 +6,7 @@ import re
 import struct
 import zlib
 from datetime import datetime, timezone
+from operator import itemgetter
 from typing import Any
 
 from published_links import Links
@@ -99,25 +100,38 @@ class Proven:
             "changed": changes[-1][1]["list_time"],
         }
 
-    def with_merged(self, subject: dict, entry: str, size: int) -> dict:
-        """A subject with the names, dates of birth and identifiers of the entries that were merged into its entry."""
-        subject = dict(subject)
+    def merged_into(self, entry: str, size: int) -> list[str]:
+        merged = []
         for leaf, publication in self.changes(entry, size):
-            if publication["event"] != "merged" or publication["about"]["into"] != entry:
-                continue
-            gone = publication["about"]["entry"]
-            texts = [p["text"] for _, p in self.changes(gone, leaf) if p["event"] in ("listed", "amended")]
-            merged = texts[-1]["subject"]
-            for name in merged["names"]:
-                known = [(it["full"], it.get("quality") == "weak") for it in subject["names"]]
-                if (name["full"], name.get("quality") == "weak") not in known:
-                    alias = {**name, "kind": "alias"} if name.get("kind") == "primary" else name
-                    subject["names"] = [*subject["names"], alias]
-            for field in ("birth_dates", "identifiers"):
-                for value in merged.get(field, []):
-                    if value not in subject.get(field, []):
-                        subject[field] = [*subject.get(field, []), value]
-            subject = self.with_merged(subject, gone, leaf)
+            if publication["event"] == "merged" and publication["about"]["into"] == entry:
+                gone = publication["about"]["entry"]
+                merged += [gone, *self.merged_into(gone, leaf)]
+        return merged
+
+    def subjects(self, entry: str, size: int) -> list[dict]:
+        """Those of an entry's texts that are not erased, the oldest first."""
+        texts = [p["text"] for _, p in self.changes(entry, size) if p["event"] in ("listed", "amended")]
+        return [text["subject"] for text in texts if text]
+
+    def with_merged(self, subject: dict, entry: str, size: int) -> dict:
+        """A subject with the names, dates of birth and identifiers of the entries that were merged into its entry,
+        except those that an amendment has removed from any of them."""
+        merged = self.merged_into(entry, size)
+        subject = dict(subject)
+        for field, key in (("names", itemgetter("full")), ("birth_dates", str), ("identifiers", itemgetter("value"))):
+            removed: set[str] = set()
+            for one in [entry, *merged]:
+                *earlier, last = [set(map(key, it.get(field, []))) for it in self.subjects(one, size)]
+                removed |= set().union(*earlier) - last
+            for value in (value for gone in merged for value in self.subjects(gone, size)[-1].get(field, [])):
+                known = subject.get(field, [])
+                is_known = value in known
+                if field == "names":
+                    weak = value.get("quality") == "weak"
+                    is_known = any(key(it) == key(value) and (it.get("quality") == "weak") == weak for it in known)
+                    value = {**value, "kind": "alias"} if value.get("kind") == "primary" else value
+                if not is_known and key(value) not in removed:
+                    subject[field] = [*known, value]
         return subject
 
     def measures(self, entry, size):

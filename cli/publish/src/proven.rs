@@ -13,6 +13,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, EntryTexts, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
+use comity_core::retracted::Retracted;
 use comity_core::subject::{Name, NameKind, Subject};
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
@@ -254,16 +255,55 @@ impl Proven {
         if self.edition < Edition::Ninth {
             return part;
         }
+        for (_, merged) in self.merged_subjects(entry, size) {
+            add_what_identifies(&mut part.to_mut().subject, &merged);
+        }
+        part
+    }
+
+    /// The subjects of the entries that were merged into one by this size of the log, in the order of the mergers, and
+    /// without what is [`Retracted`].
+    pub fn merged_subjects(&self, entry: &PublicEntry, size: u64) -> Vec<(&EntryId, Subject)> {
+        let merged = self.merged_into(entry, size);
+        if merged.is_empty() {
+            return Vec::new();
+        }
+        let mut retracted = Retracted::default();
+        for one in merged.iter().copied().chain([entry]) {
+            let texts = Vec::from_iter(text_leaves(one, size).filter_map(|leaf| self.text_at(leaf)));
+            let Some((last, earlier)) = texts.split_last() else { continue };
+            earlier.iter().for_each(|text| retracted.add(&text.subject, &last.subject));
+        }
+        merged
+            .into_iter()
+            .filter_map(|one| Some((&one.id, retracted.left_of(&one.public_part.as_ref()?.subject))))
+            .collect()
+    }
+
+    fn merged_into(&self, entry: &PublicEntry, size: u64) -> Vec<&PublicEntry> {
+        let mut merged = Vec::new();
         for (leaf, publication) in changes(entry, size) {
             if let PublishedEvent::Merged { entry: gone, .. } = &publication.event
                 && let Some(gone) = self.list.list.get(gone).filter(|gone| gone.id != entry.id)
-                && let Some(text) = &gone.public_part
             {
-                add_what_identifies(&mut part.to_mut().subject, &text.subject);
-                part = self.with_merged(part, gone, *leaf);
+                merged.push(gone);
+                merged.extend(self.merged_into(gone, *leaf));
             }
         }
-        part
+        merged
+    }
+
+    /// The listed entries for which the files of this edition lack a name or a number of a merged one.
+    pub fn lacking_merged(&self) -> Vec<&EntryId> {
+        let lacks = |entry: &&PublicEntry| {
+            let Some(shown) = self.now(entry) else { return false };
+            self.merged_subjects(entry, self.list.size).iter().any(|(_, merged)| {
+                let mut whole = shown.part.subject.clone();
+                add_what_identifies(&mut whole, merged);
+                whole != shown.part.subject
+            })
+        };
+        self.list.list.entries().filter(lacks).map(|entry| &entry.id).collect()
     }
 
     /// Whether an entry was on the list at this size of the log.
@@ -294,18 +334,11 @@ impl Proven {
         if !self.was_listed(id, size) || self.hides_texts(id) {
             return None;
         }
-        let (mut text_at, mut changed) = (None, entry.list_time);
-        for (leaf, publication) in changes(entry, size) {
-            changed = publication.list_time;
-            if matches!(publication.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }) {
-                text_at = usize::try_from(*leaf).ok();
-            }
-        }
-        let text = self.export.publications.get(text_at?)?.text.as_ref()?;
+        let changed = changes(entry, size).last().map_or(entry.list_time, |(_, last)| last.list_time);
+        let part = self.text_at(text_leaves(entry, size).last()?)?;
         Some(Standing {
             id: &entry.id,
-            // INVARIANT: every text was read when the export was proved.
-            part: self.with_merged(Cow::Owned(PublicPart::from_json(text.text.as_bytes()).ok()?), entry, size),
+            part: self.with_merged(Cow::Owned(part), entry, size),
             measures: self.measures_at(id, size),
             proposer: entry.proposer,
             consents: &entry.consents,
@@ -322,14 +355,16 @@ impl Proven {
     }
 
     fn earlier_texts_in_proof(&self, entry: &PublicEntry) -> Vec<PublicPart> {
-        let has_text =
-            |event: &PublishedEvent| matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });
-        let mut leaves: Vec<u64> =
-            entry.history.iter().filter(|(_, p)| has_text(&p.event)).map(|(leaf, _)| *leaf).collect();
+        let mut leaves = Vec::from_iter(text_leaves(entry, u64::MAX));
         leaves.pop();
-        let text = |leaf: u64| self.export.publications.get(usize::try_from(leaf).ok()?)?.text.as_ref();
+        leaves.into_iter().filter_map(|leaf| self.text_at(leaf)).collect()
+    }
+
+    /// `None` if it is erased.
+    fn text_at(&self, leaf: u64) -> Option<PublicPart> {
+        let text = self.export.publications.get(usize::try_from(leaf).ok()?)?.text.as_ref()?;
         // INVARIANT: every text was read when the export was proved.
-        leaves.into_iter().filter_map(|leaf| PublicPart::from_json(text(leaf)?.text.as_bytes()).ok()).collect()
+        PublicPart::from_json(text.text.as_bytes()).ok()
     }
 
     /// The statement of the motion that a leaf publishes. `None` if its text is a public part, or it has none.
@@ -386,6 +421,13 @@ fn changes(entry: &PublicEntry, size: u64) -> impl Iterator<Item = &(u64, Public
     before.filter(|(_, publication)| {
         !matches!(publication.event, PublishedEvent::Reviewed { .. } | PublishedEvent::TextsErased { .. })
     })
+}
+
+/// The leaves of an entry's listing and amendments before this size of the log.
+fn text_leaves(entry: &PublicEntry, size: u64) -> impl Iterator<Item = u64> {
+    let has_text =
+        |event: &PublishedEvent| matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });
+    changes(entry, size).filter(move |(_, publication)| has_text(&publication.event)).map(|(leaf, _)| *leaf)
 }
 
 fn add_what_identifies(subject: &mut Subject, merged: &Subject) {

@@ -326,8 +326,8 @@ mod tests {
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         assert_eq!(Edition::NEWEST, Edition::Ninth);
         for (sample, sha256) in [
-            (FIRST_RULES, "ae8bc36a2c430cc25dc2ed66739b62af1c6e148a2c46a281e89b663afa3709a1"),
-            (FOURTH_RULES, "03f56456b19d52c2554ebb162e48ac622592ca1bc4c496784ca15b5050c9ff6f"),
+            (FIRST_RULES, "605c9b312fdf3cdf52df70b3a7bb8930d08361cd91b462f80156b7af8cec0290"),
+            (FOURTH_RULES, "e24e5bc0848fe4925bab5886ab887a49e7caa8aef6c096f1cf768e84f8bfbb1c"),
         ] {
             assert_eq!(sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES), sha256);
         }

@@ -179,20 +179,16 @@ impl List {
         let mut entries = BTreeMap::new();
         // INVARIANT: an annulled entry is never a hit, even if its text is not erased yet.
         for entry in list.entries().filter(|entry| !list.is_annulled(&entry.id)) {
-            let mut last = entry;
-            while let PublishedStatus::Merged(into) = &last.status
-                && let Some(next) = list.get(into)
-            {
-                last = next;
+            let is_merged = matches!(entry.status, PublishedStatus::Merged(_));
+            let Some(present) = entry.public_part.as_ref().filter(|_| !is_merged) else { continue };
+            let mut kept = Entry::agreed(entry, &present.subject, now);
+            let mut subject = present.subject.clone();
+            // The codes of alerts depend on this order.
+            for (id, merged) in BTreeMap::from_iter(proven.merged_subjects(entry, *size)) {
+                kept.merged.push(id.to_string());
+                comity_names::add_merged(&mut subject, &merged);
             }
-            let Some((own, present)) = entry.public_part.as_ref().zip(last.public_part.as_ref()) else { continue };
-            let (kept, subject) = entries
-                .entry(&last.id)
-                .or_insert_with(|| (Entry::agreed(last, &present.subject, now), present.subject.clone()));
-            if last.id != entry.id {
-                kept.merged.push(entry.id.to_string());
-                comity_names::add_merged(subject, &own.subject);
-            }
+            entries.insert(&entry.id, (kept, subject));
         }
         let (federation, withheld) = (proven.genesis().federation(), list.withheld().cloned().collect());
         let content = Content::Agreed { federation, size: *size, root: *root, withheld };

@@ -65,6 +65,7 @@ pub mod recall;
 pub mod record;
 mod record_kinds;
 pub mod release;
+pub mod retracted;
 pub mod roster;
 pub mod rpc;
 pub mod rule;

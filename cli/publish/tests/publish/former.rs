@@ -37,6 +37,12 @@ fn the_files_for_banks_keep_the_names_and_numbers_of_merged_entries() {
         let found = std::fs::read_to_string(dir.join(file)).unwrap();
         assert_eq!(["Talvorin", "P7720415"].map(|word| found.contains(word)), [true; 2], "{file}");
     }
+    for name in ["Talvorin", "Borskavi"] {
+        coalition.amend(&stays, &person(name));
+        coalition.publish_site(&dir);
+    }
+    let names = std::fs::read_to_string(dir.join("names.txt")).unwrap();
+    assert_eq!(["Talvorin", "Vek"].map(|name| names.contains(name)), [false, true], "an amendment has removed one");
     assert_accepted(&coalition, &dir);
 }
 

@@ -83,6 +83,13 @@ pub(super) async fn once(
         }
         None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),
     }
+    if let [first, ..] = proven.lacking_merged().as_slice() {
+        session.output.note(&format!(
+            "warning: the files of this edition lack names or numbers of merged entries, so banks that load them miss \
+             those. Publish with --edition {}, or amend {first} with them",
+            Edition::NEWEST.number()
+        ));
+    }
     let how = How { pages, replaces_edited: options.replace_edited };
     let dir = &options.dir;
     let kept = checked::folder(session, dir);

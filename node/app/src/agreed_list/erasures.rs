@@ -6,6 +6,7 @@ use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
+use comity_core::{FieldProblem, Violations};
 use tokio_util::sync::CancellationToken;
 
 use crate::agreed_list::AgreedList;
@@ -52,6 +53,23 @@ impl AgreedList {
             tracing::warn!(%error, "what amendments have removed from an erased text is not noted");
         }
         self.consensus.erase_text(digest).await.map(drop)
+    }
+
+    /// Only an earlier text shows that an amendment has removed what a merged entry still has.
+    pub(crate) async fn ensure_erasure_brings_nothing_back(&self, motion: &Motion) -> Result<(), AppError> {
+        let Motion::EraseTexts { entry, count } = motion else { return Ok(()) };
+        let mut erased = self.consensus.read(|list| list.entry_texts(entry)).digests;
+        erased.truncate(*count as usize);
+        let present = self.consensus.read(|list| Some(list.after_mergers(entry)?.id.clone()));
+        let names = self.names().await?;
+        if let Some((named, _)) = names.indexed.iter().find(|(named, _)| Some(&named.id) == present.as_ref())
+            && named.needs(&self.consensus, &erased).await?
+        {
+            let problem = "a merged entry keeps a name, date or number that an amendment has removed. Without these \
+                texts, banks would screen for it again: leave them";
+            return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
+        }
+        Ok(())
     }
 
     /// Each text that a motion would erase, with what the entry would lose.

@@ -5,8 +5,9 @@ use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::list::{EntryId, EntryStatus, ListState};
+use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
 use comity_core::proposal::PublicPart;
+use comity_core::retracted::Retracted;
 use comity_core::same_subject::{Decision, Profile};
 use comity_core::subject::{SourceRecord, Subject};
 use comity_names::NameIndex;
@@ -41,6 +42,8 @@ pub(crate) struct NamedEntry {
     pub(crate) text: Hex32,
     /// The texts of the entries that were merged into it.
     merged: Vec<Hex32>,
+    /// If there are any: each earlier text of it and of them, with the last one of the same entry.
+    amended: Vec<[Hex32; 2]>,
 }
 
 impl KeptNames {
@@ -65,18 +68,12 @@ impl KeptNames {
 /// INVARIANT: an entry whose text is erased is never found, even if this node has not deleted that yet.
 fn entries(list: &ListState) -> Vec<NamedEntry> {
     let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
-    let mut merged: HashMap<&EntryId, Vec<Hex32>> = HashMap::new();
+    let mut merged: HashMap<&EntryId, Vec<&Entry>> = HashMap::new();
     for entry in all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. })) {
         let last = list.after_mergers(&entry.id).unwrap_or(entry);
-        merged.entry(&last.id).or_default().push(entry.public_part);
+        merged.entry(&last.id).or_default().push(entry);
     }
-    let named = all().map(|entry| NamedEntry {
-        id: entry.id.clone(),
-        status: entry.status.clone(),
-        text: entry.public_part,
-        merged: merged.remove(&entry.id).unwrap_or_default(),
-    });
-    named.collect()
+    all().map(|entry| NamedEntry::new(list, entry, &merged.remove(&entry.id).unwrap_or_default())).collect()
 }
 
 async fn parts(consensus: &Consensus, digests: &[Hex32]) -> Result<HashMap<Hex32, PublicPart>, InternalError> {
@@ -140,8 +137,27 @@ impl AgreedNames {
 }
 
 impl NamedEntry {
+    fn new(list: &ListState, entry: &Entry, merged: &[&Entry]) -> Self {
+        let mut amended = Vec::new();
+        for one in merged.iter().copied().chain([entry]).filter(|_| !merged.is_empty()) {
+            let texts = list.entry_texts(&one.id);
+            let earlier = texts.digests.iter().take(texts.superseded()).skip(texts.erased);
+            amended.extend(earlier.map(|text| [*text, one.public_part]));
+        }
+        let merged = merged.iter().map(|one| one.public_part).collect();
+        Self { id: entry.id.clone(), status: entry.status.clone(), text: entry.public_part, merged, amended }
+    }
+
     fn texts(&self) -> Vec<Hex32> {
-        [&[self.text][..], &self.merged].concat()
+        [&[self.text][..], &self.merged, self.amended.as_flattened()].concat()
+    }
+
+    /// Whether a detail that an amendment has removed would come back from a merged entry without these texts.
+    pub(crate) async fn needs(&self, consensus: &Consensus, texts: &[Hex32]) -> Result<bool, InternalError> {
+        let mut parts = parts(consensus, &self.texts()).await?;
+        let with_them = self.subject_in(&parts);
+        parts.retain(|digest, _| !texts.contains(digest));
+        Ok(self.subject_in(&parts).is_some_and(|without| Some(without) != with_them))
     }
 
     /// As it was indexed.
@@ -151,8 +167,13 @@ impl NamedEntry {
 
     fn subject_in(&self, parts: &HashMap<Hex32, PublicPart>) -> Option<Subject> {
         let mut subject = parts.get(&self.text)?.subject.clone();
+        let mut retracted = Retracted::default();
+        for (earlier, last) in self.amended.iter().filter_map(|[earlier, last]| parts.get(earlier).zip(parts.get(last)))
+        {
+            retracted.add(&earlier.subject, &last.subject);
+        }
         for merged in self.merged.iter().filter_map(|digest| parts.get(digest)) {
-            comity_names::add_merged(&mut subject, &merged.subject);
+            comity_names::add_merged(&mut subject, &retracted.left_of(&merged.subject));
         }
         Some(subject)
     }

@@ -223,3 +223,17 @@ async fn a_merger_names_what_only_the_entry_that_goes_has() {
     let cautions = node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
     assert!(cautions[0].to_string().contains("has acquitted her"), "{cautions:?}");
 }
+
+#[tokio::test]
+async fn a_name_that_an_amendment_removes_does_not_come_back_from_a_merged_entry() {
+    let node = TestNode::with_rules(4).await;
+    let list = async |name, amends| table(&node, draft(&node, name, "The case.", json!([])).await, amends).await;
+    let entry = list("Anna Orlo", None).await;
+    merge(&node, &list("Anna Orlo", None).await, &entry).await;
+    list("Nora Vek", Some(entry.clone())).await;
+    assert_eq!(node.agreed_list.names().await.unwrap().profiles().next().unwrap().names(), ["Nora Vek"]);
+
+    let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
+    let asked = node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await;
+    assert!(asked.is_err_and(|refusal| format!("{refusal:?}").contains("screen for it again")));
+}
