@@ -111,9 +111,20 @@ pub(crate) fn as_name_part(header: &str) -> Vec<(String, CustomerField)> {
         "last" | "family" | "lname" | "lastnm" => Some(CustomerField::FamilyName),
         _ => of_key(key).filter(|field| field.is_name()),
     };
-    let halves = letters.char_indices().take(HEADER_MAX_BYTES).map(|(at, _)| letters.split_at(at));
-    let readings = halves.flat_map(|(first, second)| [(first, second), (second, first)]);
-    readings.filter_map(|(whose, part)| part_of(part).map(|part| (format!("{whose}{digits}"), part))).collect()
+    halves(&letters).filter_map(|(whose, part)| part_of(part).map(|part| (format!("{whose}{digits}"), part))).collect()
+}
+
+/// Whether a header begins or ends with words that are a header for names by themselves.
+pub(crate) fn has_word_for_name(header: &str) -> bool {
+    let letters = header_key(header).replace(|c: char| c.is_ascii_digit(), "");
+    let is_ambiguous = |part: &str| matches!(part, "first" | "given" | "middle" | "last" | "family");
+    halves(&letters).any(|(_, part)| !is_ambiguous(part) && of_key(part).is_some_and(CustomerField::is_name))
+}
+
+/// Each way to split a key in two, in both orders.
+fn halves(key: &str) -> impl Iterator<Item = (&str, &str)> {
+    let halves = key.char_indices().take(HEADER_MAX_BYTES).map(|(at, _)| key.split_at(at));
+    halves.flat_map(|(first, second)| [(first, second), (second, first)])
 }
 
 /// The field of a header, given as its [`header_key`].

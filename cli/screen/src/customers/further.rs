@@ -13,7 +13,7 @@ use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
 use super::looks::is_other_header;
 use crate::cell::{ColumnName, FurtherCell, Reading};
-use crate::customer_field::{CustomerField as Field, as_name_part};
+use crate::customer_field::{CustomerField as Field, as_name_part, has_word_for_name};
 use crate::party::{Party, PartyField, Role};
 
 /// A given name or a surname has no more words.
@@ -44,16 +44,17 @@ impl FurtherColumns {
             let header = if has_header { column.header.clone() } else { String::new() };
             ColumnName { column: letters(column.at), header }
         };
+        let name_parts = name_parts(columns);
         let further = columns.iter().map(|column| {
             let is_of_craft = is_of_craft(&column.header);
-            let has_names = is_of_craft || has_names(column);
+            let has_names = is_of_craft || has_names(column, &name_parts);
             (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft, has_names })
         });
         let numbered = numbered(columns).into_iter().map(|lines| {
             let names = Vec::from_iter(lines.iter().copied().map(name));
             (lines.iter().map(|line| line.at).collect(), Arc::new(ColumnName::joined(names.iter())))
         });
-        Self { columns: further.collect(), numbered: numbered.collect(), name_parts: name_parts(columns) }
+        Self { columns: further.collect(), numbered: numbered.collect(), name_parts }
     }
 
     /// The headers themselves, in case their row was taken for a header by mistake. One word is no more than a header.
@@ -156,11 +157,13 @@ pub(super) fn is_of_craft(header: &str) -> bool {
 }
 
 /// Whether the header or a map says that a column has names of people or firms.
-fn has_names(column: &Column<PartyField>) -> bool {
-    match column.field {
-        Some(known) => known.field.is_name(),
-        None => !as_name_part(&column.header).is_empty() && !is_other_header(&column.header),
+fn has_names(column: &Column<PartyField>, name_parts: &BTreeSet<Vec<usize>>) -> bool {
+    if let Some(known) = column.field {
+        return known.field.is_name();
     }
+    // `Spouse Last` is a name only beside `Spouse First`: `Last Login` is none.
+    let is_part = name_parts.iter().any(|places| places.contains(&column.at));
+    (is_part || has_word_for_name(&column.header)) && !is_other_header(&column.header)
 }
 
 /// Whether a cell with this field needs no search as a text.

@@ -215,5 +215,9 @@ fn a_further_name_that_cannot_be_read_clears_nobody() {
         assert!(!is_unchecked(header, "?"), "{header}");
     }
     assert!(is_unchecked("Beneficial Owner", "#REF!"));
+    assert!(is_unchecked("Spouse First,Spouse Last", "Otto,#N/A"));
+    for header in ["Last Login", "Product Family", "Consent Given"] {
+        assert!(!is_unchecked(header, "#N/A"), "{header}");
+    }
     assert!(!is_unchecked("Street Name", "????? 12"));
 }
