@@ -149,7 +149,7 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
             vec![
                 it.id.to_string(),
                 it.state.as_str().replace('_', " "),
-                it.entry.to_string(),
+                if it.has_left_list { format!("{} (no longer listed)", it.entry) } else { it.entry.to_string() },
                 it.due.to_string(),
                 it.member.to_string(),
                 it.proposer.to_string(),

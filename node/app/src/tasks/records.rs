@@ -203,10 +203,11 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
         (DelistingState::Waiting, None) if view.proposer == of.own => {
             TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }
         }
+        // This outweighs a refusal that the applicant has not been told yet.
+        _ if view.has_left_list && request.originator() == of.own => TaskKind::TellDelisted { request, entry },
         (DelistingState::Refused(_), None) if request.originator() == of.own => {
             TaskKind::TellApplicant { request, entry }
         }
-        _ if view.has_left_list && request.originator() == of.own => TaskKind::TellDelisted { request, entry },
         _ => return None,
     };
     let key = if view.refused.is_some() || view.has_left_list { "applicant" } else { "delisting" };

@@ -239,9 +239,10 @@ async fn a_delisting_is_told_to_its_applicant_and_leaves_an_earlier_refusal_as_i
 
     let filter = TaskFilter { kind: Some("tell_applicant".into()), ..TaskFilter::default() };
     let tasks = page(&node, &operator(), filter).await.tasks;
-    let refused = TaskKind::TellApplicant { request: requests[0].id, entry: entry.clone() };
+    let refused = TaskKind::TellDelisted { request: requests[0].id, entry: entry.clone() };
     let granted = TaskKind::TellDelisted { request: requests[1].id, entry };
     assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.kind)), [refused, granted]);
+    assert!(node.delistings.delisting_requests(&operator()).await.unwrap()[0].refused.is_some());
 }
 
 #[tokio::test]

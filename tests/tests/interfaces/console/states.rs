@@ -138,7 +138,7 @@ async fn proposals_requests_and_measures_have_a_true_status_and_a_next_step() {
     setup.vote("DE", &annulment).await;
     shown(&visitor, &request, ">closed<").await;
     assert_eq!(setup.ok("FR", Operator, &["delisting", "list"]).await["requests"][0]["state"], "tabled");
-    assert!(!visitor.get("/").text.contains(&request));
+    assert_shows(&visitor, "/", "has left the list");
     assert_shows(&visitor, "/list?all=yes", ">Annulled<");
     let printed = setup.run("FR", Operator, &["list", "show", &entry]).await.err;
     assert!(printed.contains(&format!("comity measure end {entry} --id M-1")), "{printed}");

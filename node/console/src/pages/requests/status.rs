@@ -99,7 +99,9 @@ pub(in crate::pages) fn status_cell(language: Language, request: &DelistingReque
             Cell::tag(words.waiting, Tone::Waiting).note(if request.ballot.is_some() { words.after_ballot } else { "" })
         }
         DelistingState::Tabled if !request.has_left_list => Cell::tag(words.tabled, Tone::Active),
-        DelistingState::Refused => Cell::tag(words.refused, Tone::Alarm),
+        DelistingState::Refused => {
+            Cell::tag(words.refused, Tone::Alarm).note(if request.has_left_list { words.no_longer_listed } else { "" })
+        }
         DelistingState::Tabled | DelistingState::LeftList => {
             Cell::tag(words.left_list, Tone::Neutral).note(words.no_longer_listed)
         }
