@@ -29,6 +29,7 @@ pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {
     for (change, parties) in lines {
         page.prose(&format!("{}: {change}", parties.join(", ")));
     }
+    page.prose("Records above your clearance are not counted.");
 }
 
 /// Adds nothing if there are none.
@@ -105,7 +106,7 @@ mod tests {
         let text = page.finish();
         let lines: Vec<&str> = text.lines().map(str::trim).collect();
         assert_eq!(lines[1], "US: replaces version 2 (abababababab); LESS of 1 record, more of 3");
-        assert_eq!(lines.last(), Some(&"AR: first policy; more of 3 records"));
-        assert!(lines.len() <= 7 && previews.iter().all(|it| text.contains(it.party.as_str())), "{text}");
+        assert_eq!(lines[lines.len() - 2], "AR: first policy; more of 3 records");
+        assert!(lines.len() <= 8 && previews.iter().all(|it| text.contains(it.party.as_str())), "{text}");
     }
 }

@@ -157,7 +157,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
     ensure_valid(&view.problems)?;
     session.output.show(&view, |style| {
         let mut text = format!(
-            "{party} would see more of {} and less of {}, of {} that concern it",
+            "{party} would see more of {} and less of {}, of {} that concern it and that you are cleared for",
             counted(view.gained, "record"),
             counted(view.lost, "record"),
             view.considered

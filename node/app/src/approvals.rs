@@ -184,6 +184,9 @@ impl Approvals {
             (ApprovalState::Pending, Action::Policy(PolicyAction::People { document, .. })) => {
                 self.policies.ensure_not_own_rights(approver, document)?;
             }
+            (ApprovalState::Pending, Action::Policy(action)) => {
+                self.ensure_no_hidden_condition(approver, action).await?
+            }
             (ApprovalState::Pending, Action::Pins(action)) => pins::ensure_may_approve(action, approver, key)?,
             _ => {}
         }

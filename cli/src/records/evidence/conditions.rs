@@ -40,13 +40,15 @@ pub(super) async fn run(
             .await
             .map_err(|error| asked(id).refused(error))?;
     }
-    let (_, Record { mut cautions, shared_with, .. }) = own(session, id).await?;
+    let (_, Record { mut cautions, all_shares, .. }) = own(session, id).await?;
     cautions.retain(is_condition);
     session.output.show(&json!({ "conditions": cautions }), |style| {
         let mut page = Page::new(style);
         cautions.iter().for_each(|condition| page.prose(&condition.english));
         if cautions.is_empty() { "no conditions".to_owned() } else { page.finish() }
     })?;
+    // A share that gives nothing today takes effect with a wider policy.
+    let shared_with = Vec::from_iter(all_shares.iter().map(|share| share.party));
     if is_new && !shared_with.is_empty() {
         let parties = member_codes::joined(&shared_with, ", ");
         session

@@ -129,8 +129,9 @@ impl Policies {
             after = Some(last);
             let candidates = outbox.candidates(party.member, &concerned).await.map_err(InternalError::Store)?;
             let (ceilings, now) = (self.ceilings(party.member, &candidates).await?, comity_system::now());
-            for candidate in candidates {
-                self.simulate(officer, &party, (&policies, &ceilings), &candidate, now, &mut simulation);
+            // INVARIANT: records that are hidden from the officer are not counted.
+            for candidate in candidates.iter().filter(|it| self.may_discover(officer, it)) {
+                self.simulate(&party, (&policies, &ceilings), candidate, now, &mut simulation);
             }
             // Let other tasks run.
             tokio::task::yield_now().await;
@@ -159,10 +160,9 @@ impl Policies {
         Ok((reached.collect(), simulation.unnamed))
     }
 
-    /// Those of these records of which a partner would see more under a policy, as far as the person may know them.
+    /// Those of these records of which a partner would see more under a policy, whoever may know of them.
     pub(crate) async fn widened_among(
         &self,
-        person: &SpiffeId,
         party: MemberId,
         text: &str,
         records: &[RecordId],
@@ -177,7 +177,7 @@ impl Policies {
             let now = comity_system::now();
             let mut simulation = Simulation::default();
             for candidate in &candidates {
-                self.simulate(person, &party, (&policies, &ceilings), candidate, now, &mut simulation);
+                self.simulate(&party, (&policies, &ceilings), candidate, now, &mut simulation);
             }
             widened.extend(simulation.changes.iter().filter(|it| it.after > it.before).map(|it| it.record));
         }
@@ -191,17 +191,12 @@ impl Policies {
 
     fn simulate(
         &self,
-        officer: &SpiffeId,
         party: &Party,
         (policies, ceilings): (&PolicySet, &Ceilings),
         candidate: &Candidate,
         now: Timestamp,
         simulation: &mut Simulation,
     ) {
-        // INVARIANT: records that are hidden from the officer are not counted.
-        if !self.may_discover(officer, candidate) {
-            return;
-        }
         simulation.considered += 1;
         if candidate.taken_back {
             return;

@@ -7,6 +7,7 @@ use comity_core::conditions::ConditionChange;
 use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::holder::HolderState::{self, Acknowledged, Retracting, Sent};
 use comity_core::no_access::NoAccess;
+use comity_core::reason::Reason;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::view::{Change, PageItem, Terms};
@@ -14,6 +15,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId, canonical};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
+use crate::Decided;
 use crate::action::Asked;
 use crate::approvals::link_tests::adopt;
 use crate::error::AppError;
@@ -291,6 +293,26 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
 }
 
 #[tokio::test]
+async fn nobody_approves_a_policy_past_the_condition_of_evidence_that_is_hidden_from_them() {
+    let node = node().await;
+    let marking = json!({"tier": "secret", "releasable_to": ["DE", "CA"]});
+    let tape = json!({"title": "A tape", "marking": marking, "material": "audio"}).to_string();
+    let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    share(&node, tape).await;
+    node.records.change_conditions(&operator(), tape, ConditionChange::Add("Not to DE.".into())).await.unwrap();
+    let wider = ask_policy(&node, "DE", &["discover", "read", "read_sources"]).await;
+    let id = node.approvals.ask(wider).await.unwrap().approval.id;
+    let low = person("approver", "low");
+    assert_eq!(node.approvals.approval(&low, &id).await.unwrap().with_conditions().count(), 0);
+    let refusal = node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap_err();
+    assert_eq!(refusal.reason(), Reason::ConditionsUnseen);
+    assert!(!refusal.to_string().contains(&tape.to_string()));
+
+    node.records.change_conditions(&operator(), tape, ConditionChange::Remove(1, "Agreed.".into())).await.unwrap();
+    node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
+}
+
+#[tokio::test]
 async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_return() {
     for verb in ["suspend", "expel"] {
         let node = node().await;
@@ -299,7 +321,7 @@ async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_re
         let wider = policy("DE", &["discover", "read", "read_sources"]);
         let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await;
         assert_eq!(simulation.unwrap().unwrap().gained, 1);
-        assert_eq!(node.policies.widened_among(&approver(), member("DE"), &wider, &[id]).await.unwrap(), [id]);
+        assert_eq!(node.policies.widened_among(member("DE"), &wider, &[id]).await.unwrap(), [id]);
         node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
     }
 }

@@ -82,18 +82,44 @@ impl Records {
         reader: &SpiffeId,
         action: &PolicyAction,
     ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+        let mut known = Vec::new();
+        for record in self.widened_with_conditions(action).await? {
+            if self.may_know_existing(reader, record).await? {
+                known.push(record);
+            }
+        }
+        self.conditions_of_all(reader, known).await
+    }
+
+    /// Whether a policy gives more of evidence that has a condition in force, and is hidden from a person.
+    pub(crate) async fn passes_hidden_condition(
+        &self,
+        person: &SpiffeId,
+        action: &PolicyAction,
+    ) -> Result<bool, AppError> {
+        for record in self.widened_with_conditions(action).await? {
+            let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
+            let is_bound = conditions.iter().any(|it| matches!(it, Attention::Condition { .. }));
+            if is_bound && !self.may_know_existing(person, record).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<BTreeSet<RecordId>, AppError> {
         let (text, parties) = match action {
             PolicyAction::Policy { party, text, .. } => (text, vec![*party]),
             PolicyAction::Policies(shared) => (&shared.text, shared.replaces.keys().copied().collect()),
-            PolicyAction::People { .. } => return Ok(Default::default()),
+            PolicyAction::People { .. } => return Ok(BTreeSet::new()),
         };
         let notes = self.store.judgements().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
         let with_conditions = Vec::from_iter(notes.iter().filter_map(|note| note.matter.parse().ok()));
         let mut widened = BTreeSet::new();
         for party in parties.into_iter().filter(|_| !with_conditions.is_empty()) {
-            widened.extend(self.policies.widened_among(reader, party, text, &with_conditions).await?);
+            widened.extend(self.policies.widened_among(party, text, &with_conditions).await?);
         }
-        self.conditions_of_all(reader, widened.into_iter().collect()).await
+        Ok(widened)
     }
 
     async fn conditions_of_all(

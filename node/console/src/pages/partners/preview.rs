@@ -26,7 +26,10 @@ texts! { pub(super) struct Words {
     marking: "Marking", "Marquage";
     sees_now: "Visible now", "Visible actuellement";
     sees_then: "Visible afterwards", "Visible ensuite";
-    same: "Access to the records already shared would not change. The new policy also applies to records that you share later.", "L’accès aux documents déjà partagés ne changerait pas. La nouvelle politique s’applique aussi à ceux que vous partagerez par la suite.";
+    same: "Access to the shared records that you are cleared for would not change. The new policy also applies to records that you share later.", "L’accès aux documents partagés que votre habilitation couvre ne changerait pas. La nouvelle politique s’applique aussi à ceux que vous partagerez par la suite.";
+    hidden: "Records above your clearance are neither shown nor counted. The policy applies to them too.",
+        "Les documents que votre habilitation ne couvre pas ne sont ni affichés ni comptés. La politique s’y applique \
+        aussi.";
     more: "Further changes not listed here: {}.", "Autres changements non affichés ici : {}.";
     by_hand: "This replaces the whole of a policy that was written by hand. Its exceptions and prohibitions will no longer apply, including to records that you share later.", "Une politique rédigée à la main sera entièrement remplacée. Ses exceptions et ses interdictions cesseront de s’appliquer, y compris aux documents que vous partagerez par la suite.";
     replaced: "Text of the policy that would be replaced", "Texte de la politique qui serait remplacée";
