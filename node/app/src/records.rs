@@ -28,6 +28,7 @@ pub(crate) mod reading;
 pub(crate) mod related;
 mod replaced_terms;
 mod sets;
+mod shared_by;
 pub(crate) mod sharing;
 pub(crate) mod shown;
 mod texts;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::action::RecordAction;
 use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
-use comity_core::document::{GrantDecision, LinkTarget};
+use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
@@ -14,6 +14,7 @@ use comity_store::records::StoredRecord;
 use crate::error::{AppError, InternalError};
 use crate::policies::annulled::{SharedAgain, annulment_of};
 use crate::records::notes::Note;
+use crate::records::shared_by::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Note for SharedAgain {
@@ -95,18 +96,4 @@ impl Records {
 /// Whether an action gives a partner something that it does not have.
 pub(crate) fn releases_records(action: &RecordAction) -> bool {
     matches!(action, RecordAction::Custody { .. }) || !shared_by(action).1.is_empty()
-}
-
-/// The existing records that an action shares, and with whom.
-pub(super) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
-    match action {
-        RecordAction::Share { records, parties, .. } => (records.iter().map(|it| it.record).collect(), parties.clone()),
-        RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => {
-            (vec![grant.about], vec![grant.to])
-        }
-        RecordAction::Reply(planned) => {
-            (planned.records.iter().map(|it| it.record).collect(), vec![planned.reply.about.originator()])
-        }
-        _ => Default::default(),
-    }
 }

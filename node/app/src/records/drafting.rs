@@ -88,6 +88,7 @@ impl Records {
         let mut document = self.read_document(author, before.document.kind(), document).await?;
         self.keep_hidden_links(author, &before.document, &mut document).await?;
         self.note_dropped_links(author, &before, &document).await?;
+        self.note_last_terms(author, &before).await?;
         let revision = Revision {
             version: fresh::version()?,
             document,

@@ -32,6 +32,7 @@ impl Records {
         if !self.number_links(&mut document).await? {
             return Ok(row);
         }
+        self.note_last_terms(author, &row).await?;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
         let (revision, records) = (Revision { version, document, author, at, salts }, self.store.records());
         Ok(match self.unsuccessful_ballot(&row) {

@@ -120,7 +120,7 @@ crate::code::codes! {
         },
         #[error("{record} {} a condition that your role or clearance does not let you read", if *is_removed { "had" } else { "has" })]
         ConditionHidden = "CONDITION_HIDDEN" { record: RecordId, is_removed: bool },
-        #[error("it replaces the terms on which {party} has {record}: {}", terms(purpose, *intended_use, *until))]
+        #[error("it replaces the terms on which {party} got {record}: {}", terms(purpose, *intended_use, *until))]
         ReplacesTerms = "REPLACES_TERMS" {
             record: RecordId,
             party: MemberId,

@@ -1,0 +1,19 @@
+//! What an action shares.
+
+use comity_core::action::RecordAction;
+use comity_core::document::GrantDecision;
+use comity_core::{MemberId, RecordId};
+
+/// The existing records that an action shares, and with whom.
+pub(super) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
+    match action {
+        RecordAction::Share { records, parties, .. } => (records.iter().map(|it| it.record).collect(), parties.clone()),
+        RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => {
+            (vec![grant.about], vec![grant.to])
+        }
+        RecordAction::Reply(planned) => {
+            (planned.records.iter().map(|it| it.record).collect(), vec![planned.reply.about.originator()])
+        }
+        _ => Default::default(),
+    }
+}
