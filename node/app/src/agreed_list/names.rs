@@ -109,6 +109,15 @@ impl AgreedNames {
         self.all.len() - self.indexed.len()
     }
 
+    /// The subjects of the entries into which others were merged, as they are screened.
+    pub(crate) async fn with_merged(&self, consensus: &Consensus) -> Result<HashMap<EntryId, Subject>, InternalError> {
+        let mut subjects = HashMap::new();
+        for entry in self.all.iter().filter(|entry| !entry.merged.is_empty()) {
+            subjects.extend(entry.subject(consensus).await?.map(|subject| (entry.id.clone(), subject)));
+        }
+        Ok(subjects)
+    }
+
     /// The profiles of the entries that are on the list.
     pub(crate) fn profiles(&self) -> impl Iterator<Item = &Profile> {
         self.indexed.iter().filter_map(|(_, profile)| profile.as_ref())

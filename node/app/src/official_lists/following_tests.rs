@@ -9,7 +9,7 @@ use comity_core::{Marking, RecordKind, Tier};
 use comity_store::official::ListSettings;
 use serde_json::{Value, json};
 
-use crate::approvals::link_tests::{adopt, table};
+use crate::approvals::link_tests::{adopt, merge, table};
 use crate::approvals::view::ApprovalView;
 use crate::official_lists::ImportOptions;
 use crate::official_lists::drafted::{Drafted, GapDrafts};
@@ -113,6 +113,17 @@ async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() 
     let subjects = node.official_lists.subjects().await.unwrap();
     let subject = &subjects.entries[0].public_part.as_ref().unwrap().subject;
     assert_eq!((subject.primary_name(), json!(subject.birth_dates)), ("VERIK, Tolane", json!(["1958-11-22"])));
+}
+
+#[tokio::test]
+async fn a_withdrawn_detail_that_only_a_merged_entry_has_is_a_gap() {
+    let (node, duplicate) = listed(&["us"]).await;
+    let stays = table(&node, node.draft().await.id, None).await;
+    merge(&node, &duplicate, &stays).await;
+    import(&node, "us", Some(json!({"birth_dates": ["1958-11-22"]}))).await;
+    let told = told(&node, GapKind::WithdrawnDetail).await;
+    let [(what, None)] = told.as_slice() else { panic!("{told:?}") };
+    assert!(what.starts_with("birth date: 1961-03-14, withdrawn by us:7; a merged entry supplies it"), "{what}");
 }
 
 #[tokio::test]

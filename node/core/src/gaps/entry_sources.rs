@@ -17,7 +17,7 @@ use crate::list::{Entry, Measure};
 use crate::member::MemberId;
 use crate::network::Network;
 use crate::proposal::PublicPart;
-use crate::subject::{Slug, SourceRecord};
+use crate::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
 
 /// An entry that is listed, or that has a measure in force, and what it is compared with.
@@ -25,6 +25,8 @@ use crate::timestamp::Timestamp;
 pub struct EntrySources<'a> {
     pub entry: &'a Entry,
     pub part: &'a PublicPart,
+    /// Its subject with what merged entries add, if there are any.
+    pub with_merged: Option<&'a Subject>,
     /// When its present text was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
     /// Of all records of its subject.
@@ -51,13 +53,28 @@ impl EntrySources<'_> {
         let mut gaps = self.remaining_changes();
         if entry.is_listed() {
             gaps.extend(missing_details(&entry.id, part, histories, whose, self.removed));
-            gaps.extend(withdrawn_details(&entry.id, part, histories, whose, self.unread));
+            gaps.extend(withdrawn_details(&entry.id, &part.subject, histories, whose, self.unread));
+            gaps.extend(self.withdrawn_from_merged());
             keep_corrections(&mut gaps);
             self.hold_back_details_of_others(&mut gaps);
             gaps.extend(new_at_source(&entry.id, part, self.tabled, histories, whose));
             gaps.extend(self.bases.iter().filter_map(|basis| moved_programme(entry, part, basis, histories, self.now)));
             let own = self.bases.iter().filter(|basis| basis.members.contains(&self.own));
             gaps.extend(own.flat_map(|basis| self.differing_measures(basis)));
+        }
+        gaps
+    }
+
+    /// Banks are given the details of merged entries too, and no drafted amendment can remove those.
+    fn withdrawn_from_merged(&self) -> Vec<Gap> {
+        let Some(with_merged) = self.with_merged else { return Vec::new() };
+        let withdrawn = |subject| withdrawn_details(&self.entry.id, subject, self.histories, self.whose, self.unread);
+        let own = BTreeSet::from_iter(withdrawn(&self.part.subject).iter().map(|gap| gap.id));
+        let mut gaps = withdrawn(with_merged);
+        gaps.retain(|gap| !own.contains(&gap.id));
+        for gap in &mut gaps {
+            gap.remedy = None;
+            gap.what.push_str("; a merged entry supplies it, until one amendment adds it and another removes it");
         }
         gaps
     }

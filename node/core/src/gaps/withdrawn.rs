@@ -19,12 +19,12 @@ const REMOVALS_MAX: usize = 50;
 /// `unread` are the lists whose last import could not read everything.
 pub(super) fn withdrawn_details(
     entry: &EntryId,
-    part: &PublicPart,
+    subject: &Subject,
     histories: &[History],
     whose: &BTreeMap<Slug, MemberId>,
     unread: &BTreeSet<Slug>,
 ) -> Vec<Gap> {
-    let search = Search { entry, subject: &part.subject, histories, whose, unread };
+    let search = Search { entry, subject, histories, whose, unread };
     let mut gaps = [
         search.among(|it| &it.names),
         search.among(|it| &it.birth_dates),
