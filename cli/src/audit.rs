@@ -20,6 +20,7 @@ mod sections;
 mod segments;
 mod summary;
 mod trust;
+mod unsearched;
 mod verdict;
 mod verify;
 mod walk;

@@ -8,7 +8,7 @@ use comity_client::accesses::{AccessExport, ExportSelection};
 use comity_client::bundle::{Checker, Trust, Verified};
 use comity_client::continuity::Continued;
 use comity_client::heads::VerifiedHeads;
-use comity_client::log_proof::{Losses, Older};
+use comity_client::log_proof::{Losses, Older, incarnation};
 use comity_core::MemberId;
 use comity_core::access::AccessRecord;
 use comity_core::access::bundle::Shape;
@@ -18,6 +18,7 @@ use serde::Serialize;
 
 use super::remembered::Remembered;
 use super::trust::{TrustOptions, not_continued, unproven};
+use super::unsearched::note_restored;
 use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
 use crate::failure::Failure;
@@ -158,6 +159,9 @@ async fn fetch(
     let sizes: Vec<u64> = older.iter().map(|older| older.checkpoint.size).collect();
     let asked = Asked::about("access log", "comity audit log");
     let is_one_leaf = matches!(selection, ExportSelection::Leaf(_));
+    if !is_one_leaf {
+        note_restored(session, incarnation(&head.checkpoint));
+    }
     let export = AccessExport::open(&node, selection, sizes.clone()).await.map_err(|error| asked.refused(error))?;
     let file = out.map(|path| NewFile::beside(path, PRIVATE).map_err(Failure::unwritable(path))).transpose()?;
     let received = Receiving {

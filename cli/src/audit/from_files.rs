@@ -3,14 +3,16 @@
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use comity_client::accesses::{LoggedAccess, search};
+use comity_client::accesses::{AccessFilter, LoggedAccess, NewestAccesses, search};
 use comity_client::bundle::{self, Trust};
 use comity_client::bundle_file;
 
 use super::filter::Filter;
 use super::segments;
 use super::trust::{TrustOptions, unproven};
+use super::unsearched::{note_loss, note_restored};
 use crate::failure::Failure;
+use crate::refusal::Asked;
 use crate::session::Session;
 
 /// Passes the matching accesses in the filter's files to `take`, in order, until it breaks.
@@ -41,25 +43,41 @@ pub(super) async fn verified_files(session: &mut Session<'_>, paths: &[PathBuf])
     }
     let trust = Trust::of_genesis(&session.node().await?);
     let mut archives = None;
+    let mut newest = 0;
     for path in &files {
-        if let Err(failure) = verify(path, &path.display().to_string(), &trust) {
-            // Keys and members change over the years. An archive that the node's log names is as reliable as a search at the node.
-            if archives.is_none() {
-                archives = segments::all(&session.node().await?).await.ok();
+        let failure = match verify(path, &path.display().to_string(), &trust) {
+            Ok(incarnation) => {
+                newest = newest.max(incarnation);
+                continue;
             }
-            let digest = bundle_file::digest(path).ok().map(|digest| digest.to_string());
-            if !archives.iter().flatten().any(|archive| Some(&archive.sha256) == digest.as_ref()) {
-                return Err(failure);
-            }
+            Err(failure) => failure,
+        };
+        // Keys and members change over the years. An archive that the node's log names is as reliable as a search at
+        // the node.
+        if archives.is_none() {
+            archives = segments::all(&session.node().await?).await.ok();
         }
+        let digest = bundle_file::digest(path).ok().map(|digest| digest.to_string());
+        if !archives.iter().flatten().any(|archive| Some(&archive.sha256) == digest.as_ref()) {
+            return Err(failure);
+        }
+    }
+    note_restored(session, newest);
+    if archives.is_some() && newest <= 1 {
+        // Such an archive does not prove its incarnation, so the node is asked.
+        let last = NewestAccesses::get(&session.node().await?, &AccessFilter::default(), 1).await;
+        let last = last.map_err(|error| Asked::about("access log", "comity node status").refused(error))?;
+        note_loss(session, last.unsearched.loss_time);
     }
     Ok(files)
 }
 
-fn verify(path: &Path, what: &str, trust: &Trust) -> Result<(), Failure> {
+/// Returns the incarnation of the file's log.
+fn verify(path: &Path, what: &str, trust: &Trust) -> Result<u64, Failure> {
     let verified = bundle::verify(path, trust, Vec::new(), |_| {}).map_err(|problem| unproven(what, &problem))?;
     let next = "comity audit export again, when its peers have cosigned";
-    TrustOptions::default().expect_witnesses(what, &verified.attested, next)
+    TrustOptions::default().expect_witnesses(what, &verified.attested, next)?;
+    Ok(verified.attested.incarnation)
 }
 
 /// A folder stands for the bundles in it.

@@ -10,7 +10,8 @@ use serde::Serialize;
 
 use super::filter::Filter;
 use super::parts;
-use super::walk::{Reach, note_archived, note_loss, walk};
+use super::unsearched::{note_archived, note_loss};
+use super::walk::{Reach, walk};
 use crate::failure::Failure;
 use crate::output::Format;
 use crate::page::{log_table, one_line};

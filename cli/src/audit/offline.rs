@@ -51,6 +51,7 @@ pub(crate) fn run(
         view.fields(&mut page);
         page.finish()
     })?;
+    super::unsearched::note_restored(session, verified.attested.incarnation);
     if continued.is_empty() {
         let (domain, size) = (parse_log_origin(&note.checkpoint.origin), note.checkpoint.size);
         let whose = domain.map(|(domain, _)| domain.to_string()).unwrap_or_default();

@@ -9,6 +9,7 @@ use comity_client::accesses::{AccessFilter, AccessWatch, Cursor, InOrder, Invali
 use super::cursor_file::CursorFile;
 use super::filter::Filter;
 use super::from_files::walk_files;
+use super::unsearched::{note_archived, note_loss};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
@@ -64,26 +65,6 @@ where
     let since = file.as_ref().map_or(filter.time.since.map(|since| since.0), |file| file.since);
     let mut feed = Walk { filter, follows, since, began, order, cursor, file, archived: 0, take };
     following::follow(session, &mut feed, reconnect_timeout).await
-}
-
-/// Tells the user that archived leaves are not searched.
-pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
-    if archived > 0 {
-        session
-            .output
-            .note(&format!(
-                "leaves before {archived} are archived and are not searched: comity audit segments names the files, --in FILE searches one, or a folder of them"
-            ));
-    }
-}
-
-pub(super) fn note_loss(session: &mut Session<'_>, declared: Option<jiff::Timestamp>) {
-    if declared.is_some() {
-        let at = crate::when::local(declared);
-        session.output.note(&format!(
-            "warning: a loss was declared at {at}, so accesses from before that may be missing: see comity audit verify"
-        ));
-    }
 }
 
 struct Walk<'a, T> {

@@ -178,6 +178,7 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     assert_eq!((&lost["reason"], proven["given_up"].as_array().unwrap().len()), (&reason.into(), 1), "{proven}");
     assert!(!proven["cosigned"]["cosigners"].as_array().unwrap().is_empty(), "{proven}");
     setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    files_warn_of_the_loss(&setup).await;
     // The others keep what they saw of the first incarnation, and record no conflict for the second.
     for member in ["DE", "CA"] {
         let theirs = witnesses(&setup, member).await;
@@ -386,4 +387,13 @@ async fn a_log_that_falls_behind_while_it_serves_stops() {
     .await;
     setup.federation.spawn(FR).unwrap();
     until_standing(&setup, "behind").await;
+}
+
+async fn files_warn_of_the_loss(setup: &Setup) {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("all.bundle").display().to_string();
+    for command in [&["export", "-O"][..], &["verify"], &["anomalies", "--in"]] {
+        let notes = setup.run("FR", Role::Auditor, &[&["audit"], command, &[&file]].concat()).await.err;
+        assert!(notes.contains("this log was restored"), "{command:?}: {notes}");
+    }
 }

@@ -85,7 +85,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
     // A saved file has no marking, so it has no titles.
     let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, kind, &caption, &found);
     let mut links = vec![untitled.save(visit)];
-    if let Some(file) = saved(visit, kind, &question, untitled) {
+    if let Some(file) = saved(visit, kind, &question, untitled, unsearched) {
         return Ok(file);
     }
     let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
@@ -129,11 +129,23 @@ fn about(visit: &Visit, Question { filter, .. }: &Question) -> String {
 }
 
 /// The table as a file, if that was requested. Its last columns say whom and which period it is about.
-fn saved(visit: &Visit, kind: Kind, question: &Question, mut table: Table) -> Option<PageContent> {
+fn saved(
+    visit: &Visit,
+    kind: Kind,
+    question: &Question,
+    mut table: Table,
+    unsearched: Unsearched,
+) -> Option<PageContent> {
     let (words, (first, last)) = (Words::of(visit.language), question.period.days());
     let cells = [about(visit, question), first.map(|day| day.to_string()).unwrap_or_default(), last.to_string()];
     table.columns.extend([words.about, words.since, words.until]);
     table.rows.iter_mut().for_each(|row| row.extend(cells.clone().map(Cell::from)));
+    // The file travels without its page, so its last row warns of a loss.
+    for note in rows::notes(visit.language, &Titles::default(), Unsearched { archived: 0, ..unsearched }) {
+        let mut row = vec![Cell::from(note)];
+        row.resize_with(table.columns.len(), || Cell::from(""));
+        table.rows.push(row);
+    }
     let mut name = format!("access-log{}", kind.path().trim_start_matches("/audit").replace('/', "-"));
     name.extend(question.filter.member.map(|member| format!("-{member}")));
     name.extend(first.map(|first| format!("-{first}-{last}")));
