@@ -61,6 +61,8 @@ crate::code::codes! {
     pub enum NotSearched {
         #[error("anything above your clearance")]
         AboveClearance = "ABOVE_CLEARANCE",
+        #[error("what is filed under an entry whose text was erased: search for that entry's number")]
+        UnderErasedEntries = "UNDER_ERASED_ENTRIES",
         #[error("copies that nobody can open: retained ones after a recall, and unconfirmed ones after a restore; \
                  and the court and case of a partner's former consent")]
         ClosedCopies = "CLOSED_COPIES",

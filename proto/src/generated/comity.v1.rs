@@ -18308,7 +18308,7 @@ pub struct SearchPersonResponse {
     /// OWN_RECORDS, PARTNER_COPIES, ENTRIES, BALLOTS, OFFICIAL_RECORDS or APPROVALS (count). The message names the fields.
     #[prost(message, repeated, tag = "4")]
     pub searched: ::prost::alloc::vec::Vec<Caution>,
-    /// ABOVE_CLEARANCE, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS, FILES, ADMINISTRATION, LOGS and BOOKKEEPING; and DAMAGED if the caller may know of something corrupt.
+    /// ABOVE_CLEARANCE, UNDER_ERASED_ENTRIES, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS, FILES, ADMINISTRATION, LOGS and BOOKKEEPING; and DAMAGED if the caller may know of something corrupt.
     #[prost(message, repeated, tag = "5")]
     pub not_searched: ::prost::alloc::vec::Vec<Caution>,
 }

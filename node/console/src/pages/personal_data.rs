@@ -81,6 +81,8 @@ texts! { struct Words {
         "Demandes d’approbation ({}), même traitées : leur objet et le motif d’un refus.";
     not_searched: "What was not searched", "Ce qui n’a pas été examiné";
     above: "Anything above your clearance.", "Tout ce qui dépasse votre habilitation.";
+    under_erased: "What is filed under an entry whose text was erased. Search for that entry’s number.",
+        "Ce qui est classé sous une inscription dont le texte a été effacé. Recherchez le numéro de celle-ci.";
     closed: "Copies that nobody can open: retained ones after a recall, and unconfirmed ones after a restore. Also the \
         court and case of a partner’s former consent.",
         "Les copies que personne ne peut ouvrir : celles conservées après un rappel, et celles non confirmées après \
@@ -232,6 +234,7 @@ fn searched(words: &Words, what: &Coded<Searched>) -> String {
 fn not_searched(words: &Words, what: &Coded<NotSearched>) -> String {
     let text = match what.code {
         Some(NotSearched::AboveClearance) => words.above,
+        Some(NotSearched::UnderErasedEntries) => words.under_erased,
         Some(NotSearched::ClosedCopies) => words.closed,
         Some(NotSearched::Decisions) => words.decisions,
         Some(NotSearched::OfficialTexts) => words.official_texts,

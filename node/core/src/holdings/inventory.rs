@@ -234,7 +234,7 @@ pub fn searched() -> Vec<Place> {
 
 /// INVARIANT: every search names all of these, so that none tells of something hidden.
 pub fn not_searched() -> Vec<NotSearched> {
-    let mut all = vec![NotSearched::AboveClearance];
+    let mut all = vec![NotSearched::AboveClearance, NotSearched::UnderErasedEntries];
     for kept in INVENTORY {
         if let Search::Skips(code) = &kept.search
             && !all.contains(code)
