@@ -174,6 +174,8 @@ crate::code::codes! {
         ExhibitChanged = "EXHIBIT_CHANGED" { exhibit: u32, record: RecordId },
         #[error("exhibit {exhibit} was withdrawn or recalled")]
         ExhibitWithdrawn = "EXHIBIT_WITHDRAWN" { exhibit: u32, record: RecordId },
+        #[error("exhibit {exhibit} was recalled after its withdrawal")]
+        ExhibitRecalled = "EXHIBIT_RECALLED" { exhibit: u32, record: RecordId },
         #[error("{record}, which is evidence outside the dossier, is new or has changed")]
         NewEvidence = "NEW_EVIDENCE" { record: RecordId },
         #[error("{record}, of which the authority was told, was changed or taken back by its originator")]
@@ -209,6 +211,7 @@ impl DossierChange {
             | Self::ExhibitWithdrawn { .. }
             | Self::EvidenceGone { .. }
             | Self::ListedAgain { .. }
+            | Self::ExhibitRecalled { .. }
             | Self::NewEvidence { .. } => &[],
         }
     }

@@ -23,6 +23,8 @@ pub struct Given {
     pub list_size: u64,
     /// Entries that are known to be in its network, although the texts that show this may be erased.
     pub named: BTreeSet<EntryId>,
+    /// The same for the entries as which its subject was listed again.
+    pub relisted: BTreeSet<EntryId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,6 +34,13 @@ pub struct Change {
     pub key: String,
     /// When it was published, in list time.
     pub time: Option<Timestamp>,
+}
+
+impl Change {
+    /// The key of a publication about an entry as which the subject was listed again.
+    pub fn key_of_relisting(leaf: u64) -> String {
+        format!("{leaf}/again")
+    }
 }
 
 struct Comparison<'a> {
@@ -52,10 +61,11 @@ impl Given {
         let named = &self.named | &named_entries(&replay.ties(&self.entry));
         let mut comparison = Comparison { replay, named, annulled, max_chars };
         let mut changes = Vec::new();
+        let mut relisted = self.relisted.clone();
         for step in later {
-            if let Some(entry) = comparison.replay.relisting(step) {
-                let key = format!("{}/again", step.leaf);
-                changes.push(Change { what: DossierChange::ListedAgain { entry }, key, time: Some(step.time) });
+            if let Some(what) = comparison.follow_relisting(step, &mut relisted) {
+                let key = Change::key_of_relisting(step.leaf);
+                changes.push(Change { what, key, time: Some(step.time) });
             }
             if let Some(what) = comparison.follow(step) {
                 changes.push(Change { what, key: step.leaf.to_string(), time: Some(step.time) });
@@ -114,7 +124,24 @@ impl<'a> Comparison<'a> {
         })
     }
 
-    /// The same for a step about another entry.
+    /// Whether a step lists the dossier's subject again, or ends such an entry. It is not applied.
+    fn follow_relisting(&self, step: &Step, relisted: &mut BTreeSet<EntryId>) -> Option<DossierChange> {
+        relisted.extend(self.replay.relisting(step));
+        let entry = step.event.entry().filter(|entry| relisted.contains(entry))?.clone();
+        let differences = Differences::default();
+        match &step.event {
+            PublishedEvent::Listed { .. } => Some(DossierChange::ListedAgain { entry }),
+            PublishedEvent::Delisted { ground, .. } if ground.annuls() => Some(DossierChange::Annulled { entry }),
+            &PublishedEvent::Delisted { ground, .. } => Some(DossierChange::Delisted { entry, ground, differences }),
+            PublishedEvent::Merged { into, .. } => {
+                relisted.insert(into.clone());
+                Some(DossierChange::Merged { entry, into: into.clone(), differences })
+            }
+            _ => None,
+        }
+    }
+
+    /// Like [`Self::follow`], for a step about another entry.
     fn follow_other(&mut self, step: &'a Step, id: &EntryId) -> Option<DossierChange> {
         let is_named = self.named.contains(id);
         let is_measure =

@@ -175,8 +175,10 @@ fn a_newer_list_says_that_a_delisted_subject_is_listed_again() {
     delist(&mut history, &commander, Ground::Death);
     let then = history.clone();
     history.list_text(france(), text("A stranger", &[]));
-    history.list_text(france(), text("Samir Darwan", &[]));
+    let again = history.list_text(france(), text("Samir Darwan", &[]));
     assert_eq!(changes(&then, &history, &commander), ["its subject seems to be listed again, as 0005"]);
+    delist(&mut history, &again, Ground::Death);
+    assert_eq!(changes(&then, &history, &commander)[1..], ["0005 was delisted (death)"]);
 }
 
 /// The comparison looks only at a part of the list. The reference is the network of the whole.

@@ -133,6 +133,7 @@ impl Signed {
             sender: self.statement.member,
             list_size: self.statement.list_size,
             named: BTreeSet::new(),
+            relisted: BTreeSet::new(),
         };
         given.changes(&history, &annulled, usize::MAX)
     }

@@ -230,6 +230,8 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     node.tasks.tick(&senior, Tick::AuthorityTold, open(&senior).await.0.into_iter().collect(), false).await.unwrap();
     node.records.withdraw_record(&senior, record, None).await.unwrap();
     assert_eq!(open(&senior).await.1, [DossierChange::NewEvidence { record }]);
+    node.approve(node.recalls.ask_recall(&operator(), tape, "Forged.".into()).await.unwrap()).await;
+    assert_eq!(open(&operator()).await.1, [DossierChange::ExhibitRecalled { exhibit: 1, record: tape }]);
 }
 
 #[tokio::test]

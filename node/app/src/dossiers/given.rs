@@ -120,6 +120,8 @@ impl Dossiers {
                 // The newest dossier comes first, so `views` has those that followed this one.
                 let sent_since = versions_given(&views, &selection.to);
                 let of_evidence = changes_of_evidence(omitted, &former, &sent_since, &was_told);
+                let told_at = |key: &str| ticks.get(&task_id(&approval, key)).map(|tick| tick.at);
+                let of_exhibits = self.changes_of_exhibits(&selection, &told_at).await?;
                 let mut add = |key: &str, change, evidence| {
                     let task = task_id(&approval, key);
                     changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
@@ -127,7 +129,7 @@ impl Dossiers {
                 for Change { key, what, .. } in of_list {
                     add(&key, what, None);
                 }
-                for (key, change) in self.changes_of_exhibits(&selection).await? {
+                for (key, change) in of_exhibits {
                     add(&key, change, None);
                 }
                 for (key, change, record) in of_evidence {
@@ -179,10 +181,16 @@ impl Dossiers {
         // Once a text is erased, only the tick shows that the authority has heard of its entry.
         let told = list.history.without_text().filter(|(leaf, _)| *leaf >= list_size && was_told(&leaf.to_string()));
         named.extend(told.map(|(_, entry)| entry.clone()));
-        Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named }))
+        let told = list.history.without_text().filter(|(leaf, _)| was_told(&Change::key_of_relisting(*leaf)));
+        let relisted = told.map(|(_, entry)| entry.clone()).collect();
+        Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named, relisted }))
     }
 
-    async fn changes_of_exhibits(&self, selection: &Selection) -> Result<Vec<(String, DossierChange)>, AppError> {
+    async fn changes_of_exhibits(
+        &self,
+        selection: &Selection,
+        told_at: &(dyn Fn(&str) -> Option<Timestamp> + Sync),
+    ) -> Result<Vec<(String, DossierChange)>, AppError> {
         let mut changes = Vec::new();
         for step in Vec::from_iter(selection.numbered()).chunks(ROWS_PER_PAGE) {
             let ids = Vec::from_iter(step.iter().map(|(_, chosen)| chosen.record));
@@ -196,6 +204,12 @@ impl Dossiers {
                 };
                 if is_withdrawn {
                     changes.push((record.to_string(), DossierChange::ExhibitWithdrawn { exhibit, record }));
+                    // Whoever told of a withdrawal did not know the reason for a later recall.
+                    let recalled = row.and_then(|row| row.recalled);
+                    if recalled.zip(told_at(&record.to_string())).is_some_and(|(recalled, told)| told < recalled) {
+                        changes
+                            .push((format!("{record}/recalled"), DossierChange::ExhibitRecalled { exhibit, record }));
+                    }
                 } else if let Some(row) = row.filter(|row| row.version != chosen.version) {
                     changes.push((row.version.to_string(), DossierChange::ExhibitChanged { exhibit, record }));
                 }

@@ -343,6 +343,7 @@ pub(in crate::pages) fn dossier_change(language: Language, change: &DossierChang
             };
             fill(words.dossier_neighbour, &[&decision])
         }
+        DossierChange::ExhibitRecalled { exhibit, .. } => fill(words.exhibit_recalled, &[&exhibit.to_string()]),
         DossierChange::ListedAgain { entry } => fill(words.listed_again, &[&entry.to_string()]),
         DossierChange::EvidenceGone { record } => fill(words.evidence_gone, &[&record.to_string()]),
         DossierChange::TextsErased { entry } => fill(words.dossier_erased, &[&entry.to_string()]),

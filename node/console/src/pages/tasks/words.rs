@@ -86,6 +86,7 @@ texts! { pub(super) struct Words {
     dossier_differences: "{}. {}", "{}. Le dossier est cité en anglais. {}";
     dossier_measure: "National measure {} has changed", "La mesure nationale {} a changé";
     exhibit_changed: "Exhibit {} was changed", "La pièce {} a été modifiée";
+    exhibit_recalled: "Exhibit {} was recalled after its withdrawal", "La pièce {} a été rappelée après son retrait";
     exhibit_withdrawn: "Exhibit {} was withdrawn or recalled", "La pièce {} a été retirée ou rappelée";
     new_evidence: "Evidence outside the dossier is new or has changed: {}",
         "Une pièce hors du dossier est nouvelle ou a changé : {}";
