@@ -43,9 +43,8 @@ pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: Kept
 }
 
 pub(super) fn later_revocations() {
-    say(
-        "A person who was revoked after this backup and this copy of the keys folder may have got a new key: revoke them again",
-    );
+    say("A person who was revoked after this backup and this copy of the keys folder may have got a new key. With a \
+         new keys folder, so may anybody who was ever revoked: revoke them again before you hand out the folders");
 }
 
 pub(super) fn console_files() {
