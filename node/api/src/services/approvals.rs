@@ -110,6 +110,10 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         scope.touch_all(found.named_ballots());
         scope.touch_all(found.future_record());
         scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
+        // The title is also on a page that lacks the document.
+        if found.set.is_none() && versions.iter().all(|(id, _)| Some(*id) != found.action.named_record()) {
+            scope.touch_all(found.titled_versions());
+        }
         // Each page has the conditions of all records.
         let elsewhere = BTreeSet::from_iter(found.with_conditions().filter(|id| versions.iter().all(|it| it.0 != *id)));
         scope.touch_all(elsewhere.into_iter().map(|id| Touched::record(id, None).by("approval")));

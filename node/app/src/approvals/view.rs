@@ -54,8 +54,8 @@ impl ApprovalView {
         self.named_ballots.clear();
     }
 
-    /// The records and ballots whose title or subject is in its summary and its act, for the access log. At most five.
-    pub fn named_records(&self) -> Vec<Touched> {
+    /// The versions of the record whose title is in its summary and its act, for the access log.
+    pub fn titled_versions(&self) -> Vec<Touched> {
         let mut named = Vec::new();
         if let (Some(record), false) = (&self.action.named_record(), self.act.subject.is_empty()) {
             // The summary is that of the request, also if the record was edited while it waits.
@@ -64,6 +64,12 @@ impl ApprovalView {
             named.extend(versions.map(|version| Touched::record(*record, Some(*version)).by("title")));
             named.dedup();
         }
+        named
+    }
+
+    /// Those, and the other records and ballots whose subject it names. At most five.
+    pub fn named_records(&self) -> Vec<Touched> {
+        let mut named = self.titled_versions();
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
         named.extend(self.named_ballots());

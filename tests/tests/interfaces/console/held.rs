@@ -1,6 +1,6 @@
 //! A suspended state still holds records: the originator sees which, takes one back, and the court is remembered.
 
-use comity_core::Role::Operator;
+use comity_core::Role::{Auditor, Operator};
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
@@ -60,6 +60,9 @@ async fn one_record_is_taken_back_from_a_suspended_state_and_it_may_keep_the_oth
     let approval = visitor.get(&format!("/approvals/{}", pending(&setup, "FR").await)).text;
     assert!(approval.contains(COURT) && !approval.contains(&kept), "{approval}");
     approve(&setup, "FR").await;
+    let seen = setup.ok("FR", Auditor, &["audit", "who-saw", &exhibit]).await;
+    let mut rows = seen["people"].as_array().unwrap().iter();
+    assert!(rows.any(|row| row["action"] == "ApprovalService/GetApproval" && row["view"] == "title"), "{seen}");
 
     let court = ["--stale-ok", "tasks", "--kind", "tell_court"];
     setup.runner.until("the task", &germany, &court, |tasks| tasks.to_string().contains(COURT)).await;
