@@ -162,7 +162,7 @@ impl Model {
             return self.may_read(person, canary);
         };
         let named = match approval.action {
-            Action::Answer { .. } => approval.requested.clone(),
+            Action::Answer { .. } | Action::Erase(_) => approval.requested.clone(),
             _ => approval.action.released(),
         };
         let is_decided = named.get(&record).or(decided.get(&record)) == Some(&version);
