@@ -15,14 +15,9 @@ pub struct Clock(Vec<(&'static str, String)>);
 impl Clock {
     /// A clock that shows this time now.
     pub fn at(then: Timestamp) -> Self {
-        let faketime = need(Need::Program("faketime"));
-        // It prints the path of its library for programs with threads.
-        let asked = Command::new(faketime).args(["-m", "-f", "+0", "printenv", "LD_PRELOAD"]).output().unwrap();
-        assert!(asked.status.success(), "faketime: {}", String::from_utf8_lossy(&asked.stderr));
-        let library = String::from_utf8(asked.stdout).unwrap();
         let offset = then.as_second() - Timestamp::now().as_second();
         Self(vec![
-            ("LD_PRELOAD", library.trim().to_owned()),
+            ("LD_PRELOAD", library()),
             // The same offset for every process, so that their clocks agree.
             ("FAKETIME", format!("{offset:+}")),
             // Timers use the monotonic clock, which need not change.
@@ -41,4 +36,18 @@ impl Clock {
     pub fn variables(&self) -> impl Iterator<Item = (impl AsRef<OsStr>, impl AsRef<OsStr>)> {
         self.0.iter().map(|(name, value)| (name, value))
     }
+}
+
+/// The path of libfaketime for programs with threads.
+///
+/// The program `faketime` is never run. A killed node leaves a semaphore that is named after its process id, and
+/// `faketime` fails whenever it gets that id again. The library works all the same.
+fn library() -> String {
+    let faketime = Path::new(&need(Need::Program("faketime"))).canonicalize().unwrap();
+    let prefix = faketime.ancestors().nth(2).unwrap();
+    // The dynamic linker expands `$LIB`. If it finds no library there, it only warns, and the clock stays real.
+    let library = format!("{}/$LIB/faketime/libfaketimeMT.so.1", prefix.display());
+    let loaded = Command::new("true").env("LD_PRELOAD", &library).output().unwrap();
+    assert!(loaded.stderr.is_empty(), "libfaketime: {}", String::from_utf8_lossy(&loaded.stderr));
+    library
 }
