@@ -109,7 +109,7 @@ impl OfficialLists {
             removed.extend(profile.delisted_on().map(|day| (day, profile.record())));
         }
         for (day, record) in removed {
-            History::continue_under_new_id(&mut histories, record, day);
+            History::note_removal(&mut histories, record, day);
         }
         Ok(histories)
     }

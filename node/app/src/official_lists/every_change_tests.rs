@@ -136,11 +136,11 @@ async fn store_draft(node: &TestNode, part: PublicPart) -> RecordId {
     node.records.create_record(&operator(), RecordKind::Proposal, &document, None).await.unwrap().id
 }
 
-async fn table_text(node: &TestNode, part: PublicPart, amends: Option<EntryId>) -> EntryId {
+pub(super) async fn table_text(node: &TestNode, part: PublicPart, amends: Option<EntryId>) -> EntryId {
     table(node, store_draft(node, part).await, amends).await
 }
 
-fn drafted_text(record: &Designation) -> PublicPart {
+pub(super) fn drafted_text(record: &Designation) -> PublicPart {
     let mut part = draft(std::slice::from_ref(record), official()).unwrap().public_part();
     part.statement_of_case = comity_core::gaps::with_statement(&part.statement_of_case, "We agree.");
     part.involvement.insert(Involvement::Produces);

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, lost_programmes, moved_on};
+use comity_core::gaps::{
+    Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, lost_programmes, moved_on, removal_of,
+};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::{MemberId, SpiffeId};
 
@@ -28,9 +30,17 @@ struct Replaced {
 
 impl Replaced {
     /// A wrong measure ends today. One that has lost a programme ends when its successor begins, or, if that has the
-    /// same first day, when the list `moved` the subject.
-    fn new(entry: &EntryId, old: &Measure, new: &Measure, moved: Option<PartialDate>) -> Self {
-        let day = moved.and_then(|moved| [new.from, moved].into_iter().find(|day| old.from.is_earlier(*day)));
+    /// same first day, when the list `moved` the subject. If its record stood beside the successor's, it lasted until
+    /// that was `removed`.
+    fn new(
+        entry: &EntryId,
+        old: &Measure,
+        new: &Measure,
+        moved: Option<PartialDate>,
+        removed: Option<PartialDate>,
+    ) -> Self {
+        let day =
+            moved.and_then(|moved| removed.into_iter().chain([new.from, moved]).find(|day| old.from.is_earlier(*day)));
         let ended = day.unwrap_or(PartialDate::of_day(comity_system::now()));
         Self { entry: entry.clone(), wrong: old.id.clone(), by: new.id.clone(), ended }
     }
@@ -79,6 +89,10 @@ impl OfficialLists {
                 let lost = lost_programmes(old, part, &gap.records, &histories);
                 moved_on(&lost, &gap.records, &histories)
             };
+            let replace = |old: &Measure, new: &Measure| {
+                let removed = removal_of(old, &gap.records, &histories).map(|(_, day)| day);
+                Replaced::new(&entry.id, old, new, moved(old), removed)
+            };
             let (current, unfinished) = self.own_measures(entry).await?;
             if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {
                 done.drafted_before += 1;
@@ -88,7 +102,7 @@ impl OfficialLists {
                 (done.more, done.left) = (done.more + 1, done.left + 1);
                 continue;
             }
-            replaced.extend(unfinished.into_iter().map(|(old, by)| Replaced::new(&entry.id, old, by, moved(old))));
+            replaced.extend(unfinished.into_iter().map(|(old, by)| replace(old, by)));
             let (dismissed, current): (Vec<_>, Vec<_>) =
                 current.into_iter().partition(|it| is_kept(&kept, &entry.id, it));
             if current.is_empty() && !dismissed.is_empty() {
@@ -139,7 +153,7 @@ impl OfficialLists {
             typed.extend(typed_date(&item, &measure, &listed));
             attached.push(item);
             ids.insert(measure.id.clone());
-            replaced.push(Replaced::new(&entry.id, old, &measure, moved(old)));
+            replaced.push(replace(old, &measure));
             let what = Drafted::Measure {
                 is_from_typed: listed.is_typed(measure.from),
                 measure: Box::new(measure),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
-use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, lost_programmes};
+use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, lost_programmes, removal_of};
 use comity_core::list::{EntryId, Measure};
 
 use crate::boxed::boxed;
@@ -52,10 +52,12 @@ impl OfficialLists {
             for measure in measures.filter(|it| !it.standing(None, comity_system::now()).is_over()) {
                 let has_moved =
                     part.is_some_and(|part| !lost_programmes(measure, part, records, &histories).is_empty());
+                let removal = removal_of(measure, records, &histories);
                 let is_about_it = |gap: &Gap| match gap.kind {
                     GapKind::DifferingMeasure => gap.id == GapId::of_differing(&entry.id, &measure.id),
                     GapKind::MovedProgramme => has_moved && gap.members.contains(&own),
                     GapKind::DelistedAtSource => records.is_empty() && gap.members.contains(&own),
+                    GapKind::ChangedAtSource => removal.is_some_and(|(record, _)| gap.records.contains(record)),
                     _ => false,
                 };
                 let gap = gaps.get(&Some(&entry.id)).into_iter().flatten().find(|(gap, _)| is_about_it(gap));

@@ -2,14 +2,17 @@
 
 use comity_core::action::CommandAction;
 use comity_core::designation::Designation;
-use comity_core::gaps::GivenParts;
+use comity_core::edtf::PartialDate;
+use comity_core::gaps::{GivenParts, Remedy};
 use comity_core::same_subject::Decision;
 use serde_json::json;
 
 use super::every_change_tests::{
-    carry_out, follow_routine, import, import_of, listed_by, measures, only_gap, read, whole_record,
+    carry_out, drafted_text, follow_routine, import, import_of, listed_by, measures, only_gap, read, table_text,
+    whole_record,
 };
 use super::following_tests::{drafted, gaps};
+use crate::approvals::link_tests::merge;
 use crate::official_lists::gap_drafts::Drafting;
 use crate::test_node::{TestNode, operator};
 
@@ -95,4 +98,49 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
     assert_eq!(to_look_at().await, 0);
     import(&node, &whole_record()).await;
     assert_eq!(to_look_at().await, 1);
+}
+
+#[tokio::test]
+async fn after_a_merger_the_measure_of_whichever_record_is_removed_is_to_be_ended() {
+    for (programme, stays, goes) in [("SYRIA", 0, 1), ("SYRIA", 1, 0), ("IRAN", 0, 1), ("IRAN", 1, 0)] {
+        let mut records = [whole_record(), with_new_id()].map(|record| Designation { delisted_on: None, ..record });
+        records[1].subject = read(json!({
+            "kind": "vessel",
+            "names": [{"full": "GREY PETREL", "kind": "primary"}],
+            "programmes": [{"authority": "A", "code": programme}],
+            "source_records": [records[1].record],
+        }));
+        let node = TestNode::with_rules(4).await;
+        import_of(&node, "FR", &records).await;
+        let entry = table_text(&node, drafted_text(&records[0]), None).await;
+        let duplicate = table_text(&node, drafted_text(&records[1]), None).await;
+        follow_routine(&node).await;
+        merge(&node, &duplicate, &entry).await;
+        import(&node, &records[stays]).await;
+
+        let table = node.official_lists.compare_measures(&operator()).await.unwrap();
+        assert_eq!(table[stays].gap, None);
+        let gap = gaps(&node).await.into_iter().find(|gap| table[goes].gap == Some((gap.id, false))).unwrap();
+        assert_eq!(gap.remedy, Some(Remedy::CheckMeasures));
+        assert!(gap.what.ends_with(table[goes].measure.id.as_str()), "{gap:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_measure_lasts_until_its_record_is_removed_although_its_successors_began_before() {
+    let first = Designation { delisted_on: None, ..whole_record() };
+    let mut second = Designation {
+        listed_on: read(json!("2021-05-05")),
+        legal_basis: read(json!(["Executive Order 13846"])),
+        ..with_new_id()
+    };
+    second.subject.programmes[0].code = "IRAN".into();
+    let (node, entry) = listed_by("FR", &first).await;
+    let removed: Option<PartialDate> = read(json!("2025-06-01"));
+    import_of(&node, "FR", &[Designation { delisted_on: removed, ..first }, second]).await;
+    join(&node).await;
+    follow_routine(&node).await;
+
+    let measures = node.agreed_list.entry(&entry).await.unwrap().entry.measures;
+    assert_eq!(Vec::from_iter(measures.iter().map(|attached| attached.ended)), [removed, None]);
 }

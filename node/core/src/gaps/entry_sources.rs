@@ -9,7 +9,8 @@ use crate::gaps::fact::Facts;
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::history::History;
 use crate::gaps::listed_measure::{GivenParts, ListedMeasure};
-use crate::gaps::moved::{is_under, lost_programmes, moved_programme};
+use crate::gaps::moved::{lost_programmes, moved_programme};
+use crate::gaps::own_record::{is_under, own_record, removal_of};
 use crate::gaps::remarks::new_at_source;
 use crate::gaps::removed::Removed;
 use crate::gaps::withdrawn::withdrawn_details;
@@ -58,7 +59,9 @@ impl EntrySources<'_> {
             keep_corrections(&mut gaps);
             self.hold_back_details_of_others(&mut gaps);
             gaps.extend(new_at_source(&entry.id, part, self.tabled, histories, whose));
-            gaps.extend(self.bases.iter().filter_map(|basis| moved_programme(entry, part, basis, histories, self.now)));
+            for basis in self.bases {
+                gaps.extend(moved_programme(entry, part, basis, histories, &self.measures_to_compare(basis)));
+            }
             let own = self.bases.iter().filter(|basis| basis.members.contains(&self.own));
             gaps.extend(own.flat_map(|basis| self.differing_measures(basis)));
         }
@@ -97,6 +100,25 @@ impl EntrySources<'_> {
         own.filter(|measure| !measure.standing(None, self.now).is_over()).collect()
     }
 
+    /// The measures that need an end and no replacement, each with its record: that has left its list, and another
+    /// measure stands on a record that has stayed.
+    fn measures_left_over(&self, basis: &Gap) -> Vec<(&Measure, &SourceRecord)> {
+        let measures = self.measures_on(basis);
+        let mut records = measures.iter().filter_map(|measure| own_record(measure, &basis.records, self.histories));
+        if !records.any(|history| history.is_live) {
+            return Vec::new();
+        }
+        let with_record = |measure| Some((measure, removal_of(measure, &basis.records, self.histories)?.0));
+        measures.into_iter().filter_map(with_record).collect()
+    }
+
+    fn measures_to_compare(&self, basis: &Gap) -> Vec<&Measure> {
+        let left_over = self.measures_left_over(basis);
+        let mut measures = self.measures_on(basis);
+        measures.retain(|measure| left_over.iter().all(|(other, _)| other.id != measure.id));
+        measures
+    }
+
     /// A gap for each measure that a replacement would change. One that has lost its programme has another gap.
     fn differing_measures(&self, basis: &Gap) -> Vec<Gap> {
         let histories = Vec::from_iter(self.histories.iter().filter(|it| basis.records.contains(it.record())));
@@ -124,7 +146,7 @@ impl EntrySources<'_> {
                 ..Gap::of_entry(GapKind::DifferingMeasure, id, &self.entry.id, &basis.subject, what)
             })
         };
-        measures.iter().filter_map(gap).collect()
+        self.measures_to_compare(basis).iter().filter_map(gap).collect()
     }
 
     /// One gap for each record that has changed in a way that no other gap shows.
@@ -136,7 +158,7 @@ impl EntrySources<'_> {
                 .other_subject(history)
                 .or_else(|| self.changes_of(history, &facts))
                 .or_else(|| self.came_beside_another(history)),
-            false => self.left_beside_another(history),
+            false => self.left_with_measures(history).or_else(|| self.left_beside_another(history)),
         });
         of_subject.chain(self.strangers.iter().filter_map(|history| self.other_subject(history))).collect()
     }
@@ -180,6 +202,27 @@ impl EntrySources<'_> {
         let code = codes.find(|code| !measures.iter().any(|measure| is_under(measure, code)))?;
         let what = format!("it is new beside {}, and no measure is under {code}: attach one", other.record());
         Some(Gap { caused: Some(imported), ..self.changed(history.record(), &what) })
+    }
+
+    /// A list has removed a record whose measure is left over. After a merger, the entry's text need not name it.
+    fn left_with_measures(&self, history: &History) -> Option<Gap> {
+        let day = history.left?;
+        let mut members = BTreeSet::new();
+        let mut ids = BTreeSet::new();
+        for basis in self.bases {
+            for (measure, record) in self.measures_left_over(basis) {
+                if record == history.record() {
+                    members.extend(&basis.members);
+                    ids.insert(measure.id.as_str());
+                }
+            }
+        }
+        if ids.is_empty() {
+            return None;
+        }
+        let ids = Vec::from_iter(ids).join(", ");
+        let what = format!("it left its list on {day}, and another record stays; measures that stood on it: {ids}");
+        Some(Gap { members, remedy: Some(Remedy::CheckMeasures), ..self.changed(history.record(), &what) })
     }
 
     /// A list has removed one of several records of the subject. If it had only this one, that is another gap.

@@ -53,7 +53,7 @@ crate::words! {
         Review = "review",
         /// Closing it would undo a decision, so only its id drafts it. Otherwise a person dismisses it.
         Reconsider = "reconsider",
-        /// The entry is off the list, so a member can only end its measure or keep it.
+        /// The entry or the record is off its list, so a member can only end its measure or keep it.
         CheckMeasures = "check_measures",
     }
 }

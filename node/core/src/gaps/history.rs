@@ -26,6 +26,8 @@ pub struct History {
     pub(super) last: RecordText,
     /// Whether the record is on its list, and that list is not retired.
     pub(super) is_live: bool,
+    /// The day on which it left its list, without going on under a new id.
+    pub(super) left: Option<PartialDate>,
     /// The last text from when the record's id was another subject's.
     pub(super) of_other_subject: Option<RecordText>,
 }
@@ -39,13 +41,15 @@ impl History {
             let now = Profile::of(&last.designation);
             of_other_subject = texts.extract_if(.., |text| !now.continues(&Profile::of(&text.designation))).last();
         }
-        Some(Self { earlier: texts, last, is_live, of_other_subject })
+        Some(Self { earlier: texts, last, is_live, left: None, of_other_subject })
     }
 
-    /// Joins the history of a record that has `left` its list on a day with that of its new id, if it has one among the
-    /// `histories` of its subject. Otherwise what changes with the id would be no change.
-    pub fn continue_under_new_id(histories: &mut Vec<Self>, record: &SourceRecord, left: PartialDate) {
-        let Some(old) = histories.iter().find(|history| history.record() == record).cloned() else { return };
+    /// Notes that a record has `left` its list on a day. If it has a new id among the `histories` of its subject, the
+    /// two are joined. Otherwise what changes with the id would be no change.
+    pub fn note_removal(histories: &mut Vec<Self>, record: &SourceRecord, left: PartialDate) {
+        let Some(old) = histories.iter_mut().find(|history| history.record() == record) else { return };
+        old.left = Some(left);
+        let old = old.clone();
         let came_later = |new: &&mut Self| {
             new.record().list == record.list
                 && new.of_other_subject.is_none()

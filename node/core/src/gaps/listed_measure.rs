@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use crate::designation::Designation;
 use crate::edtf::PartialDate;
-use crate::gaps::moved::is_under;
+use crate::gaps::own_record::is_under;
 use crate::list::{Measure, MeasureId};
 use crate::subject::{Slug, SourceRecord, Subject, check_text};
 use crate::violation::Violations;

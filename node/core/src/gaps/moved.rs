@@ -5,15 +5,10 @@ use std::collections::BTreeSet;
 use crate::edtf::PartialDate;
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::gaps::history::{History, RecordText};
+use crate::gaps::own_record::{is_under, removal_of};
 use crate::list::{Entry, Measure};
 use crate::proposal::PublicPart;
 use crate::subject::{Programme, SourceRecord};
-use crate::timestamp::Timestamp;
-
-/// Whether the programme of a measure is this code, or a list of codes with it.
-pub(super) fn is_under(measure: &Measure, code: &str) -> bool {
-    format!(", {},", measure.programme).to_lowercase().contains(&format!(", {code},").to_lowercase())
-}
 
 /// The programmes of a measure that its list had for the subject, and has no more. It stands on the live `records`.
 /// A programme that a member has named in its own words is never lost.
@@ -36,22 +31,22 @@ pub fn lost_programmes(
     former.chain(adopted).map(|it| &it.code).filter(is_lost).cloned().collect()
 }
 
-/// The gap of a member's measures that have lost a programme. `basis` is from
+/// The gap of those of a member's `measures` that have lost a programme. `basis` is from
 /// [`Survey::measures_of`](crate::gaps::Survey::measures_of).
 pub(super) fn moved_programme(
     entry: &Entry,
     part: &PublicPart,
     basis: &Gap,
     histories: &[History],
-    now: Timestamp,
+    measures: &[&Measure],
 ) -> Option<Gap> {
     let member = *basis.members.first()?;
-    let own = entry.unended().filter(|it| it.member == member && !it.measure.standing(None, now).is_over());
-    let lost = BTreeSet::from_iter(own.flat_map(|it| lost_programmes(&it.measure, part, &basis.records, histories)));
+    let lost = BTreeSet::from_iter(measures.iter().flat_map(|it| lost_programmes(it, part, &basis.records, histories)));
     if lost.is_empty() {
         return None;
     }
-    let since = moved_on(&lost, &basis.records, histories);
+    let removals = measures.iter().filter_map(|measure| removal_of(measure, &basis.records, histories));
+    let since = removals.map(|(_, day)| day).chain(moved_on(&lost, &basis.records, histories)).max();
     let caused = moves(&lost, &basis.records, histories).map(|text| text.imported).max();
     let present = BTreeSet::from_iter(present(&basis.records, histories).into_iter().map(|it| it.code.clone()));
     let [lost, present] = [lost, present].map(|codes| Vec::from_iter(codes).join(", "));

@@ -1,0 +1,38 @@
+//! Finds the record on which a measure stands, where one list has designated its subject several times.
+
+use crate::edtf::PartialDate;
+use crate::gaps::history::History;
+use crate::list::Measure;
+use crate::subject::SourceRecord;
+
+/// Whether the programme of a measure is this code, or a list of codes with it.
+pub(super) fn is_under(measure: &Measure, code: &str) -> bool {
+    format!(", {},", measure.programme).to_lowercase().contains(&format!(", {code},").to_lowercase())
+}
+
+/// The record that a measure cites, or else one under its programme, in the lists of the live `records`. Of several,
+/// one that is still there comes first.
+pub(super) fn own_record<'a>(
+    measure: &Measure,
+    records: &[SourceRecord],
+    histories: &'a [History],
+) -> Option<&'a History> {
+    let of_lists = || histories.iter().filter(|it| records.iter().any(|record| record.list == it.record().list));
+    let is_cited = |history: &&History| {
+        history.texts().any(|text| measure.reference.as_deref() == Some(text.designation.reference()))
+    };
+    let has_programme =
+        |history: &&History| history.last.designation.subject.programmes.iter().any(|it| is_under(measure, &it.code));
+    let lasted = |history: &&History| (history.is_live, history.left);
+    of_lists().filter(is_cited).max_by_key(lasted).or_else(|| of_lists().filter(has_programme).max_by_key(lasted))
+}
+
+/// A measure's own record and the day on which it left its list, which still has the subject as `records`.
+pub fn removal_of<'a>(
+    measure: &Measure,
+    records: &[SourceRecord],
+    histories: &'a [History],
+) -> Option<(&'a SourceRecord, PartialDate)> {
+    let history = own_record(measure, records, histories).filter(|history| !history.is_live)?;
+    Some((history.record(), history.left?))
+}
