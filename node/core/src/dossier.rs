@@ -178,8 +178,10 @@ crate::code::codes! {
         ExhibitRecalled = "EXHIBIT_RECALLED" { exhibit: u32, record: RecordId },
         #[error("{record}, which is evidence outside the dossier, is new or has changed")]
         NewEvidence = "NEW_EVIDENCE" { record: RecordId },
-        #[error("{record}, of which the authority was told, was changed or taken back by its originator")]
+        #[error("{record}, of which the authority was told, was changed, taken back or recalled by its originator")]
         EvidenceGone = "EVIDENCE_GONE" { record: RecordId },
+        #[error("{record}, of which the authority was told, has been recalled since")]
+        EvidenceRecalled = "EVIDENCE_RECALLED" { record: RecordId },
         #[error("its subject seems to be listed again, as {entry}")]
         ListedAgain = "LISTED_AGAIN" { entry: EntryId },
     }
@@ -210,6 +212,7 @@ impl DossierChange {
             | Self::ExhibitChanged { .. }
             | Self::ExhibitWithdrawn { .. }
             | Self::EvidenceGone { .. }
+            | Self::EvidenceRecalled { .. }
             | Self::ListedAgain { .. }
             | Self::ExhibitRecalled { .. }
             | Self::NewEvidence { .. } => &[],

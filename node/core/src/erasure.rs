@@ -22,7 +22,7 @@ crate::code::codes! {
         WaitingApproval = "WAITING_APPROVAL" { approval: String },
         #[error("it is an exhibit of the approved dossier {approval}: recall it, so that this cannot be written")]
         WritableDossier = "WRITABLE_DOSSIER" { approval: String },
-        #[error("it is new evidence for the dossier {approval}: tell that authority, and tick the task off")]
+        #[error("it is new or recalled evidence for the dossier {approval}: tell that authority, and tick the task off")]
         UntoldAuthority = "UNTOLD_AUTHORITY" { approval: String },
         #[error("it has gone to a partner or into a dossier: recall it first")]
         NotRecalled = "NOT_RECALLED",

@@ -10370,7 +10370,7 @@ pub struct DossierChange {
     /// AMENDED (entry), DELISTED (entry, ground), ANNULLED (entry), MERGED (entry, into), NETWORK_ANNULLED (entry),
     /// NETWORK_CHANGED (entry, decision), TEXTS_ERASED (entry), CONTACT_CHANGED,
     /// EXHIBIT_CHANGED or EXHIBIT_WITHDRAWN (exhibit, record), NEW_EVIDENCE or EVIDENCE_GONE (record),
-    /// EXHIBIT_RECALLED (exhibit, record) or LISTED_AGAIN (entry).
+    /// EXHIBIT_RECALLED (exhibit, record), EVIDENCE_RECALLED (record) or LISTED_AGAIN (entry).
     /// A change of the list can also have `differences`: a JSON array of objects with `fact`, `was` and `now`.
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,

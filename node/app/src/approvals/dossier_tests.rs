@@ -7,6 +7,7 @@ use comity_core::action::{Action, RecordAction};
 use comity_core::canonical::Hex32;
 use comity_core::document::IntendedUse;
 use comity_core::dossier::{Addressee, DossierChange, WhyOmitted};
+use comity_core::erasure::ErasureObstacle;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::task::Tick;
@@ -232,6 +233,8 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     assert_eq!(open(&senior).await.1, [DossierChange::NewEvidence { record }]);
     node.approve(node.recalls.ask_recall(&operator(), tape, "Forged.".into()).await.unwrap()).await;
     assert_eq!(open(&operator()).await.1, [DossierChange::ExhibitRecalled { exhibit: 1, record: tape }]);
+    let obstacles = node.recalls.preview_erasure(&operator(), tape).await.unwrap().obstacles;
+    assert!(matches!(obstacles[..], [ErasureObstacle::UntoldAuthority { .. }]), "{obstacles:?}");
 }
 
 #[tokio::test]
@@ -294,4 +297,10 @@ async fn an_authority_that_heard_of_a_partners_evidence_is_told_whenever_it_goes
         assert!(found.told.is_none());
         node.tasks.tick(&operator(), Tick::AuthorityTold, [found.task].into(), false).await.unwrap();
     }
+
+    let recall = RecordId::new(member("DE"), RecordKind::Recall, [2; 10]);
+    node.recalls.answer(member("DE"), recall, record, Vec::new(), None).await.unwrap();
+    let changes = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes;
+    let untold = changes.into_iter().filter(|view| view.told.is_none()).map(|view| view.change);
+    assert_eq!(Vec::from_iter(untold), [DossierChange::EvidenceRecalled { record }]);
 }

@@ -120,8 +120,6 @@ impl Dossiers {
                 // The newest dossier comes first, so `views` has those that followed this one.
                 let sent_since = versions_given(&views, &selection.to);
                 let of_evidence = changes_of_evidence(omitted, &former, &sent_since, &was_told);
-                let told_at = |key: &str| ticks.get(&task_id(&approval, key)).map(|tick| tick.at);
-                let of_exhibits = self.changes_of_exhibits(&selection, &told_at).await?;
                 let mut add = |key: &str, change, evidence| {
                     let task = task_id(&approval, key);
                     changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
@@ -129,11 +127,15 @@ impl Dossiers {
                 for Change { key, what, .. } in of_list {
                     add(&key, what, None);
                 }
-                for (key, change) in of_exhibits {
+                for (key, change) in self.changes_of_exhibits(&selection).await? {
                     add(&key, change, None);
                 }
                 for (key, change, record) in of_evidence {
                     add(&key, change, Some(record));
+                }
+                for (record, change, evidence) in self.later_recalls(&changes).await? {
+                    let task = task_id(&approval, &format!("{record}/recalled"));
+                    changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
                 }
             }
             views.push(DossierView {
@@ -186,11 +188,7 @@ impl Dossiers {
         Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named, relisted }))
     }
 
-    async fn changes_of_exhibits(
-        &self,
-        selection: &Selection,
-        told_at: &(dyn Fn(&str) -> Option<Timestamp> + Sync),
-    ) -> Result<Vec<(String, DossierChange)>, AppError> {
+    async fn changes_of_exhibits(&self, selection: &Selection) -> Result<Vec<(String, DossierChange)>, AppError> {
         let mut changes = Vec::new();
         for step in Vec::from_iter(selection.numbered()).chunks(ROWS_PER_PAGE) {
             let ids = Vec::from_iter(step.iter().map(|(_, chosen)| chosen.record));
@@ -204,18 +202,47 @@ impl Dossiers {
                 };
                 if is_withdrawn {
                     changes.push((record.to_string(), DossierChange::ExhibitWithdrawn { exhibit, record }));
-                    // Whoever told of a withdrawal did not know the reason for a later recall.
-                    let recalled = row.and_then(|row| row.recalled);
-                    if recalled.zip(told_at(&record.to_string())).is_some_and(|(recalled, told)| told < recalled) {
-                        changes
-                            .push((format!("{record}/recalled"), DossierChange::ExhibitRecalled { exhibit, record }));
-                    }
                 } else if let Some(row) = row.filter(|row| row.version != chosen.version) {
                     changes.push((row.version.to_string(), DossierChange::ExhibitChanged { exhibit, record }));
                 }
             }
         }
         Ok(changes)
+    }
+
+    /// The records that were recalled after the authority had heard that they are gone. Whoever told it did not know
+    /// then that a record may be false.
+    async fn later_recalls(
+        &self,
+        changes: &[ChangeView],
+    ) -> Result<Vec<(RecordId, DossierChange, Option<OmittedRecord>)>, AppError> {
+        let mut recalls = Vec::new();
+        for view in changes {
+            let Some(told) = &view.told else { continue };
+            let (record, recall) = match view.change {
+                DossierChange::ExhibitWithdrawn { exhibit, record } => {
+                    (record, DossierChange::ExhibitRecalled { exhibit, record })
+                }
+                DossierChange::NewEvidence { record } | DossierChange::EvidenceGone { record } => {
+                    (record, DossierChange::EvidenceRecalled { record })
+                }
+                _ => continue,
+            };
+            if self.recalled_at(record).await?.is_some_and(|recalled| told.at < recalled) {
+                recalls.push((record, recall, view.evidence.clone()));
+            }
+        }
+        Ok(recalls)
+    }
+
+    /// When this member recalled its record, or received the recall of a partner's.
+    async fn recalled_at(&self, record: RecordId) -> Result<Option<Timestamp>, AppError> {
+        if record.originator() == self.members.member() {
+            let row = self.store.records().get(record).await.map_err(InternalError::Store)?;
+            return Ok(row.and_then(|row| row.recalled));
+        }
+        let recalls = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
+        Ok(recalls.first().map(|recall| recall.received))
     }
 
     /// INVARIANT: this is stored before a file leaves the node.

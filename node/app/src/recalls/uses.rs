@@ -98,12 +98,17 @@ impl Recalls {
         Ok(found)
     }
 
-    /// The task to tell an authority of new evidence follows from the record's links, so it would go with them.
+    /// The task to tell an authority of new evidence or of a later recall follows from the record, and would go with it.
     async fn untold_authorities(&self, record: RecordId, reader: &SpiffeId) -> Result<Vec<ErasureObstacle>, AppError> {
-        let news = DossierChange::NewEvidence { record };
+        let is_news = |change: &DossierChange| match change {
+            DossierChange::NewEvidence { record: about }
+            | DossierChange::EvidenceRecalled { record: about }
+            | DossierChange::ExhibitRecalled { record: about, .. } => *about == record,
+            _ => false,
+        };
         let mut found = Vec::new();
         for dossier in self.dossiers.dossiers(reader, &|_, _| true).await? {
-            if dossier.changes.iter().any(|view| view.change == news && view.told.is_none()) {
+            if dossier.changes.iter().any(|view| is_news(&view.change) && view.told.is_none()) {
                 found.push(ErasureObstacle::UntoldAuthority { approval: dossier.approval });
             }
         }

@@ -346,6 +346,7 @@ pub(in crate::pages) fn dossier_change(language: Language, change: &DossierChang
         DossierChange::ExhibitRecalled { exhibit, .. } => fill(words.exhibit_recalled, &[&exhibit.to_string()]),
         DossierChange::ListedAgain { entry } => fill(words.listed_again, &[&entry.to_string()]),
         DossierChange::EvidenceGone { record } => fill(words.evidence_gone, &[&record.to_string()]),
+        DossierChange::EvidenceRecalled { record } => fill(words.evidence_recalled, &[&record.to_string()]),
         DossierChange::TextsErased { entry } => fill(words.dossier_erased, &[&entry.to_string()]),
         DossierChange::ContactChanged { .. } => words.dossier_contact.to_owned(),
         DossierChange::MeasureAttached { measure, .. } | DossierChange::MeasureEnded { measure, .. } => {

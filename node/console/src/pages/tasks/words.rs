@@ -79,8 +79,10 @@ texts! { pub(super) struct Words {
     dossier_neighbour: "{}, which concerns the dossier’s network", "{}, ce qui touche le réseau décrit dans le dossier";
     listed_again: "Its subject seems to be listed again, as {}",
         "La personne ou l’entité semble de nouveau inscrite, sous le numéro {}";
-    evidence_gone: "Evidence {}, of which you told it, was changed or taken back by its originator",
-        "La preuve {}, que vous lui avez signalée, a été modifiée ou reprise par son émetteur";
+    evidence_recalled: "Evidence {}, of which you told it, has been recalled since",
+        "La preuve {}, que vous lui avez signalée, a été rappelée depuis";
+    evidence_gone: "Evidence {}, of which you told it, was changed, taken back or recalled by its originator",
+        "La preuve {}, que vous lui avez signalée, a été modifiée, reprise ou rappelée par son émetteur";
     dossier_erased: "All texts of entry {} were erased", "Tous les textes de l’inscription {} ont été effacés";
     dossier_contact: "Your state has another contact address", "Votre État a changé d’adresse de contact";
     dossier_differences: "{}. {}", "{}. Le dossier est cité en anglais. {}";
