@@ -23,6 +23,7 @@ mod links;
 mod mirror;
 pub(crate) mod notes;
 mod opinions;
+mod overtaken;
 pub(crate) mod questions;
 pub(crate) mod reading;
 pub(crate) mod related;

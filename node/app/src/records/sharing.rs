@@ -161,6 +161,10 @@ impl Records {
         parties: &[MemberId],
         until: Option<Timestamp>,
     ) -> Result<Outcome, AppError> {
+        let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
+        if let Some(error) = self.overtaken_refusal(&ids).await? {
+            return Err(error);
+        }
         let new = NewShare {
             records: records.iter().map(|shared| (shared.record, shared.version)).collect(),
             parties: parties.iter().copied().collect(),
@@ -168,7 +172,6 @@ impl Records {
             at: comity_system::now(),
         };
         self.store.records().share(new).await?;
-        let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
         self.outcome_of_share(&ids, parties, until).await
     }
 
