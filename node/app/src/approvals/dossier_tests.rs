@@ -155,7 +155,7 @@ async fn a_restore_ends_approved_dossiers_and_keeps_a_recalled_exhibit_out_of_ne
     assert_eq!(write(&node, operator(), &after, |_| ()).await, Err(Reason::ApprovalExpired));
 }
 
-async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serde_json::Value) -> RecordId {
+pub(super) async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serde_json::Value) -> RecordId {
     let marking = json!({ "tier": tier });
     let evidence =
         json!({ "title": "Radar", "marking": marking, "material": "audio", "sha256": Hex32([8; 32]), "links": links });

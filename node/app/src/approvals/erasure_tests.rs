@@ -8,7 +8,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_names::NameSearch;
 use serde_json::json;
 
-use super::dossier_tests::{approve, ask, with_evidence, write};
+use super::dossier_tests::{add, approve, ask, with_evidence, write};
 use super::link_tests::{adopt, table};
 use crate::test_node::{TestNode, operator, person, policy_officer, proposal};
 use crate::{ItemQuery, ProposalToTable};
@@ -178,4 +178,20 @@ async fn a_proposal_whose_text_the_members_erased_can_go_and_its_evidence_stays(
     assert_eq!(obstacles(&node, tape).await, [ErasureObstacle::EvidenceInUse { entry: Some(entry) }]);
     let held = node.holdings(&author, NameSearch::new("Eve Roe").unwrap()).await.unwrap();
     assert!(held.found.iter().any(|it| it.id == tape.to_string()), "{held:?}");
+}
+
+#[tokio::test]
+async fn the_preview_names_evidence_under_a_delisted_entry_before_and_after_its_text_is_erased() {
+    let node = TestNode::with_rules(4).await;
+    let id = node.draft().await.id;
+    let entry = table(&node, id, None).await;
+    let tape = add(&node, &operator(), "official", json!([entry])).await;
+    let delisting = json!({ "delist": { "entry": entry, "ground": "death" } });
+    let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } });
+    for motion in [delisting, erasure] {
+        let asked = node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), "Why.".into()).await;
+        adopt(&node, asked.unwrap()).await;
+        let remains = node.recalls.preview_erasure(&operator(), id).await.unwrap().remains;
+        assert!(remains.contains(&Remainder::Record { record: tape }), "{remains:?}");
+    }
 }

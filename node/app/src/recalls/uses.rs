@@ -185,10 +185,14 @@ impl Recalls {
     }
 
     /// The own and received records that answer a record, link to it or release it, and that the person may see.
-    /// For the proposal of an annulled entry, also those that link to the entry: nothing else leads to them afterwards.
+    /// For the proposal of a former entry, also those that link to the entry: once both are erased, no name finds them.
     pub(crate) async fn referring_to(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
         let mut related = self.records.related(person, &LinkTarget::Record(id), None).await?;
-        for entry in self.with_ballots(id).entries {
+        let former = self.consensus.read(|list| {
+            let entries = ballots_on(list, id).filter_map(|ballot| list.after_mergers(adopted_entry(ballot)?));
+            BTreeSet::from_iter(entries.filter(|entry| !entry.is_listed()).map(|entry| entry.id.clone()))
+        });
+        for entry in former {
             related.targets.extend(self.records.related(person, &LinkTarget::Entry(entry), None).await?.targets);
         }
         let mut found = Vec::new();
