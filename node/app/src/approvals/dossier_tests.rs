@@ -17,6 +17,7 @@ use serde_json::json;
 
 use super::link_tests::{adopt, table};
 use super::view::{Decided, SetDecision};
+use crate::ballots::undoing_tests::delist;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
 use crate::{Enclosures, NewDossier, Origin};
 
@@ -303,4 +304,24 @@ async fn an_authority_that_heard_of_a_partners_evidence_is_told_whenever_it_goes
     let changes = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes;
     let untold = changes.into_iter().filter(|view| view.told.is_none()).map(|view| view.change);
     assert_eq!(Vec::from_iter(untold), [DossierChange::EvidenceRecalled { record }]);
+}
+
+#[tokio::test]
+async fn an_authority_that_heard_of_a_relisting_is_told_of_its_annulment() {
+    let (node, entry, _) = with_evidence().await;
+    delist(&node, &entry, "criteria_no_longer_met").await;
+    let id = ask(&node, &entry).await.unwrap();
+    approve(&node, &id).await.unwrap();
+    write(&node, operator(), &id, |_| ()).await.unwrap();
+    let last_change =
+        async || node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes.pop().unwrap();
+
+    let again = table(&node, node.draft().await.id, None).await;
+    let relisting = last_change().await;
+    assert_eq!(relisting.change, DossierChange::ListedAgain { entry: again.clone() });
+    node.tasks.tick(&operator(), Tick::AuthorityTold, [relisting.task].into(), false).await.unwrap();
+    delist(&node, &again, "mistaken_identity").await;
+    let annulment = last_change().await;
+    assert_eq!(annulment.change, DossierChange::Annulled { entry: again });
+    assert!(annulment.told.is_none());
 }
