@@ -5,12 +5,19 @@ import json
 import re
 import struct
 import zlib
+from collections.abc import Callable
 from datetime import datetime, timezone
 from operator import itemgetter
 from typing import Any
 
 from published_links import Links
 
+# What a merged entry supplies, and by what each value is recognised.
+MERGED_FIELDS: dict[str, Callable[[Any], str]] = {
+    "names": itemgetter("full"),
+    "birth_dates": str,
+    "identifiers": itemgetter("value"),
+}
 EIGHTH_SCHEMA_SHA256 = "d9722eddfff613d12f326bf823bb4d948f254db84a77b2e861588c506c82ae73"
 SCHEMA_SHA256 = "5feb48925ef55a9788f6553d826c2a1e57d6e2318bcc2d30dc3578aa42a5f3d1"
 OLDER_SCHEMA_SHA256 = "41012a5658eef81a10c82b0785c894df82c026fa3e72a5867f4b87dfdf77ab83"
@@ -100,37 +107,36 @@ class Proven:
             "changed": changes[-1][1]["list_time"],
         }
 
-    def merged_into(self, entry: str, size: int) -> list[str]:
-        merged = []
+    def texts(self, entry: str, size: int) -> list[dict]:
+        """An entry's texts, the oldest first. An erased one is empty."""
+        return [p["text"] or {} for _, p in self.changes(entry, size) if p["event"] in ("listed", "amended")]
+
+    def from_merged(self, entry: str, size: int, field: str) -> list[Any]:
+        """The values of the entries that were merged into one, except those that it has lost since their merger."""
+        key = MERGED_FIELDS[field]
+        values = []
         for leaf, publication in self.changes(entry, size):
             if publication["event"] == "merged" and publication["about"]["into"] == entry:
                 gone = publication["about"]["entry"]
-                merged += [gone, *self.merged_into(gone, leaf)]
-        return merged
-
-    def subjects(self, entry: str, size: int) -> list[dict]:
-        """Those of an entry's texts that are not erased, the oldest first."""
-        texts = [p["text"] for _, p in self.changes(entry, size) if p["event"] in ("listed", "amended")]
-        return [text["subject"] for text in texts if text]
+                since = self.texts(entry, size)[len(self.texts(entry, leaf)) - 1 :]
+                *earlier, last = [set(map(key, text["subject"].get(field, []))) for text in since if text]
+                removed = set().union(*earlier) - last
+                had = self.texts(gone, leaf)[-1]["subject"].get(field, []) + self.from_merged(gone, leaf, field)
+                values += [value for value in had if key(value) not in removed]
+        return values
 
     def with_merged(self, subject: dict, entry: str, size: int) -> dict:
-        """A subject with the names, dates of birth and identifiers of the entries that were merged into its entry,
-        except those that an amendment has removed from any of them."""
-        merged = self.merged_into(entry, size)
+        """A subject with the names, dates of birth and identifiers that mergers have added to its entry."""
         subject = dict(subject)
-        for field, key in (("names", itemgetter("full")), ("birth_dates", str), ("identifiers", itemgetter("value"))):
-            removed: set[str] = set()
-            for one in [entry, *merged]:
-                *earlier, last = [set(map(key, it.get(field, []))) for it in self.subjects(one, size)]
-                removed |= set().union(*earlier) - last
-            for value in (value for gone in merged for value in self.subjects(gone, size)[-1].get(field, [])):
+        for field, key in MERGED_FIELDS.items():
+            for value in self.from_merged(entry, size, field):
                 known = subject.get(field, [])
                 is_known = value in known
                 if field == "names":
                     weak = value.get("quality") == "weak"
                     is_known = any(key(it) == key(value) and (it.get("quality") == "weak") == weak for it in known)
                     value = {**value, "kind": "alias"} if value.get("kind") == "primary" else value
-                if not is_known and key(value) not in removed:
+                if not is_known:
                     subject[field] = [*known, value]
         return subject
 

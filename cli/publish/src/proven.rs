@@ -264,33 +264,30 @@ impl Proven {
     /// The subjects of the entries that were merged into one by this size of the log, in the order of the mergers, and
     /// without what is [`Retracted`].
     pub fn merged_subjects(&self, entry: &PublicEntry, size: u64) -> Vec<(&EntryId, Subject)> {
-        let merged = self.merged_into(entry, size);
-        if merged.is_empty() {
-            return Vec::new();
-        }
-        let mut retracted = Retracted::default();
-        for one in merged.iter().copied().chain([entry]) {
-            let texts = Vec::from_iter(text_leaves(one, size).filter_map(|leaf| self.text_at(leaf)));
-            let Some((last, earlier)) = texts.split_last() else { continue };
-            earlier.iter().for_each(|text| retracted.add(&text.subject, &last.subject));
-        }
-        merged
-            .into_iter()
-            .filter_map(|one| Some((&one.id, retracted.left_of(&one.public_part.as_ref()?.subject))))
-            .collect()
-    }
-
-    fn merged_into(&self, entry: &PublicEntry, size: u64) -> Vec<&PublicEntry> {
         let mut merged = Vec::new();
         for (leaf, publication) in changes(entry, size) {
             if let PublishedEvent::Merged { entry: gone, .. } = &publication.event
                 && let Some(gone) = self.list.list.get(gone).filter(|gone| gone.id != entry.id)
             {
-                merged.push(gone);
-                merged.extend(self.merged_into(gone, *leaf));
+                let retracted = self.retracted_since(entry, *leaf, size);
+                merged.extend(gone.public_part.iter().map(|part| (&gone.id, retracted.left_of(&part.subject))));
+                for (id, subject) in self.merged_subjects(gone, *leaf) {
+                    merged.push((id, retracted.left_of(&subject)));
+                }
             }
         }
         merged
+    }
+
+    /// What amendments have removed from an entry between a leaf and this size of the log.
+    fn retracted_since(&self, entry: &PublicEntry, leaf: u64, size: u64) -> Retracted {
+        let outdated = text_leaves(entry, leaf).count().saturating_sub(1);
+        let texts = Vec::from_iter(text_leaves(entry, size).skip(outdated).filter_map(|leaf| self.text_at(leaf)));
+        let mut retracted = Retracted::default();
+        if let Some((last, earlier)) = texts.split_last() {
+            earlier.iter().for_each(|text| retracted.add(&text.subject, &last.subject));
+        }
+        retracted
     }
 
     /// The listed entries for which the files of this edition lack a name or a number of a merged one.

@@ -1,7 +1,9 @@
 //! What amendments have taken out of a subject's entries.
 //!
-//! A merged entry goes on supplying names and numbers, and its text can never be amended. So whatever an amendment of
-//! one of the entries has removed, such as another man's passport, must not come back from there.
+//! A merged entry goes on supplying names and numbers, and its text can never be amended. So whatever a later
+//! amendment removes from the entry that stays, such as another man's passport, must not come back from there.
+//!
+//! INVARIANT: an amendment from before a merger does not count for it, so a merger clears nobody.
 
 use std::collections::BTreeSet;
 

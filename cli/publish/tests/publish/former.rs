@@ -44,6 +44,13 @@ fn the_files_for_banks_keep_the_names_and_numbers_of_merged_entries() {
     let names = std::fs::read_to_string(dir.join("names.txt")).unwrap();
     assert_eq!(["Talvorin", "Vek"].map(|name| names.contains(name)), [false, true], "an amendment has removed one");
     assert_accepted(&coalition, &dir);
+
+    let later = coalition.list(&person("Talvorin"));
+    coalition.merge(&later, &stays);
+    coalition.publish_site(&dir);
+    let names = std::fs::read_to_string(dir.join("names.txt")).unwrap();
+    assert!(names.contains("Talvorin"), "that amendment came before this merger");
+    assert_accepted(&coalition, &dir);
 }
 
 #[test]

@@ -66,7 +66,8 @@ impl AgreedList {
             && named.needs(&self.consensus, &erased).await?
         {
             let problem = "a merged entry keeps a name, date or number that an amendment has removed. Without these \
-                texts, banks would screen for it again: leave them";
+                texts, banks would screen for it again. First add it by one amendment and remove it by another, \
+                then erase the texts before those two";
             return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
         Ok(())

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
+use comity_core::list::{EntryId, EntryStatus, ListState};
 use comity_core::proposal::PublicPart;
 use comity_core::retracted::Retracted;
 use comity_core::same_subject::{Decision, Profile};
@@ -40,9 +40,13 @@ pub(crate) struct NamedEntry {
     pub(crate) id: EntryId,
     pub(crate) status: EntryStatus,
     pub(crate) text: Hex32,
-    /// The texts of the entries that were merged into it.
-    merged: Vec<Hex32>,
-    /// If there are any: each earlier text of it and of them, with the last one of the same entry.
+    merged: Vec<MergedEntry>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct MergedEntry {
+    text: Hex32,
+    /// From [`ListState::amended_since_merger`].
     amended: Vec<[Hex32; 2]>,
 }
 
@@ -68,12 +72,19 @@ impl KeptNames {
 /// INVARIANT: an entry whose text is erased is never found, even if this node has not deleted that yet.
 fn entries(list: &ListState) -> Vec<NamedEntry> {
     let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
-    let mut merged: HashMap<&EntryId, Vec<&Entry>> = HashMap::new();
+    let mut merged: HashMap<&EntryId, Vec<MergedEntry>> = HashMap::new();
     for entry in all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. })) {
         let last = list.after_mergers(&entry.id).unwrap_or(entry);
-        merged.entry(&last.id).or_default().push(entry);
+        let amended = list.amended_since_merger(entry);
+        merged.entry(&last.id).or_default().push(MergedEntry { text: entry.public_part, amended });
     }
-    all().map(|entry| NamedEntry::new(list, entry, &merged.remove(&entry.id).unwrap_or_default())).collect()
+    let named = all().map(|entry| NamedEntry {
+        id: entry.id.clone(),
+        status: entry.status.clone(),
+        text: entry.public_part,
+        merged: merged.remove(&entry.id).unwrap_or_default(),
+    });
+    named.collect()
 }
 
 async fn parts(consensus: &Consensus, digests: &[Hex32]) -> Result<HashMap<Hex32, PublicPart>, InternalError> {
@@ -93,7 +104,7 @@ impl AgreedNames {
             names.missing.extend(digests.into_iter().filter(|digest| !parts.contains_key(digest)));
             for (entry, mut subject) in step.iter().filter_map(|entry| Some((entry, entry.subject_in(&parts)?))) {
                 names.index.add(&subject);
-                let merged = entry.merged.iter().filter_map(|digest| parts.get(digest));
+                let merged = entry.merged.iter().filter_map(|merged| parts.get(&merged.text));
                 subject.source_records.extend(merged.flat_map(|part| part.subject.source_records.clone()));
                 let profile = (entry.status == EntryStatus::Listed).then(|| Profile::of_subject(&entry.id, &subject));
                 let is_delisted = matches!(entry.status, EntryStatus::Delisted { .. });
@@ -146,19 +157,13 @@ impl AgreedNames {
 }
 
 impl NamedEntry {
-    fn new(list: &ListState, entry: &Entry, merged: &[&Entry]) -> Self {
-        let mut amended = Vec::new();
-        for one in merged.iter().copied().chain([entry]).filter(|_| !merged.is_empty()) {
-            let texts = list.entry_texts(&one.id);
-            let earlier = texts.digests.iter().take(texts.superseded()).skip(texts.erased);
-            amended.extend(earlier.map(|text| [*text, one.public_part]));
-        }
-        let merged = merged.iter().map(|one| one.public_part).collect();
-        Self { id: entry.id.clone(), status: entry.status.clone(), text: entry.public_part, merged, amended }
-    }
-
     fn texts(&self) -> Vec<Hex32> {
-        [&[self.text][..], &self.merged, self.amended.as_flattened()].concat()
+        let mut texts = vec![self.text];
+        for merged in &self.merged {
+            texts.push(merged.text);
+            texts.extend(merged.amended.as_flattened());
+        }
+        texts
     }
 
     /// Whether a detail that an amendment has removed would come back from a merged entry without these texts.
@@ -176,12 +181,13 @@ impl NamedEntry {
 
     fn subject_in(&self, parts: &HashMap<Hex32, PublicPart>) -> Option<Subject> {
         let mut subject = parts.get(&self.text)?.subject.clone();
-        let mut retracted = Retracted::default();
-        for (earlier, last) in self.amended.iter().filter_map(|[earlier, last]| parts.get(earlier).zip(parts.get(last)))
-        {
-            retracted.add(&earlier.subject, &last.subject);
-        }
-        for merged in self.merged.iter().filter_map(|digest| parts.get(digest)) {
+        for MergedEntry { text, amended } in &self.merged {
+            let Some(merged) = parts.get(text) else { continue };
+            let mut retracted = Retracted::default();
+            for (earlier, last) in amended.iter().filter_map(|[earlier, last]| parts.get(earlier).zip(parts.get(last)))
+            {
+                retracted.add(&earlier.subject, &last.subject);
+            }
             comity_names::add_merged(&mut subject, &retracted.left_of(&merged.subject));
         }
         Some(subject)

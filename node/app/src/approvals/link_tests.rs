@@ -237,3 +237,20 @@ async fn a_name_that_an_amendment_removes_does_not_come_back_from_a_merged_entry
     let asked = node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await;
     assert!(asked.is_err_and(|refusal| format!("{refusal:?}").contains("screen for it again")));
 }
+
+#[tokio::test]
+async fn an_amendment_from_before_a_merger_takes_nothing_from_the_merged_entry() {
+    let node = TestNode::with_rules(4).await;
+    let list = async |name, amends| table(&node, draft(&node, name, "The case.", json!([])).await, amends).await;
+    let names = async || node.agreed_list.names().await.unwrap().profiles().next().unwrap().names().to_vec();
+    let entry = list("Anna Orlo", None).await;
+    let duplicate = list("Anna Orlo", None).await;
+    list("Nora Vek", Some(entry.clone())).await;
+    merge(&node, &duplicate, &entry).await;
+    assert_eq!(names().await, ["Nora Vek", "Anna Orlo"]);
+
+    let last = list("Anna Orlo", None).await;
+    merge(&node, &entry, &last).await;
+    list("Ida Lund", Some(last)).await;
+    assert_eq!(names().await, ["Ida Lund", "Nora Vek"]);
+}
