@@ -67,9 +67,9 @@ impl Approvals {
             };
             if let Action::Record(action) = &action {
                 let (conditions, markings) = self.records.conditions_of(person, action).await?;
-                warnings.markings = markings;
-                warnings.cautions =
-                    [conditions, self.records.replaced_terms(action).await?, warnings.cautions].concat();
+                let (terms, of_terms) = self.records.replaced_terms(person, action).await?;
+                warnings.markings = [markings, of_terms].concat();
+                warnings.cautions = [conditions, terms, warnings.cautions].concat();
             }
             let (more, markings) = match &action {
                 Action::Policy(action) => self.records.conditions_of_policy(person, action).await?,

@@ -355,3 +355,26 @@ async fn only_the_same_version_for_the_same_court_ends_the_task_to_tell_it() {
         assert_eq!(tasks(&node, &operator(), "tell_court").await.len(), open, "{version} {court}");
     }
 }
+
+#[tokio::test]
+async fn the_terms_that_an_edit_has_ended_keep_their_marking_and_lose_their_purpose() {
+    for intended_use in [Some(IntendedUse::Proceedings), None] {
+        let node = node().await;
+        let record = shared(&node, "confidential").await;
+        let party = member("DE");
+        let purpose = Some("a trial".to_owned());
+        let decision = GrantDecision::Granted;
+        let new = NewGrant { about: record, to: Some(party), purpose, intended_use, until: None, decision };
+        node.approve(node.onward.ask_grant(&operator(), new).await.unwrap()).await;
+        node.edit(record, &proposal("A title").replace("confidential", "restricted")).await;
+
+        let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
+        let view = node.approvals.ask(asked).await.unwrap();
+        let terms = Attention::ReplacesTerms { record, party, purpose: String::new(), intended_use, until: None };
+        assert_eq!(view.warnings.cautions, [terms]);
+        assert_eq!(view.warnings.markings[0].tier, comity_core::Tier::Confidential);
+        let low = node.approvals.approval(&person("operator", "low"), &view.approval.id).await.unwrap();
+        assert_eq!(low.warnings.cautions, []);
+        assert_eq!(low.warnings.markings, []);
+    }
+}

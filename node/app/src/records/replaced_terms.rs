@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
-use comity_core::document::Purpose;
-use comity_core::{MemberId, SpiffeId, Timestamp};
-use comity_store::records::StoredRecord;
+use comity_core::document::{IntendedUse, Purpose};
+use comity_core::{Marking, MemberId, SpiffeId, Timestamp, VersionId};
+use comity_store::records::{StoredRecord, StoredShare};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
@@ -14,10 +14,13 @@ use crate::records::notes::Note;
 use crate::records::shared_by::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
 
+/// INVARIANT: it lacks the text of the purpose, which must go when its grant is erased.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Terms {
-    purpose: Option<String>,
+    /// The one that was shared. The terms keep its marking.
+    version: VersionId,
+    intended_use: Option<IntendedUse>,
     until: Option<Timestamp>,
 }
 
@@ -32,10 +35,13 @@ impl Note for LastTerms {
 impl LastTerms {
     fn with_shares_of(mut self, row: &StoredRecord) -> Self {
         for (party, share) in &row.shares {
-            let purpose = share.onward.as_ref().map(|it| it.purpose.clone());
-            self.0.insert(*party, Terms { purpose, until: share.until });
+            if *share == StoredShare::PLAIN {
+                self.0.remove(party);
+                continue;
+            }
+            let intended_use = purpose_of(share).intended_use;
+            self.0.insert(*party, Terms { version: row.version, intended_use, until: share.until });
         }
-        self.0.retain(|_, terms| terms.purpose.is_some() || terms.until.is_some());
         self
     }
 }
@@ -51,25 +57,67 @@ impl Records {
         self.add_notes(author, vec![(row.id, terms)]).await
     }
 
-    /// The purposes and ends that an action replaces: those in force, and those that an edit has ended.
-    pub(crate) async fn replaced_terms(&self, action: &RecordAction) -> Result<Vec<Attention>, AppError> {
+    /// The terms that an action replaces: those in force, and those that an edit has ended, with the markings of the
+    /// latter.
+    pub(crate) async fn replaced_terms(
+        &self,
+        reader: &SpiffeId,
+        action: &RecordAction,
+    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
         let (records, parties) = shared_by(action);
-        let mut replaced = Vec::new();
         let now = comity_system::now();
+        let counts =
+            |party, until: Option<Timestamp>| parties.contains(&party) && until.is_none_or(|until| until > now);
+        let mut replaced = Vec::new();
+        let mut markings = Vec::new();
         for step in records.chunks(ROWS_PER_PAGE) {
             let keys = Vec::from_iter(step.iter().map(ToString::to_string));
             let mut noted = self.note_of_each::<LastTerms>(&keys).await?;
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
-                let LastTerms(mut last) = noted.remove(&row.id.to_string()).unwrap_or_default().with_shares_of(&row);
-                last.retain(|party, terms| parties.contains(party) && terms.until.is_none_or(|until| until > now));
-                replaced.extend(last.into_iter().map(|(party, Terms { purpose, until })| {
-                    let Purpose { intended_use, text } = purpose.map(|it| Purpose::from_text(&it)).unwrap_or_default();
-                    Attention::ReplacesTerms { record: row.id, party, purpose: text, intended_use, until }
-                }));
+                let mut add = |party, Purpose { intended_use, text }, until| {
+                    replaced.push(Attention::ReplacesTerms {
+                        record: row.id,
+                        party,
+                        purpose: text,
+                        intended_use,
+                        until,
+                    });
+                };
+                for (&party, share) in &row.shares {
+                    if counts(party, share.until) && *share != StoredShare::PLAIN {
+                        add(party, purpose_of(share), share.until);
+                    }
+                }
+                let LastTerms(ended) = noted.remove(&row.id.to_string()).unwrap_or_default();
+                for (party, Terms { version, intended_use, until }) in ended {
+                    if counts(party, until)
+                        && !row.shares.contains_key(&party)
+                        && let Some(marking) = self.marking_if_cleared(reader, &row, version).await?
+                    {
+                        add(party, Purpose { intended_use, text: String::new() }, until);
+                        markings.push(marking);
+                    }
+                }
             }
         }
-        Ok(replaced)
+        Ok((replaced, markings))
     }
+
+    /// INVARIANT: an edit that lowers a marking does not show who got the earlier version.
+    async fn marking_if_cleared(
+        &self,
+        reader: &SpiffeId,
+        row: &StoredRecord,
+        version: VersionId,
+    ) -> Result<Option<Marking>, AppError> {
+        let marked = self.marking_history(row.id).await?.into_iter().find(|marked| marked.version == version);
+        let cleared = marked.filter(|it| self.policies.is_cleared(reader, row.id.originator(), &it.marking, it.since));
+        Ok(cleared.map(|marked| marked.marking))
+    }
+}
+
+fn purpose_of(share: &StoredShare) -> Purpose {
+    share.onward.as_ref().map(|onward| Purpose::from_text(&onward.purpose)).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -282,7 +282,9 @@ impl Attention {
 fn terms(purpose: &str, intended_use: Option<IntendedUse>, until: Option<Timestamp>) -> String {
     let purpose = (!purpose.is_empty()).then(|| purpose.to_owned());
     let parts = [purpose, intended_use.map(|it| it.in_words().to_owned()), until.map(|until| format!("until {until}"))];
-    listed(&Vec::from_iter(parts.into_iter().flatten()))
+    let parts = Vec::from_iter(parts.into_iter().flatten());
+    // After an edit, only the grant has the text of its purpose.
+    if parts.is_empty() { "only for the purpose in its grant".to_owned() } else { listed(&parts) }
 }
 
 fn or_none(parts: &[String]) -> String {

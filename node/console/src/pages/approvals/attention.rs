@@ -139,6 +139,8 @@ texts! { struct Words {
     granted: "This record was released onward", "Ce document a fait l’objet d’une transmission autorisée";
     granted_to: "{}, {}: {}", "{}, {} : {}";
     replaces_terms: "This replaces earlier terms", "Les conditions de communication antérieures sont remplacées";
+    purpose_of_grant: "only for the purpose for which it was released",
+        "uniquement aux fins pour lesquelles il a été communiqué";
     earlier_terms: "{}, until now: {}", "{}, jusqu’ici : {}";
     expiry: "expiry: {}", "expiration : {}";
 } }
@@ -362,6 +364,9 @@ fn of_terms(language: Language, terms: &Attention, record: RecordId) -> String {
             let mut parts = Vec::from_iter((!purpose.is_empty()).then(|| purpose.clone()));
             parts.extend(intended_use.map(|it| language.term("use", it.as_str())));
             parts.extend(until.map(|until| fill(words.expiry, &[&language.end(Some(until.to_jiff()))])));
+            if parts.is_empty() {
+                parts.push(words.purpose_of_grant.to_owned());
+            }
             let party = language.member(party.as_str());
             match terms {
                 Attention::Granted { .. } => fill(words.granted_to, &[party, &record, &parts.join(" – ")]),
