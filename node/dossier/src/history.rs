@@ -90,6 +90,14 @@ impl ListHistory {
         self.steps.iter().filter(|step| step.lacks_text()).filter_map(|step| Some((step.leaf, step.event.entry()?)))
     }
 
+    /// The listings from a leaf on, by their leaves.
+    pub fn listings_since(&self, leaf: u64) -> impl Iterator<Item = (u64, &EntryId)> {
+        self.steps.iter().filter_map(move |step| match &step.event {
+            PublishedEvent::Listed { entry, .. } if step.leaf >= leaf => Some((step.leaf, entry)),
+            _ => None,
+        })
+    }
+
     pub(crate) fn neighbourhood(&self, entry: &EntryId) -> Neighbourhood {
         let own = self.with_merged([entry.clone()].into());
         let mut near = own.clone();

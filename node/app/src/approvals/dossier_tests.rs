@@ -307,21 +307,30 @@ async fn an_authority_that_heard_of_a_partners_evidence_is_told_whenever_it_goes
 }
 
 #[tokio::test]
-async fn an_authority_that_heard_of_a_relisting_is_told_of_its_annulment() {
-    let (node, entry, _) = with_evidence().await;
-    delist(&node, &entry, "criteria_no_longer_met").await;
-    let id = ask(&node, &entry).await.unwrap();
-    approve(&node, &id).await.unwrap();
-    write(&node, operator(), &id, |_| ()).await.unwrap();
-    let last_change =
-        async || node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes.pop().unwrap();
+async fn an_authority_that_heard_of_a_relisting_is_told_of_its_end_whichever_text_is_erased() {
+    for ground in ["mistaken_identity", "death"] {
+        let node = TestNode::with_rules(4).await;
+        let entry = table(&node, node.draft().await.id, None).await;
+        add(&node, &operator(), "official", json!([entry])).await;
+        delist(&node, &entry, "criteria_no_longer_met").await;
+        let id = ask(&node, &entry).await.unwrap();
+        approve(&node, &id).await.unwrap();
+        write(&node, operator(), &id, |_| ()).await.unwrap();
+        let last_change =
+            async || node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes.pop().unwrap();
 
-    let again = table(&node, node.draft().await.id, None).await;
-    let relisting = last_change().await;
-    assert_eq!(relisting.change, DossierChange::ListedAgain { entry: again.clone() });
-    node.tasks.tick(&operator(), Tick::AuthorityTold, [relisting.task].into(), false).await.unwrap();
-    delist(&node, &again, "mistaken_identity").await;
-    let annulment = last_change().await;
-    assert_eq!(annulment.change, DossierChange::Annulled { entry: again });
-    assert!(annulment.told.is_none());
+        let again = table(&node, node.draft().await.id, None).await;
+        let relisting = last_change().await;
+        assert_eq!(relisting.change, DossierChange::ListedAgain { entry: again.clone() });
+        node.tasks.tick(&operator(), Tick::AuthorityTold, [relisting.task].into(), false).await.unwrap();
+        let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
+        adopt(&node, node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap()).await;
+        delist(&node, &again, ground).await;
+        let end = last_change().await;
+        let (DossierChange::Annulled { entry } | DossierChange::Delisted { entry, .. }) = &end.change else {
+            panic!("{end:?}")
+        };
+        assert_eq!(*entry, again);
+        assert!(end.told.is_none());
+    }
 }

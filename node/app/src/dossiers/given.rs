@@ -183,7 +183,8 @@ impl Dossiers {
         // Once a text is erased, only the tick shows that the authority has heard of its entry.
         let told = list.history.without_text().filter(|(leaf, _)| *leaf >= list_size && was_told(&leaf.to_string()));
         named.extend(told.map(|(_, entry)| entry.clone()));
-        let told = list.history.without_text().filter(|(leaf, _)| was_told(&Change::key_of_relisting(*leaf)));
+        let told =
+            list.history.listings_since(list_size).filter(|(leaf, _)| was_told(&Change::key_of_relisting(*leaf)));
         let relisted = told.map(|(_, entry)| entry.clone()).collect();
         Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named, relisted }))
     }
