@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
-use comity_core::list::Motion;
+use comity_core::list::{EntryStatus, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::{FieldProblem, Violations};
 use tokio_util::sync::CancellationToken;
@@ -65,9 +65,19 @@ impl AgreedList {
         if let Some((named, _)) = names.indexed.iter().find(|(named, _)| Some(&named.id) == present.as_ref())
             && named.needs(&self.consensus, &erased).await?
         {
-            let problem = "a merged entry keeps a name, date or number that an amendment has removed. Without these \
-                texts, banks would screen for it again. First add it by one amendment and remove it by another, \
-                then erase the texts before those two";
+            let id = &named.id;
+            let advice = if named.status == EntryStatus::Listed {
+                format!(
+                    "First add it to {id} by one amendment and remove it by another. Then erase only the texts before \
+                     those two (--up-to)"
+                )
+            } else {
+                format!("Once all measures on {id} have ended, erase all its texts (--all)")
+            };
+            let problem = format!(
+                "a merged entry keeps a name, date or number that an amendment has removed. Without these texts, \
+                 banks would screen for it again. {advice}"
+            );
             return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
         Ok(())

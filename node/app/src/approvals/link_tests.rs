@@ -235,7 +235,12 @@ async fn a_name_that_an_amendment_removes_does_not_come_back_from_a_merged_entry
 
     let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
     let asked = node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await;
-    assert!(asked.is_err_and(|refusal| format!("{refusal:?}").contains("screen for it again")));
+    assert!(asked.is_err_and(|refusal| format!("{refusal:?}").contains("screen for it again. First add")));
+
+    let delisting = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&operator(), delisting.as_bytes(), "Why.".into()).await.unwrap()).await;
+    let asked = node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await;
+    assert!(asked.is_err_and(|refusal| format!("{refusal:?}").contains("erase all its texts")));
 }
 
 #[tokio::test]
