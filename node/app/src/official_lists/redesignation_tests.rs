@@ -101,7 +101,7 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
 }
 
 #[tokio::test]
-async fn after_a_merger_the_measure_of_whichever_record_is_removed_is_to_be_ended() {
+async fn after_a_merger_a_measure_follows_its_own_record_off_the_list_and_back() {
     for (programme, stays, goes) in [("SYRIA", 0, 1), ("SYRIA", 1, 0), ("IRAN", 0, 1), ("IRAN", 1, 0)] {
         let mut records = [whole_record(), with_new_id()].map(|record| Designation { delisted_on: None, ..record });
         records[1].subject = read(json!({
@@ -123,6 +123,14 @@ async fn after_a_merger_the_measure_of_whichever_record_is_removed_is_to_be_ende
         let gap = gaps(&node).await.into_iter().find(|gap| table[goes].gap == Some((gap.id, false))).unwrap();
         assert_eq!(gap.remedy, Some(Remedy::CheckMeasures));
         assert!(gap.what.ends_with(table[goes].measure.id.as_str()), "{gap:?}");
+
+        let measure = table[goes].measure.id.clone();
+        let end = node.ballots.ask_end_measure(&operator(), entry, measure, read(json!("2025-06-01"))).await;
+        node.approve(end.unwrap()).await;
+        let unmeasured = async || gaps(&node).await.into_iter().find(|gap| gap.what.ends_with("has ended: attach one"));
+        assert_eq!(unmeasured().await, None);
+        import_of(&node, "FR", &records).await;
+        assert_eq!(unmeasured().await.unwrap().records, [records[goes].record.clone()]);
     }
 }
 

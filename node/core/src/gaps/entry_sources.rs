@@ -14,7 +14,7 @@ use crate::gaps::own_record::{is_under, own_record, removal_of};
 use crate::gaps::remarks::new_at_source;
 use crate::gaps::removed::Removed;
 use crate::gaps::withdrawn::withdrawn_details;
-use crate::list::{Entry, Measure};
+use crate::list::{AttachedMeasure, Entry, Measure};
 use crate::member::MemberId;
 use crate::network::Network;
 use crate::proposal::PublicPart;
@@ -61,6 +61,7 @@ impl EntrySources<'_> {
             gaps.extend(new_at_source(&entry.id, part, self.tabled, histories, whose));
             for basis in self.bases {
                 gaps.extend(moved_programme(entry, part, basis, histories, &self.measures_to_compare(basis)));
+                gaps.extend(self.records_with_ended_measures(basis));
             }
             let own = self.bases.iter().filter(|basis| basis.members.contains(&self.own));
             gaps.extend(own.flat_map(|basis| self.differing_measures(basis)));
@@ -202,6 +203,34 @@ impl EntrySources<'_> {
         let code = codes.find(|code| !measures.iter().any(|measure| is_under(measure, code)))?;
         let what = format!("it is new beside {}, and no measure is under {code}: attach one", other.record());
         Some(Gap { caused: Some(imported), ..self.changed(history.record(), &what) })
+    }
+
+    /// The records that are on their list, as after a return, although the measure on them has ended. That is no
+    /// missing measure, because another stands on another record.
+    fn records_with_ended_measures(&self, basis: &Gap) -> Vec<Gap> {
+        let record_of = |measure: &Measure| Some(own_record(measure, &basis.records, self.histories)?.record());
+        let covered = BTreeSet::from_iter(self.measures_on(basis).into_iter().filter_map(record_of));
+        // A measure in a state's own words may stand on any of them.
+        if covered.is_empty() {
+            return Vec::new();
+        }
+        let mut last_ended = BTreeMap::new();
+        for attached in self.entry.measures.iter().filter(|it| basis.members.contains(&it.member)) {
+            let record = record_of(&attached.measure).filter(|it| basis.records.contains(it) && !covered.contains(it));
+            last_ended.extend(record.map(|record| (record, attached)));
+        }
+        let entry = &self.entry.id;
+        let mut gaps = Vec::new();
+        for (record, AttachedMeasure { member, measure, .. }) in last_ended {
+            let id = GapId::of(GapKind::ChangedAtSource, &[&entry.to_string(), member.as_str(), measure.id.as_str()]);
+            let what = format!("{record} is on its list, and {member}'s measure {} on it has ended", measure.id);
+            gaps.push(Gap {
+                records: vec![record.clone()],
+                members: basis.members.clone(),
+                ..Gap::of_entry(GapKind::ChangedAtSource, id, entry, &basis.subject, format!("{what}: attach one"))
+            });
+        }
+        gaps
     }
 
     /// A list has removed a record whose measure is left over. After a merger, the entry's text need not name it.
