@@ -183,9 +183,11 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             Err(_) => self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?,
         };
         // Record the decision, too: a refused policy changes nothing.
-        scope.touch_all(touched_by_decision(&done, is_approved));
-        // A record of its own is among those already.
-        scope.touch_all(done.named_records().into_iter().filter(|it| it.version.is_none()));
+        let decided_on = touched_by_decision(&done, is_approved);
+        let mut named = done.named_records();
+        // The record of its title may be among those already.
+        named.retain(|it| it.version.is_none() || decided_on.iter().all(|other| other.resource != it.resource));
+        scope.touch_all(decided_on.into_iter().chain(named));
         Ok(Response::new(convert::approval(done, true, now())))
     }
 

@@ -85,3 +85,14 @@ async fn every_covered_call_succeeds_in_one_sequence() {
     let answered = play::play(&sequence).await.unwrap_or_else(|fault| panic!("{fault}"));
     assert_eq!(answered, calls::covered());
 }
+
+#[tokio::test]
+#[ignore = "slow"]
+async fn whoever_decides_a_share_of_several_records_is_logged_for_the_title_in_the_answer() {
+    let marking = Marking { level: Level::LOWEST, is_releasable: true };
+    let draft = || Step::Draft(0, Kind::Evidence, marking, vec![Target::Entry], Actor::Head);
+    let share = Step::Request(Request::Share(vec![0, 1]), Actor::Head, Some((Decision::Approve, Actor::Head)));
+    let steps = vec![draft(), draft(), share];
+    let sequence = Sequence { clearances: [[Level::LOWEST; 2]; 2], policies: [Policy::EVERYTHING; 2], steps };
+    play::play(&sequence).await.unwrap_or_else(|fault| panic!("{fault}"));
+}
