@@ -378,3 +378,17 @@ async fn the_terms_that_an_edit_has_ended_keep_their_marking_and_lose_their_purp
         assert_eq!(low.warnings.markings, []);
     }
 }
+
+#[tokio::test]
+async fn a_share_with_a_suspended_party_is_refused_alike_for_a_hidden_record_and_for_none() {
+    let node = node().await;
+    let hidden = shared(&node, "secret").await;
+    decide_on_germany(&node, "suspend").await;
+    let refusal = async |id| {
+        let asked =
+            node.records.ask_share(&person("operator", "low"), vec![(id, None)], vec![member("DE")], None).await;
+        format!("{:?}", asked.unwrap_err())
+    };
+    assert!(refusal(hidden).await.contains("suspended"));
+    assert_eq!(refusal(hidden).await, refusal(proposal_id(member("FR"), 9)).await);
+}

@@ -9,7 +9,7 @@ use crate::record_model::checks::Fault;
 use crate::record_model::documents::people;
 use crate::record_model::ministries::head;
 use crate::record_model::model::{Action, Approval, Canary, Link, Record, Versions};
-use crate::record_model::plan::{Actor, Kind, MEMBERS, Member, Person, Pick, Request, View};
+use crate::record_model::plan::{Actor, Kind, MEMBERS, Member, Person, Pick, Request, SUSPENDED, View};
 use crate::record_model::play::{Play, Verdict};
 
 impl Play {
@@ -46,6 +46,10 @@ impl Play {
             };
             let may = |person| action.records().into_iter().all(|n| may_know(person, n));
             let (author, is_allowed) = self.person(member, Role::Operator, actor, may);
+            // The node checks the partner of a share before it looks for any record.
+            if matches!(action, Action::Share(_)) && model.is_suspended && member != SUSPENDED {
+                return Some((author, Verdict::Refused, action));
+            }
             // If they know one of several records, the node may find fault with that one first.
             let knows_any = action.records().into_iter().any(|n| may_know(author, n));
             Some((author, Verdict::of(knows_any, is_allowed && model.may_leave(&action.released())), action))
