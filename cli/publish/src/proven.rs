@@ -13,7 +13,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, EntryTexts, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
-use comity_core::retracted::Retracted;
+use comity_core::retracted::MergedEntry;
 use comity_core::subject::{Name, NameKind, Subject};
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
@@ -262,32 +262,19 @@ impl Proven {
     }
 
     /// The subjects of the entries that were merged into one by this size of the log, in the order of the mergers, and
-    /// without what is [`Retracted`].
+    /// without what later amendments have removed.
     pub fn merged_subjects(&self, entry: &PublicEntry, size: u64) -> Vec<(&EntryId, Subject)> {
-        let mut merged = Vec::new();
-        for (leaf, publication) in changes(entry, size) {
-            if let PublishedEvent::Merged { entry: gone, .. } = &publication.event
-                && let Some(gone) = self.list.list.get(gone).filter(|gone| gone.id != entry.id)
-            {
-                let retracted = self.retracted_since(entry, *leaf, size);
-                merged.extend(gone.public_part.iter().map(|part| (&gone.id, retracted.left_of(&part.subject))));
-                for (id, subject) in self.merged_subjects(gone, *leaf) {
-                    merged.push((id, retracted.left_of(&subject)));
-                }
-            }
-        }
-        merged
-    }
-
-    /// What amendments have removed from an entry between a leaf and this size of the log.
-    fn retracted_since(&self, entry: &PublicEntry, leaf: u64, size: u64) -> Retracted {
-        let outdated = text_leaves(entry, leaf).count().saturating_sub(1);
-        let texts = Vec::from_iter(text_leaves(entry, size).skip(outdated).filter_map(|leaf| self.text_at(leaf)));
-        let mut retracted = Retracted::default();
-        if let Some((last, earlier)) = texts.split_last() {
-            earlier.iter().for_each(|text| retracted.add(&text.subject, &last.subject));
-        }
-        retracted
+        let list = &self.list.list;
+        let history = |id: &EntryId| {
+            let history = list.get(id).into_iter().flat_map(|entry| &entry.history);
+            history.map(|(leaf, publication)| (*leaf, publication)).collect()
+        };
+        let subjects = MergedEntry::all_in(&entry.id, size, &history).into_iter().filter_map(|merged| {
+            let gone = list.get(&merged.id)?;
+            let retracted = merged.retracted(|text| Some(self.text_at(text.leaf)?.subject));
+            Some((&gone.id, retracted.left_of(&gone.public_part.as_ref()?.subject)))
+        });
+        subjects.collect()
     }
 
     /// The listed entries for which the files of this edition lack a name or a number of a merged one.

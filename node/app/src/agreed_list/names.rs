@@ -1,13 +1,13 @@
 //! The names of the list's subjects in memory, so that a search reads no texts.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::list::{EntryId, EntryStatus, ListState};
+use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
 use comity_core::proposal::PublicPart;
-use comity_core::retracted::Retracted;
+use comity_core::retracted::MergedEntry;
 use comity_core::same_subject::{Decision, Profile};
 use comity_core::subject::{SourceRecord, Subject};
 use comity_names::NameIndex;
@@ -40,14 +40,8 @@ pub(crate) struct NamedEntry {
     pub(crate) id: EntryId,
     pub(crate) status: EntryStatus,
     pub(crate) text: Hex32,
-    merged: Vec<MergedEntry>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct MergedEntry {
-    text: Hex32,
-    /// From [`ListState::amended_since_merger`].
-    amended: Vec<[Hex32; 2]>,
+    /// By number, each with its last text.
+    merged: Vec<(MergedEntry, Hex32)>,
 }
 
 impl KeptNames {
@@ -72,17 +66,12 @@ impl KeptNames {
 /// INVARIANT: an entry whose text is erased is never found, even if this node has not deleted that yet.
 fn entries(list: &ListState) -> Vec<NamedEntry> {
     let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
-    let mut merged: HashMap<&EntryId, Vec<MergedEntry>> = HashMap::new();
-    for entry in all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. })) {
-        let last = list.after_mergers(&entry.id).unwrap_or(entry);
-        let amended = list.amended_since_merger(entry);
-        merged.entry(&last.id).or_default().push(MergedEntry { text: entry.public_part, amended });
-    }
-    let named = all().map(|entry| NamedEntry {
-        id: entry.id.clone(),
-        status: entry.status.clone(),
-        text: entry.public_part,
-        merged: merged.remove(&entry.id).unwrap_or_default(),
+    // Only their histories need to be read.
+    let merged = all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. }));
+    let survivors: HashSet<&EntryId> = merged.filter_map(|entry| Some(&list.after_mergers(&entry.id)?.id)).collect();
+    let named = all().map(|entry| match survivors.contains(&entry.id) {
+        true => NamedEntry::with_merged(list, entry),
+        false => NamedEntry::alone(entry),
     });
     named.collect()
 }
@@ -104,7 +93,7 @@ impl AgreedNames {
             names.missing.extend(digests.into_iter().filter(|digest| !parts.contains_key(digest)));
             for (entry, mut subject) in step.iter().filter_map(|entry| Some((entry, entry.subject_in(&parts)?))) {
                 names.index.add(&subject);
-                let merged = entry.merged.iter().filter_map(|merged| parts.get(&merged.text));
+                let merged = entry.merged.iter().filter_map(|(_, text)| parts.get(text));
                 subject.source_records.extend(merged.flat_map(|part| part.subject.source_records.clone()));
                 let profile = (entry.status == EntryStatus::Listed).then(|| Profile::of_subject(&entry.id, &subject));
                 let is_delisted = matches!(entry.status, EntryStatus::Delisted { .. });
@@ -157,11 +146,24 @@ impl AgreedNames {
 }
 
 impl NamedEntry {
+    fn alone(entry: &Entry) -> Self {
+        Self { id: entry.id.clone(), status: entry.status.clone(), text: entry.public_part, merged: Vec::new() }
+    }
+
+    pub(crate) fn with_merged(list: &ListState, entry: &Entry) -> Self {
+        let mut named = Self::alone(entry);
+        for merged in list.merged_entries(&entry.id) {
+            named.merged.extend(list.entry(&merged.id).map(|gone| (merged, gone.public_part)));
+        }
+        named.merged.sort_by_key(|(merged, _)| merged.id.clone());
+        named
+    }
+
     fn texts(&self) -> Vec<Hex32> {
         let mut texts = vec![self.text];
-        for merged in &self.merged {
-            texts.push(merged.text);
-            texts.extend(merged.amended.as_flattened());
+        for (merged, text) in &self.merged {
+            texts.push(*text);
+            texts.extend(merged.amended.as_flattened().iter().map(|text| text.digest));
         }
         texts
     }
@@ -179,17 +181,24 @@ impl NamedEntry {
         Ok(self.subject_in(&parts(consensus, &self.texts()).await?))
     }
 
-    fn subject_in(&self, parts: &HashMap<Hex32, PublicPart>) -> Option<Subject> {
-        let mut subject = parts.get(&self.text)?.subject.clone();
-        for MergedEntry { text, amended } in &self.merged {
-            let Some(merged) = parts.get(text) else { continue };
-            let mut retracted = Retracted::default();
-            for (earlier, last) in amended.iter().filter_map(|[earlier, last]| parts.get(earlier).zip(parts.get(last)))
-            {
-                retracted.add(&earlier.subject, &last.subject);
-            }
-            comity_names::add_merged(&mut subject, &retracted.left_of(&merged.subject));
+    /// What each merged entry supplies.
+    pub(crate) async fn supplied(&self, consensus: &Consensus) -> Result<Vec<Subject>, InternalError> {
+        if self.merged.is_empty() {
+            return Ok(Vec::new());
         }
+        Ok(self.supplied_in(&parts(consensus, &self.texts()).await?).collect())
+    }
+
+    pub(super) fn subject_in(&self, parts: &HashMap<Hex32, PublicPart>) -> Option<Subject> {
+        let mut subject = parts.get(&self.text)?.subject.clone();
+        self.supplied_in(parts).for_each(|merged| comity_names::add_merged(&mut subject, &merged));
         Some(subject)
+    }
+
+    fn supplied_in(&self, parts: &HashMap<Hex32, PublicPart>) -> impl Iterator<Item = Subject> {
+        self.merged.iter().filter_map(|(merged, text)| {
+            let retracted = merged.retracted(|text| Some(&parts.get(&text.digest)?.subject));
+            Some(retracted.left_of(&parts.get(text)?.subject))
+        })
     }
 }

@@ -7,11 +7,12 @@ use std::borrow::Borrow;
 
 use crate::canonical::Hex32;
 use crate::edtf::PartialDate;
-use crate::list::entry::{Entry, EntryStatus};
+use crate::list::entry::Entry;
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
+use crate::retracted::MergedEntry;
 use crate::timestamp::Timestamp;
 
 /// The texts of an entry's listing and amendments.
@@ -77,23 +78,12 @@ impl ListState {
         EntryTexts::of(self.entries.get(id).into_iter().flat_map(|entry| self.publications_of(entry)))
     }
 
-    /// What has been amended since an entry was merged: each superseded text of the entries that it went into, from the
-    /// one in force at their merger, with the last text of the same entry. Erased texts are left out.
-    pub fn amended_since_merger(&self, merged: &Entry) -> Vec<[Hex32; 2]> {
-        let mut amended = Vec::new();
-        let mut gone = merged;
-        while let EntryStatus::Merged { into, .. } = &gone.status
-            && let Some(stays) = self.entries.get(into)
-        {
-            // The merger is the first publication that is in both histories.
-            let before = stays.history.iter().take_while(|leaf| !gone.history.contains(leaf)).count();
-            let outdated = EntryTexts::of(self.publications_of(stays).take(before)).superseded();
-            let texts = self.entry_texts(into);
-            let earlier = texts.digests.iter().take(texts.superseded()).skip(texts.erased.max(outdated));
-            amended.extend(earlier.map(|text| [*text, stays.public_part]));
-            gone = stays;
-        }
-        amended
+    /// The entries that were merged into one, in the order of the mergers.
+    pub fn merged_entries(&self, stays: &EntryId) -> Vec<MergedEntry> {
+        MergedEntry::all_in(stays, u64::MAX, &|id| {
+            let entry = self.entries.get(id).into_iter();
+            entry.flat_map(|entry| entry.history.iter().copied().zip(self.publications_of(entry))).collect()
+        })
     }
 
     /// Whether an annulment or a motion has erased an entry's last text. A node may not have deleted it yet.
