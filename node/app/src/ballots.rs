@@ -18,6 +18,9 @@ pub(crate) mod listed_already;
 pub(crate) mod measure_notes;
 mod measures;
 mod mentions;
+mod mergers;
+#[cfg(test)]
+mod mergers_tests;
 mod motions;
 mod named;
 mod order;

@@ -106,3 +106,10 @@ impl Retracted {
         left
     }
 }
+
+/// The names, dates of birth and numbers of a subject, as they are written. [`Retracted`] compares exactly these.
+pub fn screened_details(subject: &Subject) -> BTreeSet<String> {
+    let names = subject.names.iter().map(|name| name.full.clone());
+    let numbers = subject.identifiers.iter().map(|number| number.value.clone());
+    names.chain(subject.birth_dates.iter().map(ToString::to_string)).chain(numbers).collect()
+}

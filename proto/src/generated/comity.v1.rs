@@ -238,6 +238,7 @@ pub struct Caution {
     /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
     /// For the admission of an expelled party: SHARES_RETURN (party).
     /// For an item that delists an entry or ends a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
+    /// For a merger or an amendment: SCREENING_GOES_ON and SCREENING_ENDS (entry, details).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).

@@ -63,7 +63,7 @@ impl AgreedList {
     }
 
     /// `None` if it is erased, or has not arrived.
-    async fn parsed_text(&self, text: Hex32) -> Result<Option<PublicPart>, AppError> {
+    pub(crate) async fn parsed_text(&self, text: Hex32) -> Result<Option<PublicPart>, AppError> {
         Ok(PublicPart::from_json(&self.public_bytes(text).await?).ok())
     }
 }

@@ -56,6 +56,7 @@ impl Ballots {
                 self.ensure_present_base(*proposal, entry).await?;
             }
         }
+        self.ensure_clears_nobody(action).await?;
         let is_other = |motion: &Motion| {
             self.consensus.read(|list| list.ballot_in_the_way(motion).is_some_and(|it| it.id != ballot))
         };

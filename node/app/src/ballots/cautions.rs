@@ -29,6 +29,10 @@ impl Ballots {
             return Ok(Vec::new());
         }
         let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
+        if let Err(error) = self.ensure_clears_nobody(action).await {
+            let AppError::Precondition { reason, problem } = error else { return Err(error) };
+            found.push(Attention::CannotBeDone { reason, message: problem });
+        }
         if let Some(motion) = self.supported_by(action) {
             found.extend(self.cautions_of_motion(&motion).await?);
         }
@@ -91,12 +95,8 @@ impl Ballots {
         {
             found.push(Attention::SharesReturn { party: row.member });
         }
-        if let Motion::Merge { entry, into } = motion
-            && let Some(goes) = self.agreed_list.entry(entry).await?.public_part
-            && let Some(stays) = self.agreed_list.entry(into).await?.public_part
-        {
-            let lost = goes.lost_in(&stays, &*self.agreed_list.network().await?);
-            found.extend((!lost.is_empty()).then(|| Attention::MergerLoses { into: into.clone(), lost }));
+        if let Motion::Merge { entry, into } = motion {
+            found.extend(self.cautions_of_merger(entry, into).await?);
         }
         Ok(found)
     }
@@ -205,8 +205,10 @@ impl Ballots {
             let removed_before = self.agreed_list.removed_from(entry, &present, &network).await?;
             let restored = removed_before.restored_by(part, &present, &network);
             found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
+            let for_merged = self.cautions_for_merged(entry, &present.subject, &part.subject).await?;
             found.extend(part.outdated_translations(&[present]));
             found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
+            found.extend(for_merged);
         }
         Ok(found)
     }

@@ -35,6 +35,7 @@ impl Ballots {
             checked => checked,
         })?;
         self.ensure_way_is_free(&motion)?;
+        self.ensure_merger_clears_nobody(&motion).await?;
         self.agreed_list.ensure_erasure_brings_nothing_back(&motion).await?;
         if let Motion::Suspend { target } | Motion::Expel { target } = &motion
             && *target == self.members.member()

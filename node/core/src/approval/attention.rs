@@ -51,7 +51,7 @@ crate::code::codes! {
         /// `removed` are the first parts of the entry's present text that the new one lacks.
         #[error("the amendment removes from {entry}: {}", .removed.join("; "))]
         Removes = "REMOVES" { entry: EntryId, removed: Vec<String> },
-        #[error("the amendment brings back what an earlier one removed from {entry}: {}", .restored.join("; "))]
+        #[error("it brings back what an earlier amendment removed from {entry}: {}", .restored.join("; "))]
         Restores = "RESTORES" { entry: EntryId, restored: Vec<String> },
         #[error("this member's measure on the entry ended on {ended}, and this one would be in force since before that")]
         EndedBefore = "ENDED_BEFORE" { ended: PartialDate },
@@ -199,6 +199,13 @@ crate::code::codes! {
         OnOwnList = "ON_OWN_LIST",
         #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
         MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String> },
+        #[error("banks go on screening for these, which {entry} has only from a merger: {}", .details.join("; "))]
+        ScreeningGoesOn = "SCREENING_GOES_ON" { entry: EntryId, details: Vec<String> },
+        #[error(
+            "after the merger, the amendment of {entry} also ends screening for these spellings of the merged entry: {}",
+            .details.join("; ")
+        )]
+        ScreeningEnds = "SCREENING_ENDS" { entry: EntryId, details: Vec<String> },
         #[error("{party} gets what is still shared with it, under its old policy: take that back or narrow it first")]
         SharesReturn = "SHARES_RETURN" { party: MemberId },
         /// With `or_earlier`, `since` is the start of the node.

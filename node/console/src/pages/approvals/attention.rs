@@ -104,6 +104,10 @@ texts! { struct Words {
         "La liste officielle de votre État comprend cette personne ou entité";
     merger_loses: "The entry that stays lacks these parts of the other: amend it first if they should stay",
         "L’inscription conservée n’a pas ces éléments de l’autre : modifiez-la d’abord s’ils doivent subsister";
+    screening_goes_on: "Banks go on screening for what only the merged entry has",
+        "Les banques continueront de filtrer sur ce qui figure seulement dans l’inscription fusionnée";
+    screening_ends: "After the merger, the amendment also ends screening for these spellings of the merged entry",
+        "Après la fusion, la modification met aussi fin au filtrage sur ces graphies de l’inscription fusionnée";
     shares_return: "It gets what is still shared with it, under its old policy: take that back or narrow it first",
         "Il recevra ce qui reste partagé avec lui, selon son ancienne politique : reprenez-le ou restreignez-la avant";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
@@ -220,6 +224,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::NotFetched) => words.not_fetched,
         Some(Attention::OnOwnList) => words.on_own_list,
         Some(Attention::MergerLoses { .. }) => words.merger_loses,
+        Some(Attention::ScreeningGoesOn { .. }) => words.screening_goes_on,
+        Some(Attention::ScreeningEnds { .. }) => words.screening_ends,
         Some(Attention::SharesReturn { .. }) => words.shares_return,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
@@ -254,6 +260,8 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         Some(
             Attention::Removes { removed: parts, .. }
             | Attention::Restores { restored: parts, .. }
+            | Attention::ScreeningGoesOn { details: parts, .. }
+            | Attention::ScreeningEnds { details: parts, .. }
             | Attention::MergerLoses { lost: parts, .. },
         ) => parts.join(" – ").into(),
         Some(Attention::EndedBefore { ended }) => language.date(*ended).into(),

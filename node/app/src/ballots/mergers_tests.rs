@@ -1,0 +1,116 @@
+use comity_core::approval::Attention;
+use comity_core::list::EntryId;
+use comity_core::reason::Reason;
+use comity_core::{RecordId, RecordKind};
+use serde_json::{Value, json};
+
+use crate::Decided;
+use crate::action::Asked;
+use crate::approvals::link_tests::{merge, table};
+use crate::ballots::set_requests::ProposalToTable;
+use crate::error::AppError;
+use crate::test_node::{TestNode, approver, operator, proposal};
+
+/// A question mark makes an alias weak.
+async fn draft(node: &TestNode, names: &[&str]) -> RecordId {
+    let mut json: Value = serde_json::from_str(&proposal(names[0])).unwrap();
+    json["subject"]["names"] = names.iter().map(|name| json!({ "full": name, "kind": "alias" })).collect();
+    json["subject"]["names"][0]["kind"] = "primary".into();
+    if let Some(weak) = names.iter().position(|name| name.ends_with('?')) {
+        let full = names[weak].trim_end_matches('?');
+        json["subject"]["names"][weak] = json!({ "full": full, "kind": "alias", "quality": "weak" });
+    }
+    node.records.create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None).await.unwrap().id
+}
+
+async fn listed(node: &TestNode, names: &[&str]) -> EntryId {
+    table(node, draft(node, names).await, None).await
+}
+
+async fn ask_amendment(node: &TestNode, entry: &EntryId, names: &[&str]) -> Result<Asked, AppError> {
+    node.ballots.ask_table(&operator(), draft(node, names).await, None, Some(entry.clone())).await
+}
+
+async fn ask_merger(node: &TestNode, entry: &EntryId, into: &EntryId) -> Result<Asked, AppError> {
+    let motion = json!({ "merge": { "entry": entry, "into": into } }).to_string();
+    node.ballots.ask_motion(&operator(), motion.as_bytes(), "One.".into()).await
+}
+
+async fn cautions(node: &TestNode, asked: &Asked) -> Vec<Attention> {
+    node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
+}
+
+#[tokio::test]
+async fn the_last_of_the_ballots_that_would_clear_a_name_together_is_refused_in_any_order() {
+    for order in [[0, 1, 2], [0, 2, 1], [1, 2, 0]] {
+        let node = TestNode::with_rules(4).await;
+        let stays = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
+        let between = listed(&node, &["Ivo Dorne"]).await;
+        let goes = listed(&node, &["Tarek Olm"]).await;
+        let ask = async |step| match step {
+            0 => ask_amendment(&node, &stays, &["Ivo Dorn"]).await,
+            1 => ask_merger(&node, &between, &stays).await,
+            _ => ask_merger(&node, &goes, &between).await,
+        };
+        let waiting = node.approvals.ask(ask(order[2]).await.unwrap()).await.unwrap().approval.id;
+        node.approve(ask(order[0]).await.unwrap()).await;
+        node.approve(ask(order[1]).await.unwrap()).await;
+
+        assert_eq!(ask(order[2]).await.err().unwrap().reason(), Reason::OtherBallotOpen);
+        let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
+        let Some(Attention::CannotBeDone { message, .. }) = shown.first() else { panic!("{shown:?}") };
+        assert!(message.contains("merged entry: Tarek Olm."), "{message}");
+        let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();
+        assert_eq!(refusal.reason(), Reason::OtherBallotOpen);
+    }
+}
+
+#[tokio::test]
+async fn an_open_merger_keeps_only_an_amendment_out_of_a_batch_that_takes_from_it() {
+    let node = TestNode::with_rules(4).await;
+    let stays = listed(&node, &["Ivo Dorn", "Tarek Olm", "Abu Ivo"]).await;
+    let goes = listed(&node, &["Tarek Olm"]).await;
+    node.approve(ask_merger(&node, &goes, &stays).await.unwrap()).await;
+    for (kept, left_out) in [("Abu Ivo", 1), ("Tarek Olm", 0)] {
+        let id = draft(&node, &["Ivo Dorn", kept]).await;
+        let proposals = vec![ProposalToTable { id, expected: None, amends: Some(stays.clone()) }];
+        assert_eq!(node.ballots.ask_table_all(&operator(), proposals).await.unwrap().left_out.len(), left_out);
+    }
+}
+
+#[tokio::test]
+async fn an_amendment_says_what_banks_will_find_of_a_merged_entry() {
+    let node = TestNode::with_rules(4).await;
+    let entry = listed(&node, &["Ivo Dorn", "Tarek Olm", "Nadim Quar"]).await;
+    merge(&node, &listed(&node, &["Tarek Olm", "QUAR, Nadim", "Ivo Dorn"]).await, &entry).await;
+    let found = cautions(&node, &ask_amendment(&node, &entry, &["Ivo Dorn"]).await.unwrap()).await;
+    let ends = Attention::ScreeningEnds { entry: entry.clone(), details: vec!["Tarek Olm".into()] };
+    let goes_on = Attention::ScreeningGoesOn { entry: entry.clone(), details: vec!["QUAR, Nadim".into()] };
+    assert_eq!(found[1..], [ends, goes_on]);
+
+    table(&node, draft(&node, &["Ivo Dorn"]).await, Some(entry.clone())).await;
+    let screened = node.agreed_list.names().await.unwrap().with_merged(node.agreed_list.consensus()).await.unwrap();
+    let names = Vec::from_iter(screened[&entry].names.iter().map(|name| name.full.as_str()));
+    assert_eq!(names, ["Ivo Dorn", "QUAR, Nadim", "Ivo Dorn"]);
+}
+
+#[tokio::test]
+async fn a_merger_says_that_it_brings_a_removed_name_back() {
+    let node = TestNode::with_rules(4).await;
+    let entry = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
+    let goes = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
+    table(&node, draft(&node, &["Ivo Dorn"]).await, Some(entry.clone())).await;
+    let found = cautions(&node, &ask_merger(&node, &goes, &entry).await.unwrap()).await;
+    let Attention::Restores { restored, .. } = &found[1] else { panic!("{found:?}") };
+    assert!(restored.concat().contains("Tarek Olm"), "{restored:?}");
+    assert_eq!(found[2], Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] });
+}
+
+#[tokio::test]
+async fn a_name_that_is_made_weak_goes_on_hitting_from_a_merged_entry() {
+    let node = TestNode::with_rules(4).await;
+    let entry = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
+    merge(&node, &listed(&node, &["Tarek Olm"]).await, &entry).await;
+    let found = cautions(&node, &ask_amendment(&node, &entry, &["Ivo Dorn", "Tarek Olm?"]).await.unwrap()).await;
+    assert_eq!(found.last(), Some(&Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] }));
+}
