@@ -83,7 +83,7 @@ pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: 
 fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
     match obstacle {
         Obstacle::NotOriginator { .. } => Some(format!("comity release request {record} --to PARTY --purpose TEXT")),
-        Obstacle::NotShared { party } | Obstacle::ShareExpired { party, .. } => {
+        Obstacle::NotShared { party } | Obstacle::UnseenCondition { party } | Obstacle::ShareExpired { party, .. } => {
             // Other records are sent by the command that makes them.
             matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence)
                 .then(|| format!("comity {} share {record} --with {party}", record.kind()))
@@ -99,6 +99,7 @@ fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
         | Obstacle::NotReleasable { .. }
         | Obstacle::Withdrawn { .. }
         | Obstacle::Annulled { .. }
+        | Obstacle::ShareFrozen { .. }
         | Obstacle::PolicyError { .. }
         | Obstacle::Forbidden { .. }
         | Obstacle::NotPermitted { .. }

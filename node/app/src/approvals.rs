@@ -184,9 +184,6 @@ impl Approvals {
             (ApprovalState::Pending, Action::Policy(PolicyAction::People { document, .. })) => {
                 self.policies.ensure_not_own_rights(approver, document)?;
             }
-            (ApprovalState::Pending, Action::Policy(action)) => {
-                self.ensure_no_hidden_condition(approver, action).await?
-            }
             (ApprovalState::Pending, Action::Pins(action)) => pins::ensure_may_approve(action, approver, key)?,
             _ => {}
         }
@@ -286,6 +283,7 @@ impl Approvals {
         author: &SpiffeId,
     ) -> Result<Outcome, AppError> {
         self.records.note_shared_again(author, action).await?;
+        self.records.lift_caps(author, action).await?;
         match action {
             RecordAction::Share { records, parties, until } => self.records.share(records, parties, *until).await,
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
@@ -325,6 +323,7 @@ impl Approvals {
                 Ok(outcome)
             }
             Action::Policy(action) => {
+                self.records.cap_hidden_evidence(approver, action).await?;
                 let applied = self.policies.carry_out(action, author, approver).await?;
                 self.confirm_applied(action).await.map(|()| applied)
             }

@@ -2,12 +2,14 @@
 
 pub(crate) mod annulled;
 pub(crate) mod blocked;
+mod ceilings;
 mod clearances;
 pub(crate) mod files;
 mod groups;
 pub(crate) mod releases;
 mod shared;
 pub(crate) mod trials;
+pub(crate) mod unseen_conditions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

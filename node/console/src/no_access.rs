@@ -21,6 +21,8 @@ texts! { struct Words {
     annulled: "the entry was annulled", "l’inscription a été annulée";
     refused: "its node has refused the marking as above its accreditation; sharing again resends it",
         "son nœud a refusé le marquage, jugé supérieur à son homologation ; un nouveau partage le renvoie";
+    unseen_condition: "whoever approved the policy could not read the provider’s condition, so it must be shared again",
+        "la politique a été approuvée sans accès à la condition du fournisseur, et un nouveau partage est nécessaire";
     not_sent: "It was not sent {}: {}.", "Il n’a pas été transmis {} : {}.";
 } }
 
@@ -39,6 +41,7 @@ impl Language {
             NoAccess::HeldBack => words.held_back,
             NoAccess::Annulled => words.annulled,
             NoAccess::Refused => words.refused,
+            NoAccess::UnseenCondition => words.unseen_condition,
         }
     }
 
@@ -52,7 +55,7 @@ impl Language {
 pub(crate) const fn tone(cause: NoAccess) -> Tone {
     match cause {
         NoAccess::Withdrawn | NoAccess::Expired | NoAccess::Annulled => Tone::Neutral,
-        NoAccess::HeldBack => Tone::Waiting,
+        NoAccess::HeldBack | NoAccess::UnseenCondition => Tone::Waiting,
         NoAccess::Policy
         | NoAccess::Suspended
         | NoAccess::Expelled

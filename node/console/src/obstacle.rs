@@ -19,6 +19,10 @@ texts! { struct Words {
     withdrawn: "It was withdrawn or recalled.", "Il a été retiré ou rappelé.";
     annulled: "It concerns an annulled entry, and was shared before the annulment.",
         "Il concerne une inscription annulée, et son partage est antérieur à l’annulation.";
+    unseen_condition: "Whoever approved a wider policy could not read the provider’s condition. Share it again.",
+        "Une politique plus large a été approuvée sans accès à la condition du fournisseur. Partagez-le de nouveau.";
+    frozen: "This partner gets no more than it has, until it is shared again.",
+        "Ce partenaire n’en recevra pas davantage sans un nouveau partage.";
     no_policy: "Your ministry has no sharing policy for this partner. Ask your policy officer to set one.", "Votre ministère n’a pas de politique de partage pour ce partenaire. Demandez à votre responsable des politiques de partage d’en définir une.";
     policy_error: "Your ministry’s sharing policy for this partner contains an error. Ask your policy officer to correct it.", "La politique de partage de votre ministère pour ce partenaire contient une erreur. Demandez à votre responsable des politiques de partage de la corriger.";
     not_permitted: "Your ministry’s sharing policy for this partner does not allow it. Ask your policy officer to review the policy.", "La politique de partage de votre ministère pour ce partenaire ne le permet pas. Demandez à votre responsable des politiques de partage de la réexaminer.";
@@ -44,6 +48,8 @@ impl Language {
             Obstacle::DocumentVersion { .. } => words.old_node.to_owned(),
             Obstacle::Withdrawn { .. } => words.withdrawn.to_owned(),
             Obstacle::Annulled { .. } => words.annulled.to_owned(),
+            Obstacle::UnseenCondition { .. } => words.unseen_condition.to_owned(),
+            Obstacle::ShareFrozen { .. } => words.frozen.to_owned(),
             Obstacle::NoPolicy { .. } => words.no_policy.to_owned(),
             Obstacle::PolicyError { .. } | Obstacle::Undecided => words.policy_error.to_owned(),
             Obstacle::Forbidden { .. } | Obstacle::NotPermitted { .. } => words.not_permitted.to_owned(),

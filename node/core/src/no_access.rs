@@ -22,6 +22,8 @@ crate::words! {
         Annulled = "annulled",
         /// The party's node has refused to store it, because its own equivalences rate it above its ceiling.
         Refused = "refused",
+        /// A policy allows it, but that policy's approver could not read the provider's condition.
+        UnseenCondition = "unseen_condition",
     }
 }
 
@@ -53,6 +55,7 @@ impl NoAccess {
             Self::HeldBack => "its node needs an upgrade",
             Self::Annulled => "the record was shared before its entry was annulled",
             Self::Refused => "its node has refused the marking as above its ceiling. Sharing again resends it",
+            Self::UnseenCondition => "the policy's approver could not read the provider's condition. Share it again",
         }
     }
 }

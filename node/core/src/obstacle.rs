@@ -36,6 +36,14 @@ crate::code::codes! {
         Withdrawn = "WITHDRAWN" { record: RecordId },
         #[error("{record} is about an annulled entry: earlier shares give nobody more than they have")]
         Annulled = "ANNULLED" { record: RecordId },
+        #[error(
+            "the approver of a wider policy could not read the provider's condition: {party} gets no more than before \
+             until it is shared again"
+        )]
+        UnseenCondition = "UNSEEN_CONDITION" { party: MemberId },
+        /// It names no cause, because a link to an annulled proposal may be hidden.
+        #[error("its share gives {party} no more than it has, until it is shared again")]
+        ShareFrozen = "SHARE_FROZEN" { party: MemberId },
         #[error("there is no policy for {party}: write one and put it into force")]
         NoPolicy = "NO_POLICY" { party: MemberId },
         #[error("`{policy}` cannot be evaluated, which denies {}: correct it", join(actions, "and"))]

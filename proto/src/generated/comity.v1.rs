@@ -1182,7 +1182,8 @@ pub struct Share {
     #[prost(bool, tag = "7")]
     pub annulled: bool,
     /// Why the party gets nothing now: policy, suspended, expelled, above_ceiling, not_releasable, expired, withdrawn,
-    /// held_back, annulled, or refused (by its node). Empty if it gets something. It may still be among the holders.
+    /// held_back, annulled, unseen_condition, or refused (by its node). Empty if it gets something. It may still be among
+    /// the holders.
     #[prost(string, tag = "8")]
     pub cause: ::prost::alloc::string::String,
 }

@@ -1,12 +1,10 @@
 //! Ensures that an approver has seen the providers' conditions, and the terms that an action replaces or ends.
 
-use comity_core::action::PolicyAction;
+use comity_core::RecordId;
 use comity_core::approval::{Attention, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::reason::Reason;
-use comity_core::{RecordId, SpiffeId};
 
-use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
 use crate::error::AppError;
 
@@ -41,22 +39,6 @@ impl ApprovalView {
             terms if terms.is_empty() => details.etag(),
             terms => Hex32(comity_core::sha256(&canonical::to_vec(&(details.etag(), terms)))).to_string(),
         }
-    }
-}
-
-impl Approvals {
-    /// The refusal tells the approver that some hidden evidence exists. That is less harm than its release.
-    pub(super) async fn ensure_no_hidden_condition(
-        &self,
-        approver: &SpiffeId,
-        action: &PolicyAction,
-    ) -> Result<(), AppError> {
-        if !self.records.passes_hidden_condition(approver, action).await? {
-            return Ok(());
-        }
-        let problem = "this policy releases evidence with a condition that you are not cleared for; nothing was \
-                       approved: a colleague with a higher clearance must decide";
-        Err(AppError::Precondition { reason: Reason::ConditionsUnseen, problem: problem.to_owned() })
     }
 }
 

@@ -9,14 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
-use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, canonical};
-use comity_policy::Level;
 use comity_store::outbox::Candidate;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
+use crate::policies::ceilings::Limits;
 
 /// The note that two people have shared a record with a party after this entry was annulled.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -33,34 +32,9 @@ impl SharedAgain {
     }
 }
 
-/// The most that one partner may have of those records whose shares an annulment has frozen.
-#[derive(Debug, Default)]
-pub(crate) struct Ceilings(BTreeMap<RecordId, Option<View>>);
-
-impl Ceilings {
-    pub(crate) fn limit(&self, record: RecordId, level: Level) -> Level {
-        match self.0.get(&record).copied().filter(|ceiling| *ceiling < level.action) {
-            None => level,
-            Some(None) => Level { action: None, because: vec!["annulled".into()], until: None },
-            Some(action) => Level { action, ..level },
-        }
-    }
-
-    pub(crate) fn is_frozen(&self, record: RecordId) -> bool {
-        self.0.contains_key(&record)
-    }
-
-    /// Whether the partner gets nothing, whatever the policy says.
-    pub(crate) fn denies(&self, record: RecordId) -> bool {
-        self.0.get(&record) == Some(&None)
-    }
-}
-
 impl Policies {
-    pub(crate) async fn ceilings(&self, party: MemberId, candidates: &[Candidate]) -> Result<Ceilings, AppError> {
-        if candidates.is_empty() {
-            return Ok(Ceilings::default());
-        }
+    /// The most that a partner may have of those records whose shares an annulment has frozen.
+    pub(super) async fn frozen(&self, party: MemberId, candidates: &[Candidate]) -> Result<Limits, AppError> {
         let origins = self.consensus.read(annulled_origins);
         let mut frozen = Vec::new();
         for candidate in candidates {
@@ -74,7 +48,7 @@ impl Policies {
             }
         }
         if frozen.is_empty() {
-            return Ok(Ceilings::default());
+            return Ok(Limits::new());
         }
         let ids: BTreeSet<RecordId> = frozen.iter().map(|candidate| candidate.record).collect();
         let released = self.store.outbox().exactly_released(party, &ids).await.map_err(InternalError::Store)?;
@@ -82,7 +56,7 @@ impl Policies {
             let has = released.get(&candidate.record).filter(|(version, _)| *version == candidate.version);
             (candidate.record, has.map(|(_, level)| *level))
         });
-        Ok(Ceilings(ceilings.collect()))
+        Ok(ceilings.collect())
     }
 
     /// Whether everybody who sees a record can tell that its entry was annulled. A link to a proposal may be hidden.

@@ -26,7 +26,7 @@ impl Policies {
         Ok(candidates.iter().map(|it| ceilings.limit(it.record, self.level(party, it, now))).collect())
     }
 
-    /// The same for one record, without the limit of an annulment.
+    /// The same for one record, without the ceiling of its share.
     pub(super) fn level(&self, party: &Party, candidate: &Candidate, at: Timestamp) -> Level {
         if candidate.taken_back {
             return Level { action: None, because: vec![comity_core::access::TAKEN_BACK.into()], until: None };
@@ -91,10 +91,15 @@ impl Policies {
                 self.seen_by(&party, &candidates, &Share { until, granted }, now).into_iter().zip(&candidates)
             {
                 match sees {
-                    Ok(_) | Err(NoAccess::Policy | NoAccess::HeldBack) if ceilings.denies(header.id) => {
+                    Ok(_) | Err(NoAccess::Policy | NoAccess::HeldBack)
+                        if ceilings.annulment_denies(header.id, View::Discover) =>
+                    {
                         let why =
                             if self.is_plainly_annulled(candidate) { NoAccess::Annulled } else { NoAccess::Policy };
                         blind.insert((header.id, member), why)
+                    }
+                    Ok(_) if ceilings.condition_denies(header.id, View::Discover) => {
+                        blind.insert((header.id, member), NoAccess::UnseenCondition)
                     }
                     Ok(_) if refused.contains(&header.id) => blind.insert((header.id, member), NoAccess::Refused),
                     Ok(_) => blind.remove(&(header.id, member)),

@@ -12,7 +12,7 @@ use comity_store::outbox::Candidate;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::annulled::Ceilings;
+use crate::policies::ceilings::Ceilings;
 use crate::policies::releases::share_of;
 
 /// How many records are decided in one step.
@@ -95,13 +95,32 @@ impl Policies {
             self.in_force.load().explain(self.members.member(), &party, &header, share.as_ref(), comity_system::now());
         if candidate.taken_back {
             explained.missing.insert(0, Obstacle::Withdrawn { record });
-        } else if self.ceilings(party.member, std::slice::from_ref(&candidate)).await?.denies(record) {
-            let void = Obstacle::NotShared { party: party.member };
-            explained
-                .missing
-                .insert(0, if self.is_plainly_annulled(&candidate) { Obstacle::Annulled { record } } else { void });
+        } else {
+            self.explain_ceilings(&candidate, &mut explained).await?;
         }
         Ok(explained)
+    }
+
+    async fn explain_ceilings(&self, candidate: &Candidate, explained: &mut Explanation) -> Result<(), AppError> {
+        let Explanation { party, record, .. } = *explained;
+        let ceilings = self.ceilings(party, std::slice::from_ref(candidate)).await?;
+        if ceilings.condition_denies(record, View::ReadSources) {
+            explained.missing.insert(0, Obstacle::UnseenCondition { party });
+        }
+        if self.is_plainly_annulled(candidate) && ceilings.annulment_denies(record, View::ReadSources) {
+            explained.missing.insert(0, Obstacle::Annulled { record });
+        } else if ceilings.annulment_denies(record, View::Discover) {
+            explained.missing.insert(0, Obstacle::NotShared { party });
+        } else if ceilings.annulment_denies(record, View::ReadSources) {
+            explained.missing.insert(0, Obstacle::ShareFrozen { party });
+        }
+        for state in explained.actions.iter_mut().filter(|state| state.decision.allow) {
+            if ceilings.annulment_denies(record, state.action) || ceilings.condition_denies(record, state.action) {
+                state.decision.allow = false;
+                state.decision.because = vec!["share-again".to_owned()];
+            }
+        }
+        Ok(())
     }
 
     /// Says what a policy would change, over the whole store, without applying it.
@@ -160,13 +179,14 @@ impl Policies {
         Ok((reached.collect(), simulation.unnamed))
     }
 
-    /// Those of these records of which a partner would see more under a policy, whoever may know of them.
+    /// Those of these records of which a partner would see more under a policy, whoever may know of them. Each comes
+    /// with what it may have now.
     pub(crate) async fn widened_among(
         &self,
         party: MemberId,
         text: &str,
         records: &[RecordId],
-    ) -> Result<Vec<RecordId>, AppError> {
+    ) -> Result<Vec<(RecordId, Option<View>)>, AppError> {
         // An error is reported when the policy is approved.
         let Ok(Ok(policies)) = self.policies_with(Some((party, text))) else { return Ok(Vec::new()) };
         let Some(party) = self.once_readmitted(party) else { return Ok(Vec::new()) };
@@ -179,7 +199,8 @@ impl Policies {
             for candidate in &candidates {
                 self.simulate(&party, (&policies, &ceilings), candidate, now, &mut simulation);
             }
-            widened.extend(simulation.changes.iter().filter(|it| it.after > it.before).map(|it| it.record));
+            widened
+                .extend(simulation.changes.iter().filter(|it| it.after > it.before).map(|it| (it.record, it.before)));
         }
         Ok(widened)
     }

@@ -7,7 +7,8 @@ use comity_core::conditions::ConditionChange;
 use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::holder::HolderState::{self, Acknowledged, Retracting, Sent};
 use comity_core::no_access::NoAccess;
-use comity_core::reason::Reason;
+use comity_core::obstacle::Obstacle;
+use comity_core::release::Action as View;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::view::{Change, PageItem, Terms};
@@ -293,23 +294,33 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
 }
 
 #[tokio::test]
-async fn nobody_approves_a_policy_past_the_condition_of_evidence_that_is_hidden_from_them() {
+async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shared_again() {
     let node = node().await;
+    let party = member("DE");
     let marking = json!({"tier": "secret", "releasable_to": ["DE", "CA"]});
     let tape = json!({"title": "A tape", "marking": marking, "material": "audio"}).to_string();
     let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
     share(&node, tape).await;
     node.records.change_conditions(&operator(), tape, ConditionChange::Add("Not to DE.".into())).await.unwrap();
-    let wider = ask_policy(&node, "DE", &["discover", "read", "read_sources"]).await;
-    let id = node.approvals.ask(wider).await.unwrap().approval.id;
+    let mut germany = Partner::of(&node, "DE");
+    let mut released = async || {
+        germany.fetch().await;
+        node.store.outbox().exactly_released(party, &[tape].into()).await.unwrap()[&tape].1
+    };
     let low = person("approver", "low");
-    assert_eq!(node.approvals.approval(&low, &id).await.unwrap().with_conditions().count(), 0);
-    let refusal = node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap_err();
-    assert_eq!(refusal.reason(), Reason::ConditionsUnseen);
-    assert!(!refusal.to_string().contains(&tape.to_string()));
+    let all = ["discover", "read", "read_sources"];
+    for (actions, expected) in [(&all[..], View::Read), (&all[..1], View::Discover), (&all[..], View::Discover)] {
+        let id = node.approvals.ask(ask_policy(&node, "DE", actions).await).await.unwrap().approval.id;
+        assert_eq!(node.approvals.approval(&low, &id).await.unwrap().with_conditions().count(), 0);
+        node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
+        assert_eq!(released().await, expected);
+    }
+    let explained = node.policies.explain_release(&policy_officer(), tape, party).await.unwrap();
+    assert_eq!(explained.missing, [Obstacle::UnseenCondition { party }]);
+    assert_eq!(Vec::from_iter(explained.actions.iter().map(|state| state.decision.allow)), [true, false, false]);
 
-    node.records.change_conditions(&operator(), tape, ConditionChange::Remove(1, "Agreed.".into())).await.unwrap();
-    node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
+    share(&node, tape).await;
+    assert_eq!(released().await, View::ReadSources);
 }
 
 #[tokio::test]
@@ -321,7 +332,7 @@ async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_re
         let wider = policy("DE", &["discover", "read", "read_sources"]);
         let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await;
         assert_eq!(simulation.unwrap().unwrap().gained, 1);
-        assert_eq!(node.policies.widened_among(member("DE"), &wider, &[id]).await.unwrap(), [id]);
+        assert_eq!(node.policies.widened_among(member("DE"), &wider, &[id]).await.unwrap(), [(id, Some(View::Read))]);
         node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
     }
 }
@@ -330,7 +341,7 @@ async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_re
 async fn taking_all_back_names_the_lost_records_that_stay() {
     let node = node().await;
     let party = member("DE");
-    let access = PartyAccess { level: comity_core::release::Action::Read, shown: None, until: None };
+    let access = PartyAccess { level: View::Read, shown: None, until: None };
     let version = comity_core::VersionId::new([9; 16]);
     let lost = HeldRecord { record: proposal_id(member("FR"), 9), number: 1, version, access };
     node.store.outbox().note_held(party, vec![lost], HeldDecisions::default(), comity_system::now()).await.unwrap();

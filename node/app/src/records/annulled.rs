@@ -8,6 +8,7 @@ use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::reason::Reason;
+use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
@@ -56,11 +57,13 @@ impl Records {
         Ok(())
     }
 
-    /// A handover makes a new version, which a frozen share would take from its party instead of sending it.
+    /// A handover makes a new version, which a frozen share would take from its party instead of sending it. A
+    /// capped one would not give what the approver is shown.
     pub(super) async fn ensure_no_frozen_share(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
         for &party in parties {
             let candidates = self.store.outbox().candidates(party, &[record]).await.map_err(InternalError::Store)?;
-            if self.policies.ceilings(party, &candidates).await?.is_frozen(record) {
+            let ceilings = self.policies.ceilings(party, &candidates).await?;
+            if ceilings.is_frozen(record) || ceilings.condition_denies(record, View::ReadSources) {
                 let problem = format!("{party} gets no new version of {record} by its share: share it again first");
                 return Err(AppError::Precondition { reason: Reason::RecordState, problem });
             }

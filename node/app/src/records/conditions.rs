@@ -1,23 +1,33 @@
 //! Stores the conditions of the providers of evidence, and shows them wherever it would be released.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use comity_core::action::{PolicyAction, RecordAction};
 use comity_core::approval::Attention;
 use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
-use comity_core::{Cause, Marking, RecordId, RecordKind, SpiffeId, Violations, canonical};
+use comity_core::release::Action as View;
+use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations, canonical};
 use comity_store::judgements::Judgement;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::policies::unseen_conditions::ShareCap;
 use crate::records::Records;
 use crate::records::notes::Note;
+use crate::records::shared_by::shared_by;
 
 /// Its key is the id of the evidence.
 impl Note for Conditions {
     const KIND: &'static str = "conditions";
 }
+
+impl Note for ShareCap {
+    const KIND: &'static str = Self::NOTE_KIND;
+}
+
+/// For each record, the parties that a policy would give more of it, with what they may have now.
+type Widened = BTreeMap<RecordId, Vec<(MemberId, Option<View>)>>;
 
 impl Records {
     /// Adds or removes a condition. The record keeps its version, so no partner notices it.
@@ -83,7 +93,7 @@ impl Records {
         action: &PolicyAction,
     ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
         let mut known = Vec::new();
-        for record in self.widened_with_conditions(action).await? {
+        for record in self.widened_with_conditions(action).await?.into_keys() {
             if self.may_know_existing(reader, record).await? {
                 known.push(record);
             }
@@ -91,33 +101,44 @@ impl Records {
         self.conditions_of_all(reader, known).await
     }
 
-    /// Whether a policy gives more of evidence that has a condition in force, and is hidden from a person.
-    pub(crate) async fn passes_hidden_condition(
-        &self,
-        person: &SpiffeId,
-        action: &PolicyAction,
-    ) -> Result<bool, AppError> {
-        for record in self.widened_with_conditions(action).await? {
+    /// Keeps a policy from the evidence that has a condition in force, and is hidden from its approver. This comes
+    /// before the policy is applied.
+    pub(crate) async fn cap_hidden_evidence(&self, approver: &SpiffeId, action: &PolicyAction) -> Result<(), AppError> {
+        for (record, levels) in self.widened_with_conditions(action).await? {
             let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
             let is_bound = conditions.iter().any(|it| matches!(it, Attention::Condition { .. }));
-            if is_bound && !self.may_know_existing(person, record).await? {
-                return Ok(true);
+            if is_bound && !self.may_know_existing(approver, record).await? {
+                let caps = levels.into_iter().map(|(party, level)| (ShareCap::key(record, party), ShareCap::At(level)));
+                self.add_notes(approver, caps.collect()).await?;
             }
         }
-        Ok(false)
+        Ok(())
     }
 
-    async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<BTreeSet<RecordId>, AppError> {
+    /// The approver of a share has read the conditions. This comes before the share is queued.
+    pub(crate) async fn lift_caps(&self, author: &SpiffeId, action: &RecordAction) -> Result<(), AppError> {
+        let (records, parties) = shared_by(action);
+        for party in parties {
+            let capped = self.policies.capped(party, &records).await?.into_keys();
+            let lifted = capped.map(|record| (ShareCap::key(record, party), ShareCap::Lifted));
+            self.add_notes(author, lifted.collect()).await?;
+        }
+        Ok(())
+    }
+
+    async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<Widened, AppError> {
         let (text, parties) = match action {
             PolicyAction::Policy { party, text, .. } => (text, vec![*party]),
             PolicyAction::Policies(shared) => (&shared.text, shared.replaces.keys().copied().collect()),
-            PolicyAction::People { .. } => return Ok(BTreeSet::new()),
+            PolicyAction::People { .. } => return Ok(Widened::new()),
         };
         let notes = self.store.judgements().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
         let with_conditions = Vec::from_iter(notes.iter().filter_map(|note| note.matter.parse().ok()));
-        let mut widened = BTreeSet::new();
+        let mut widened = Widened::new();
         for party in parties.into_iter().filter(|_| !with_conditions.is_empty()) {
-            widened.extend(self.policies.widened_among(party, text, &with_conditions).await?);
+            for (record, level) in self.policies.widened_among(party, text, &with_conditions).await? {
+                widened.entry(record).or_default().push((party, level));
+            }
         }
         Ok(widened)
     }
