@@ -11,6 +11,7 @@ mod network;
 pub(crate) mod publications;
 mod reading;
 mod recipients_roster;
+mod relistings;
 mod removed;
 mod timekeeping;
 pub(crate) mod watch;

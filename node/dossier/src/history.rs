@@ -15,6 +15,7 @@ use comity_core::{MemberId, Timestamp};
 pub struct ListHistory {
     pub(crate) first_contacts: BTreeMap<MemberId, Contact>,
     pub(crate) steps: Vec<Step>,
+    by_entry: BTreeMap<EntryId, Vec<Arc<EntryText>>>,
 }
 
 #[derive(Debug, Clone)]
@@ -60,7 +61,7 @@ impl ListHistory {
     pub fn new(genesis: &Genesis) -> Self {
         let founders = genesis.document().members.iter();
         let first_contacts = founders.filter_map(|row| Some((row.member, row.contact.clone()?))).collect();
-        Self { first_contacts, steps: Vec::new() }
+        Self { first_contacts, steps: Vec::new(), by_entry: BTreeMap::new() }
     }
 
     /// Adds the next publication, with the text of its ballot unless that is erased.
@@ -77,6 +78,9 @@ impl ListHistory {
             let numbers = part.subject.links.iter().filter_map(Link::number).collect();
             Arc::new(EntryText { linked: LinkedText::of(&part.subject), numbers, part })
         });
+        if let Some((entry, text)) = event.entry().zip(text.clone()) {
+            self.by_entry.entry(entry.clone()).or_default().push(text);
+        }
         self.steps.push(Step { leaf, time: list_time, event, member, text, reasons });
     }
 
@@ -96,6 +100,12 @@ impl ListHistory {
             PublishedEvent::Listed { entry, .. } if step.leaf >= leaf => Some((step.leaf, entry)),
             _ => None,
         })
+    }
+
+    /// The leaf at which an entry left the list.
+    pub fn delisting_of(&self, id: &EntryId) -> Option<u64> {
+        let delists = |step: &&Step| matches!(&step.event, PublishedEvent::Delisted { entry, .. } if entry == id);
+        self.steps.iter().find(delists).map(|step| step.leaf)
     }
 
     pub(crate) fn neighbourhood(&self, entry: &EntryId) -> Neighbourhood {
@@ -120,6 +130,11 @@ impl ListHistory {
             }
         }
         Neighbourhood { near: self.with_merged(near), linking }
+    }
+
+    /// Those that are known, the oldest first.
+    pub(crate) fn texts_of(&self, entry: &EntryId) -> &[Arc<EntryText>] {
+        self.by_entry.get(entry).map_or(&[], Vec::as_slice)
     }
 
     fn texts(&self) -> impl Iterator<Item = (&EntryId, &EntryText)> {

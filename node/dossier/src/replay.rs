@@ -14,6 +14,7 @@ use crate::history::{EntryText, ListHistory, Neighbourhood, Step};
 pub(crate) struct Replay<'a> {
     /// The dossier's entry, or the one into which that was merged.
     pub(crate) entry: &'a EntryId,
+    history: &'a ListHistory,
     sender: MemberId,
     contact: Option<&'a Contact>,
     neighbourhood: Neighbourhood,
@@ -26,7 +27,9 @@ struct EntryState<'a> {
     end: Option<Standing>,
     /// The last one that is known.
     text: Option<&'a EntryText>,
-    /// How many it has had.
+    /// The last ones of the entries that were merged into it.
+    merged_texts: Vec<&'a EntryText>,
+    /// How many texts it has had.
     texts: u32,
     reasons: Option<&'a str>,
     measures: Vec<AttachedMeasure>,
@@ -36,7 +39,7 @@ impl<'a> Replay<'a> {
     /// Before the first publication.
     pub(crate) fn new(history: &'a ListHistory, entry: &'a EntryId, sender: MemberId) -> Self {
         let contact = history.first_contacts.get(&sender);
-        Self { entry, sender, contact, neighbourhood: history.neighbourhood(entry), entries: BTreeMap::new() }
+        Self { entry, history, sender, contact, neighbourhood: history.neighbourhood(entry), entries: BTreeMap::new() }
     }
 
     pub(crate) fn apply(&mut self, step: &'a Step) {
@@ -55,7 +58,10 @@ impl<'a> Replay<'a> {
             PublishedEvent::Merged { into, .. } => {
                 state.end = Some(Standing::MergedInto(into.clone()));
                 let measures = std::mem::take(&mut state.measures);
-                self.entries.entry(into).or_default().measures.extend(measures);
+                let texts = Vec::from_iter(state.merged_texts.drain(..).chain(state.text));
+                let stays = self.entries.entry(into).or_default();
+                stays.measures.extend(measures);
+                stays.merged_texts.extend(texts);
                 if self.entry == id {
                     self.entry = into;
                 }
@@ -94,8 +100,11 @@ impl<'a> Replay<'a> {
     pub(crate) fn relisting(&self, step: &Step) -> Option<EntryId> {
         let PublishedEvent::Listed { entry, .. } = &step.event else { return None };
         let own = self.entries.get(self.entry).filter(|own| matches!(own.end, Some(Standing::Delisted)))?;
-        let former = Profile::of_subject(self.entry, &own.text?.part.subject);
-        Profile::of_subject(entry, &step.text.as_ref()?.part.subject).seems_to_be(&former).then(|| entry.clone())
+        let former = own.text.iter().chain(&own.merged_texts);
+        let former = Vec::from_iter(former.map(|text| Profile::of_subject(self.entry, &text.part.subject)));
+        // It may take an amendment to show who it is, and the first text may be erased.
+        let mut new = self.history.texts_of(entry).iter().map(|text| Profile::of_subject(entry, &text.part.subject));
+        new.any(|new| former.iter().any(|former| new.seems_to_be(former))).then(|| entry.clone())
     }
 
     pub(crate) fn is_neighbour(&self, id: &EntryId) -> bool {

@@ -52,6 +52,9 @@ impl AgreedList {
         if let Err(error) = self.note_removals(digest).await {
             tracing::warn!(%error, "what amendments have removed from an erased text is not noted");
         }
+        if let Err(error) = self.note_relistings_of_erased(digest).await {
+            tracing::warn!(%error, "the other entries of an erased text's subject are not noted");
+        }
         self.consensus.erase_text(digest).await.map(drop)
     }
 

@@ -56,6 +56,7 @@ impl Approvals {
     ) -> Result<(), AppError> {
         while let Some((entry, texts)) = annulled.last() {
             if !texts.is_empty() {
+                self.agreed_list.note_relistings_of_annulled(entry, texts).await?;
                 self.ballots.note_mentions(entry, texts).await?;
             }
             annulled.pop();

@@ -334,3 +334,39 @@ async fn an_authority_that_heard_of_a_relisting_is_told_of_its_end_whichever_tex
         assert!(end.told.is_none());
     }
 }
+
+#[tokio::test]
+async fn an_untold_relisting_outlasts_the_texts_that_show_it() {
+    for lost in ["nothing", "the former text", "the new text", "all, by an annulment"] {
+        let node = TestNode::with_rules(4).await;
+        let entry = table(&node, node.draft().await.id, None).await;
+        add(&node, &operator(), "official", json!([entry])).await;
+        delist(&node, &entry, "criteria_no_longer_met").await;
+        let id = ask(&node, &entry).await.unwrap();
+        approve(&node, &id).await.unwrap();
+        write(&node, operator(), &id, |_| ()).await.unwrap();
+        let under_alias = node.draft().await.id;
+        node.edit(under_alias, &crate::test_node::proposal("Another").replace("DOE, Ada", "Umm Qarnas")).await;
+        let again = table(&node, under_alias, None).await;
+        table(&node, node.draft().await.id, Some(again.clone())).await;
+
+        let consensus = node.agreed_list.consensus();
+        let erase_first_text = async |entry: &EntryId| {
+            let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
+            adopt(&node, node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap()).await;
+            let text = consensus.read(|list| list.entry_texts(entry).digests[0]);
+            node.agreed_list.erase_earlier_text(text).await.unwrap();
+        };
+        match lost {
+            "nothing" => {}
+            "the former text" => erase_first_text(&entry).await,
+            "the new text" => erase_first_text(&again).await,
+            _ => {
+                delist(&node, &entry, "court_annulment").await;
+                node.approvals.after_annulments(&mut consensus.take_annulled().await).await.unwrap();
+            }
+        }
+        let changes = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap().remove(0).changes;
+        assert_eq!(changes[0].change, DossierChange::ListedAgain { entry: again }, "{lost}");
+    }
+}

@@ -185,7 +185,14 @@ impl Dossiers {
         named.extend(told.map(|(_, entry)| entry.clone()));
         let told =
             list.history.listings_since(list_size).filter(|(leaf, _)| was_told(&Change::key_of_relisting(*leaf)));
-        let relisted = told.map(|(_, entry)| entry.clone()).collect();
+        let mut relisted = BTreeSet::from_iter(told.map(|(_, entry)| entry.clone()));
+        if let Some(last) = self.consensus.read(|list| Some(list.after_mergers(entry)?.id.clone()))
+            && let Some(delisted) = list.history.delisting_of(&last)
+        {
+            let noted = self.agreed_list.noted_entries_of(&last).await?;
+            let later = list.history.listings_since(list_size.max(delisted));
+            relisted.extend(later.filter_map(|(_, entry)| noted.get(entry)).cloned());
+        }
         Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named, relisted }))
     }
 
