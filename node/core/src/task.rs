@@ -98,8 +98,12 @@ crate::code::codes! {
         #[error("tell the applicant that the delisting request was refused")]
         TellApplicant = "TELL_APPLICANT" { request: RecordId, entry: EntryId },
         /// It has the same word. Released clients would call it a refusal if it had the same code.
-        #[error("tell the applicant that the entry has left the list")]
-        TellDelisted = "TELL_DELISTED" { request: RecordId, entry: EntryId },
+        /// `listed_as` may be a namesake, and the node finds none once the name is erased.
+        #[error(
+            "tell the applicant that the entry has left the list, after checking whether {} is about them",
+            .listed_as.as_ref().map_or("another".to_owned(), EntryId::to_string)
+        )]
+        TellDelisted = "TELL_DELISTED" { request: RecordId, entry: EntryId, listed_as: Option<EntryId> },
         /// A request or its refusal was approved, and the other member does not see it.
         #[error(
             "a delisting request{} has not reached {to}: {}",

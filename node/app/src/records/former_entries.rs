@@ -67,6 +67,27 @@ impl Records {
         Ok((!entries.is_empty()).then_some(Attention::OtherEntries { entries }))
     }
 
+    /// The newest listed entry that seems to be about the subject of a former one.
+    pub(crate) async fn still_listed_as(
+        &self,
+        person: &SpiffeId,
+        former: &EntryId,
+    ) -> Result<Option<EntryId>, AppError> {
+        let names = self.agreed_list.names().await?;
+        let is_annulled = self.consensus.read(|list| list.is_annulled(former));
+        let annulled = if is_annulled { self.annulled_profiles(person).await? } else { Vec::new() };
+        let record = SourceRecord::of_entry(former);
+        let mut others = self.agreed_list.noted_entries_of(former).await?;
+        if let Some(own) = names.delisted.iter().chain(&annulled).find(|profile| *profile.record() == record) {
+            let alike = names.profiles().filter(|other| other.seems_to_be(own));
+            others.extend(alike.filter_map(|other| other.record().entry()));
+        }
+        Ok(self.consensus.read(|list| {
+            let present = others.iter().filter_map(|other| list.after_mergers(other));
+            present.filter(|entry| entry.is_listed()).map(|entry| entry.id.clone()).max()
+        }))
+    }
+
     /// The proposals of annulled entries that a person may know of, each with its entry.
     pub(crate) async fn annulled_proposals(&self, person: &SpiffeId) -> Result<Vec<(RecordId, EntryId)>, AppError> {
         let mut known = Vec::new();

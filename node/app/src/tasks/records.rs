@@ -46,7 +46,13 @@ impl Rooms {
             });
             items.collect()
         });
-        self.with_ticks(Tick::ApplicantTold, of, items).await
+        let mut items = self.with_ticks(Tick::ApplicantTold, of, items).await?;
+        for item in items.iter_mut().filter(|item| item.ticked.is_none()) {
+            if let TaskKind::TellDelisted { entry, listed_as, .. } = &mut item.kind {
+                *listed_as = self.records.still_listed_as(of.person, entry).await?;
+            }
+        }
+        Ok(items)
     }
 
     pub(super) async fn inquiries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
@@ -204,7 +210,9 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
             TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }
         }
         // This outweighs a refusal that the applicant has not been told yet.
-        _ if view.has_left_list && request.originator() == of.own => TaskKind::TellDelisted { request, entry },
+        _ if view.has_left_list && request.originator() == of.own => {
+            TaskKind::TellDelisted { request, entry, listed_as: None }
+        }
         (DelistingState::Refused(_), None) if request.originator() == of.own => {
             TaskKind::TellApplicant { request, entry }
         }

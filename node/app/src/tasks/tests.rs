@@ -239,10 +239,28 @@ async fn a_delisting_is_told_to_its_applicant_and_leaves_an_earlier_refusal_as_i
 
     let filter = TaskFilter { kind: Some("tell_applicant".into()), ..TaskFilter::default() };
     let tasks = page(&node, &operator(), filter).await.tasks;
-    let refused = TaskKind::TellDelisted { request: requests[0].id, entry: entry.clone() };
-    let granted = TaskKind::TellDelisted { request: requests[1].id, entry };
+    let refused = TaskKind::TellDelisted { request: requests[0].id, entry: entry.clone(), listed_as: None };
+    let granted = TaskKind::TellDelisted { request: requests[1].id, entry, listed_as: None };
     assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.kind)), [refused, granted]);
     assert!(node.delistings.delisting_requests(&operator()).await.unwrap()[0].refused.is_some());
+}
+
+#[tokio::test]
+async fn an_applicant_hears_of_a_new_entry_also_after_an_annulment() {
+    for ground in ["criteria_no_longer_met", "court_annulment"] {
+        let node = TestNode::with_rules(3).await;
+        let entry = listed(&node, "Orlo", None).await;
+        let day = "2020-01-12".parse().unwrap();
+        let (note, from) = Default::default();
+        let new = NewDelistingRequest { entry: entry.clone(), received: day, due: day, note, from };
+        node.delistings.register_delisting(&operator(), new).await.unwrap();
+        delist(&node, &entry, ground).await;
+        let again = listed(&node, "ORLO", None).await;
+
+        let filter = TaskFilter { kind: Some("tell_applicant".into()), ..TaskFilter::default() };
+        let task = page(&node, &operator(), filter).await.tasks.remove(0).kind.to_string();
+        assert!(task.ends_with(&format!("whether {again} is about them")), "{ground}: {task}");
+    }
 }
 
 #[tokio::test]

@@ -169,8 +169,10 @@ impl Describing<'_> {
                     .note(if *was_rejected { shared.after_ballot } else { &registered })
                     .button(words.reply_to_request)
             }
-            TaskKind::TellDelisted { request, entry } => {
+            TaskKind::TellDelisted { request, entry, listed_as } => {
+                let other = listed_as.as_ref().map(|other| fill(words.may_be_listed_as, &[&other.to_string()]));
                 self.say(words.delisted_applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
+                    .note(other.as_deref().unwrap_or(words.may_be_listed))
             }
             TaskKind::TellApplicant { request, entry } => {
                 self.say(words.applicant, &[&self.numbered(entry)], format!("/requests/{request}"))

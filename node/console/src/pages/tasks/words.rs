@@ -95,6 +95,10 @@ texts! { pub(super) struct Words {
     applicant: "Tell the applicant that the request to delist {} was refused",
         "Informer le demandeur du rejet de la demande de radiation de {}";
     delisted_applicant: "Tell the applicant that {} has left the list", "Informer le demandeur de la radiation de {}";
+    may_be_listed_as: "{} may be about the same subject, and is listed: check that first.",
+        "L’inscription {}, en vigueur, vise peut-être la même personne ou entité : vérifiez-le d’abord.";
+    may_be_listed: "First search the list for the name, in case of another entry.",
+        "Cherchez d’abord ce nom dans la liste, au cas où une autre inscription existerait.";
     request_not_sent: "The request to delist {} has not reached {}",
         "La demande de radiation de {} n’est pas parvenue {}";
     refusal_not_sent: "Your refusal of the request to delist {} has not reached {}",
