@@ -1,6 +1,7 @@
 //! Lists and shows the approvals that a person may see.
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::approval::Attention;
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
@@ -198,6 +199,11 @@ impl Approvals {
     pub async fn consequences(&self, view: &ApprovalView) -> Vec<Consequence> {
         if view.approval.state != ApprovalState::Pending {
             return Vec::new();
+        }
+        for caution in &view.warnings.cautions {
+            if let Attention::CannotBeDone { reason, .. } = caution {
+                return vec![Consequence::Refused { reason: *reason }];
+            }
         }
         self.ballots.consequences_of_action(&view.action).await
     }

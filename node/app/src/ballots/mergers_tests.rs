@@ -1,5 +1,5 @@
 use comity_core::approval::Attention;
-use comity_core::list::EntryId;
+use comity_core::list::{Consequence, EntryId};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
@@ -57,7 +57,12 @@ async fn the_last_of_the_ballots_that_would_clear_a_name_together_is_refused_in_
         node.approve(ask(order[1]).await.unwrap()).await;
 
         assert_eq!(ask(order[2]).await.err().unwrap().reason(), Reason::OtherBallotOpen);
-        let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
+        let view = node.approvals.approval(&approver(), &waiting).await.unwrap();
+        assert_eq!(
+            node.approvals.consequences(&view).await,
+            [Consequence::Refused { reason: Reason::OtherBallotOpen }]
+        );
+        let shown = view.warnings.cautions;
         let Some(Attention::CannotBeDone { message, .. }) = shown.first() else { panic!("{shown:?}") };
         assert!(message.contains("merged entry: Tarek Olm."), "{message}");
         let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();

@@ -23,6 +23,8 @@ texts! { struct Words {
         "Obligatoire en cas de refus seulement. Il est communiqué à votre collègue et conservé avec la demande. Le \
         journal des accès ne consigne que le refus.";
     signs: "If you approve, your own key signs: {}.", "Si vous approuvez, votre propre clé signe : {}.";
+    in_vain: "as things stand, nothing is carried out even if you approve, for the reason above.",
+        "en l’état, rien ne sera exécuté même si vous approuvez, pour le motif indiqué plus haut.";
     send: "Confirm decision", "Confirmer la décision";
     own: "You made this request, so a colleague must decide on it.", "Vous êtes l’auteur de cette demande : il revient à un collègue de se prononcer.";
     withdraw: "the request can no longer be approved, and nothing is carried out. You can make it again later.", "la demande ne pourra plus être approuvée et rien ne sera exécuté. Vous pourrez la présenter de nouveau.";
@@ -88,7 +90,10 @@ impl Decision {
                     Choice::new("yes", words.yes).note(effect(language, approval)),
                     Choice::new("no", words.no).note(words.no_note),
                 ];
-                let mut sentence = consequence::sentence(language, title, approval.details.as_ref());
+                let mut sentence = match approval.consequences.is_refused() {
+                    true => words.in_vain.to_owned(),
+                    false => consequence::sentence(language, title, approval.details.as_ref()),
+                };
                 if let Some(signs) = &offer.signs {
                     sentence = format!("{sentence} {}", fill(words.signs, &[signs]));
                 }
