@@ -11085,7 +11085,7 @@ pub struct ComparedMeasure {
     pub id: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "4")]
     pub published: ::core::option::Option<MeasureParts>,
-    /// The record that it stands on. Empty if no list of this member has the subject.
+    /// The record that it stands on. Empty if that has left, or no list of this member has the subject.
     #[prost(string, tag = "5")]
     pub record: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "6")]

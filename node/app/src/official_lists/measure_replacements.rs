@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{
-    Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, lost_programmes, moved_on, removal_of,
+    Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, compared_records, lost_programmes, moved_on,
+    removal_of,
 };
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::{MemberId, SpiffeId};
@@ -85,15 +86,21 @@ impl OfficialLists {
             let Some(view) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)) else { continue };
             let (entry, Some(part)) = (&view.entry, &view.public_part) else { continue };
             let histories = self.histories_of(&surveyed.subjects, entry, part).await?;
+            let (standing, unfinished) = self.own_measures(entry).await?;
+            // A successor that is attached already takes no record from the measure that it replaces.
+            let records_of = |old: &Measure| {
+                let mut others = standing.clone();
+                others.retain(|other| !unfinished.contains(&(old, other)));
+                compared_records(old, &others, &gap.records, &histories)
+            };
             let moved = |old: &Measure| {
-                let lost = lost_programmes(old, part, &gap.records, &histories);
-                moved_on(&lost, &gap.records, &histories)
+                let records = records_of(old);
+                moved_on(&lost_programmes(old, part, &records, &histories), &records, &histories)
             };
             let replace = |old: &Measure, new: &Measure| {
                 let removed = removal_of(old, &gap.records, &histories).map(|(_, day)| day);
                 Replaced::new(&entry.id, old, new, moved(old), removed)
             };
-            let (current, unfinished) = self.own_measures(entry).await?;
             if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {
                 done.drafted_before += 1;
                 continue;
@@ -102,20 +109,28 @@ impl OfficialLists {
                 (done.more, done.left) = (done.more + 1, done.left + 1);
                 continue;
             }
-            replaced.extend(unfinished.into_iter().map(|(old, by)| replace(old, by)));
-            let (dismissed, current): (Vec<_>, Vec<_>) =
-                current.into_iter().partition(|it| is_kept(&kept, &entry.id, it));
+            replaced.extend(unfinished.iter().map(|(old, by)| replace(old, by)));
+            // A measure that is left over needs an end, and no replacement.
+            let compared = standing.iter().copied().filter(|old| !records_of(old).is_empty());
+            let (dismissed, current): (Vec<_>, Vec<_>) = compared.partition(|it| is_kept(&kept, &entry.id, it));
             if current.is_empty() && !dismissed.is_empty() {
                 done.left += 1;
                 continue;
             }
+            let listed_for = |old: &Measure| {
+                let sources = Self::stated_in(&histories, &records_of(old));
+                ListedMeasure::of_measure(old, &sources, &filter.programmes, given)
+            };
+            let is_wrong = |old: &&Measure| {
+                listed_for(old)
+                    .is_some_and(|listed| moved(old).is_some() || listed.correction_of(old, old.id.clone()).is_some())
+            };
             // Of several measures, only a person can tell which one the list means.
             let [old] = current[..] else {
-                done.ambiguous.extend((!current.is_empty()).then(|| entry.id.clone()));
+                done.ambiguous.extend(current.iter().any(is_wrong).then(|| entry.id.clone()));
                 continue;
             };
-            let sources = Self::stated_in(&histories, &gap.records);
-            let Some(listed) = ListedMeasure::of_measure(old, &sources, &filter.programmes, given) else { continue };
+            let Some(listed) = listed_for(old) else { continue };
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
             let Some(id) = listed.unused_id(is_used) else { continue };

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
-use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, lost_programmes, removal_of};
+use comity_core::gaps::{
+    Gap, GapId, GapKind, GivenParts, ListedMeasure, compared_records, lost_programmes, removal_of,
+};
 use comity_core::list::{EntryId, Measure};
 
 use crate::boxed::boxed;
@@ -17,7 +19,7 @@ pub struct ComparedMeasure {
     /// Empty if the entry's text is erased.
     pub subject: String,
     pub measure: Measure,
-    /// `None` if no list of this member has the subject.
+    /// `None` if no list of this member has the subject, or the measure is left over.
     pub listed: Option<ListedMeasure>,
     /// The gap that is about it, and whether that is dismissed.
     pub gap: Option<(GapId, bool)>,
@@ -47,11 +49,13 @@ impl OfficialLists {
                 Some(part) => self.histories_of(&surveyed.subjects, entry, part).await?,
                 None => Vec::new(),
             };
-            let sources = Self::stated_in(&histories, records);
             let measures = entry.unended().filter(|it| it.member == own).map(|it| &it.measure);
-            for measure in measures.filter(|it| !it.standing(None, comity_system::now()).is_over()) {
+            let measures = Vec::from_iter(measures.filter(|it| !it.standing(None, comity_system::now()).is_over()));
+            for &measure in &measures {
+                let compared = compared_records(measure, &measures, records, &histories);
+                let sources = Self::stated_in(&histories, &compared);
                 let has_moved =
-                    part.is_some_and(|part| !lost_programmes(measure, part, records, &histories).is_empty());
+                    part.is_some_and(|part| !lost_programmes(measure, part, &compared, &histories).is_empty());
                 let removal = removal_of(measure, records, &histories);
                 let is_about_it = |gap: &Gap| match gap.kind {
                     GapKind::DifferingMeasure => gap.id == GapId::of_differing(&entry.id, &measure.id),

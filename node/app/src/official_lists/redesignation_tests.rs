@@ -3,13 +3,14 @@
 use comity_core::action::CommandAction;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GivenParts, Remedy};
+use comity_core::gaps::{GapKind, GivenParts, Remedy};
+use comity_core::list::EntryId;
 use comity_core::same_subject::Decision;
 use serde_json::json;
 
 use super::every_change_tests::{
-    carry_out, drafted_text, follow_routine, import, import_of, listed_by, measures, only_gap, read, table_text,
-    whole_record,
+    carry_out, dismiss, drafted_text, follow_routine, import, import_of, listed_by, measures, only_gap, read,
+    table_text, whole_record,
 };
 use super::following_tests::{drafted, gaps};
 use crate::approvals::link_tests::merge;
@@ -100,26 +101,64 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
     assert_eq!(to_look_at().await, 1);
 }
 
+/// An entry with two records, and a measure on each. The second one is under this programme.
+async fn merged(programme: &str) -> (TestNode, EntryId, [Designation; 2]) {
+    let mut records = [whole_record(), with_new_id()].map(|record| Designation { delisted_on: None, ..record });
+    records[1].subject = read(json!({
+        "kind": "vessel",
+        "names": [{"full": "GREY PETREL", "kind": "primary"}],
+        "programmes": [{"authority": "A", "code": programme}],
+        "source_records": [records[1].record],
+    }));
+    let node = TestNode::with_rules(4).await;
+    import_of(&node, "FR", &records).await;
+    let entry = table_text(&node, drafted_text(&records[0]), None).await;
+    let duplicate = table_text(&node, drafted_text(&records[1]), None).await;
+    follow_routine(&node).await;
+    merge(&node, &duplicate, &entry).await;
+    (node, entry, records)
+}
+
+#[tokio::test]
+async fn a_twin_record_hides_no_change_of_a_measures_own() {
+    let changes: [(fn(&mut Designation), _); 3] = [
+        (|record| record.subject.programmes[0].code = "IRAN".into(), GapKind::MovedProgramme),
+        (|record| record.imposes = read(json!(["arms_embargo"])), GapKind::DifferingMeasure),
+        (|record| record.legal_basis = vec!["Executive Order 14312".into()], GapKind::DifferingMeasure),
+    ];
+    for (change, kind) in changes {
+        let (node, _, mut records) = merged("SYRIA").await;
+        change(&mut records[1]);
+        import_of(&node, "FR", &records).await;
+        let gap = gaps(&node).await.into_iter().find(|gap| gap.kind == kind).unwrap();
+        let table = node.official_lists.compare_measures(&operator()).await.unwrap();
+        assert_eq!([table[0].gap, table[1].gap], [None, Some((gap.id, false))]);
+        assert_eq!(table[1].listed.as_ref().unwrap().record, records[1].record);
+    }
+}
+
+#[tokio::test]
+async fn a_measure_that_is_left_over_is_not_replaced_from_the_record_of_a_dismissed_one() {
+    let (node, _, [mut stays, _]) = merged("IRAN").await;
+    stays.legal_basis = vec!["Executive Order 14312".into()];
+    import(&node, &stays).await;
+    dismiss(&node, gaps(&node).await.iter().find(|gap| gap.kind == GapKind::DifferingMeasure).unwrap()).await;
+    let given = GivenParts { from: "2026-07-01".parse().ok(), ..GivenParts::default() };
+    let done = drafted(&node, &[], Drafting::Replace(given)).await;
+    assert!(done.drafts.is_empty());
+    assert!(done.incomplete.is_empty());
+}
+
 #[tokio::test]
 async fn after_a_merger_a_measure_follows_its_own_record_off_the_list_and_back() {
     for (programme, stays, goes) in [("SYRIA", 0, 1), ("SYRIA", 1, 0), ("IRAN", 0, 1), ("IRAN", 1, 0)] {
-        let mut records = [whole_record(), with_new_id()].map(|record| Designation { delisted_on: None, ..record });
-        records[1].subject = read(json!({
-            "kind": "vessel",
-            "names": [{"full": "GREY PETREL", "kind": "primary"}],
-            "programmes": [{"authority": "A", "code": programme}],
-            "source_records": [records[1].record],
-        }));
-        let node = TestNode::with_rules(4).await;
-        import_of(&node, "FR", &records).await;
-        let entry = table_text(&node, drafted_text(&records[0]), None).await;
-        let duplicate = table_text(&node, drafted_text(&records[1]), None).await;
-        follow_routine(&node).await;
-        merge(&node, &duplicate, &entry).await;
+        let (node, entry, records) = merged(programme).await;
+        assert_eq!(drafted(&node, &[], Drafting::Replace(GivenParts::default())).await.ambiguous, []);
         import(&node, &records[stays]).await;
 
         let table = node.official_lists.compare_measures(&operator()).await.unwrap();
         assert_eq!(table[stays].gap, None);
+        assert!(table[goes].listed.is_none());
         let gap = gaps(&node).await.into_iter().find(|gap| table[goes].gap == Some((gap.id, false))).unwrap();
         assert_eq!(gap.remedy, Some(Remedy::CheckMeasures));
         assert!(gap.what.ends_with(table[goes].measure.id.as_str()), "{gap:?}");

@@ -10,7 +10,7 @@ use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::history::History;
 use crate::gaps::listed_measure::{GivenParts, ListedMeasure};
 use crate::gaps::moved::{lost_programmes, moved_programme};
-use crate::gaps::own_record::{is_under, own_record, removal_of};
+use crate::gaps::own_record::{compared_records, is_under, own_record, removal_of};
 use crate::gaps::remarks::new_at_source;
 use crate::gaps::removed::Removed;
 use crate::gaps::withdrawn::withdrawn_details;
@@ -60,7 +60,7 @@ impl EntrySources<'_> {
             self.hold_back_details_of_others(&mut gaps);
             gaps.extend(new_at_source(&entry.id, part, self.tabled, histories, whose));
             for basis in self.bases {
-                gaps.extend(moved_programme(entry, part, basis, histories, &self.measures_to_compare(basis)));
+                gaps.extend(moved_programme(entry, part, basis, histories, &self.measures_on(basis)));
                 gaps.extend(self.records_with_ended_measures(basis));
             }
             let own = self.bases.iter().filter(|basis| basis.members.contains(&self.own));
@@ -105,34 +105,25 @@ impl EntrySources<'_> {
     /// measure stands on a record that has stayed.
     fn measures_left_over(&self, basis: &Gap) -> Vec<(&Measure, &SourceRecord)> {
         let measures = self.measures_on(basis);
-        let mut records = measures.iter().filter_map(|measure| own_record(measure, &basis.records, self.histories));
-        if !records.any(|history| history.is_live) {
-            return Vec::new();
-        }
+        let is_left_over =
+            |measure: &&Measure| compared_records(measure, &measures, &basis.records, self.histories).is_empty();
         let with_record = |measure| Some((measure, removal_of(measure, &basis.records, self.histories)?.0));
-        measures.into_iter().filter_map(with_record).collect()
-    }
-
-    fn measures_to_compare(&self, basis: &Gap) -> Vec<&Measure> {
-        let left_over = self.measures_left_over(basis);
-        let mut measures = self.measures_on(basis);
-        measures.retain(|measure| left_over.iter().all(|(other, _)| other.id != measure.id));
-        measures
+        measures.iter().copied().filter(is_left_over).filter_map(with_record).collect()
     }
 
     /// A gap for each measure that a replacement would change. One that has lost its programme has another gap.
     fn differing_measures(&self, basis: &Gap) -> Vec<Gap> {
-        let histories = Vec::from_iter(self.histories.iter().filter(|it| basis.records.contains(it.record())));
-        let sources = Vec::from_iter(histories.iter().filter_map(|it| it.stated()));
         let stated =
             |it: &Designation| (it.legal_act(), it.first_listed_on(), it.imposes.clone(), it.freezes_nothing());
-        let cause = histories.iter().map(|it| it.since(stated)).max_by_key(|text| text.imported);
         let measures = self.measures_on(basis);
         let gap = |measure: &&Measure| {
+            let records = compared_records(measure, &measures, &basis.records, self.histories);
+            let histories = Vec::from_iter(self.histories.iter().filter(|it| records.contains(it.record())));
+            let sources = Vec::from_iter(histories.iter().filter_map(|it| it.stated()));
+            let cause = histories.iter().map(|it| it.since(stated)).max_by_key(|text| text.imported);
             let listed = ListedMeasure::of_measure(measure, &sources, &BTreeSet::new(), &GivenParts::default())?;
             let differences = listed.differences(measure);
-            if differences.is_empty() || !lost_programmes(measure, self.part, &basis.records, self.histories).is_empty()
-            {
+            if differences.is_empty() || !lost_programmes(measure, self.part, &records, self.histories).is_empty() {
                 return None;
             }
             let ends = measures.len() == 1 && listed.leaves_nothing_of(measure);
@@ -147,7 +138,7 @@ impl EntrySources<'_> {
                 ..Gap::of_entry(GapKind::DifferingMeasure, id, &self.entry.id, &basis.subject, what)
             })
         };
-        self.measures_to_compare(basis).iter().filter_map(gap).collect()
+        measures.iter().filter_map(gap).collect()
     }
 
     /// One gap for each record that has changed in a way that no other gap shows.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::edtf::PartialDate;
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::gaps::history::{History, RecordText};
-use crate::gaps::own_record::{is_under, removal_of};
+use crate::gaps::own_record::{compared_records, is_under, removal_of};
 use crate::list::{Entry, Measure};
 use crate::proposal::PublicPart;
 use crate::subject::{Programme, SourceRecord};
@@ -41,19 +41,29 @@ pub(super) fn moved_programme(
     measures: &[&Measure],
 ) -> Option<Gap> {
     let member = *basis.members.first()?;
-    let lost = BTreeSet::from_iter(measures.iter().flat_map(|it| lost_programmes(it, part, &basis.records, histories)));
+    let mut lost = BTreeSet::new();
+    let mut records = Vec::new();
+    let mut removals = Vec::new();
+    for measure in measures {
+        let compared = compared_records(measure, measures, &basis.records, histories);
+        let programmes = lost_programmes(measure, part, &compared, histories);
+        if !programmes.is_empty() {
+            lost.extend(programmes);
+            records.extend(compared);
+            removals.extend(removal_of(measure, &basis.records, histories).map(|(_, day)| day));
+        }
+    }
     if lost.is_empty() {
         return None;
     }
-    let removals = measures.iter().filter_map(|measure| removal_of(measure, &basis.records, histories));
-    let since = removals.map(|(_, day)| day).chain(moved_on(&lost, &basis.records, histories)).max();
-    let caused = moves(&lost, &basis.records, histories).map(|text| text.imported).max();
-    let present = BTreeSet::from_iter(present(&basis.records, histories).into_iter().map(|it| it.code.clone()));
+    let since = removals.into_iter().chain(moved_on(&lost, &records, histories)).max();
+    let caused = moves(&lost, &records, histories).map(|text| text.imported).max();
+    let present = BTreeSet::from_iter(present(&records, histories).into_iter().map(|it| it.code.clone()));
     let [lost, present] = [lost, present].map(|codes| Vec::from_iter(codes).join(", "));
     let what = format!("{member}'s measure is under {lost}, and its list now has the subject under {present}");
     let id = GapId::of(GapKind::MovedProgramme, &[&entry.id.to_string(), member.as_str(), &lost, &present]);
     Some(Gap {
-        records: basis.records.clone(),
+        records: basis.records.iter().filter(|record| records.contains(record)).cloned().collect(),
         members: basis.members.clone(),
         since,
         caused,

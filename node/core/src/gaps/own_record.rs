@@ -36,3 +36,21 @@ pub fn removal_of<'a>(
     let history = own_record(measure, records, histories).filter(|history| !history.is_live)?;
     Some((history.record(), history.left?))
 }
+
+/// Those of the live `records` with which a measure is compared: none on which only another of its member's `measures`
+/// stands. It is empty for a measure that is left over: its record has left, and that of another has stayed.
+pub fn compared_records(
+    measure: &Measure,
+    measures: &[&Measure],
+    records: &[SourceRecord],
+    histories: &[History],
+) -> Vec<SourceRecord> {
+    // A measure in a state's own words may stand on any of them.
+    let Some(own) = own_record(measure, records, histories) else { return records.to_vec() };
+    let taken = measures.iter().filter_map(|other| own_record(other, records, histories));
+    let taken = Vec::from_iter(taken.filter(|history| history.is_live).map(History::record));
+    if !taken.is_empty() && removal_of(measure, records, histories).is_some() {
+        return Vec::new();
+    }
+    records.iter().filter(|record| *record == own.record() || !taken.contains(record)).cloned().collect()
+}

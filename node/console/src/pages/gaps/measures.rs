@@ -23,7 +23,7 @@ texts! { struct Words {
     listed: "Your list says", "Selon votre liste";
     agrees: "No difference", "Aucune différence";
     differs: "Differs", "Diffère";
-    removed: "No longer on your list", "Ne figure plus sur votre liste";
+    removed: "Its record has left your list", "Sa fiche ne figure plus sur votre liste";
     not_listed: "Not on an imported list of your state", "Absence des listes importées de votre État";
     dismissed: "Difference dismissed", "Différence classée sans suite";
     silent: "Sanctions not stated", "Sanctions non précisées";
