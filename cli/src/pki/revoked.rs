@@ -24,6 +24,7 @@ pub(crate) struct Revoked {
 pub(crate) enum Standing {
     NotRevoked,
     /// It had expired when a list was made that has certificates which the folder lacks. One of them may be its renewal.
+    /// The same holds for a person of whom the folder has no certificate at all, as a new folder has none.
     Unknown,
     /// It is revoked, or another certificate for its key.
     Revoked,
@@ -73,7 +74,15 @@ impl Revoked {
 
     /// By their newest certificate, because a person who stays gets a new one after a revocation.
     pub(crate) fn of_person(&self, role: Role, name: &str) -> Standing {
+        if !self.knows(role, name) && !self.with_unknown.is_empty() {
+            return Standing::Unknown;
+        }
         self.of_newest(|known| known.id.role() == role && known.id.name() == name)
+    }
+
+    /// Whether the folder has any certificate of a person.
+    pub(crate) fn knows(&self, role: Role, name: &str) -> bool {
+        self.known.iter().any(|known| known.id.role() == role && known.id.name() == name)
     }
 
     fn of_newest(&self, is_meant: impl Fn(&&CertificateInfo) -> bool) -> Standing {

@@ -4,10 +4,12 @@ use std::path::{Path, PathBuf};
 
 use comity_core::{Role, Timestamp};
 use comity_identity::pki::{CertificateInfo, Issued, days, write_private, write_public};
+use comity_identity::revocation::{RevocationList, folder};
 use comity_identity::{Authority, Credentials, DnsCredentials, passphrase};
 use serde_json::Value;
 use tempfile::TempDir;
 
+use super::{Revoked, Standing};
 use crate::demonstration::no_demonstration;
 use crate::{Exit, Output};
 
@@ -182,6 +184,23 @@ async fn certificates_move_to_a_new_authority_only_with_all() {
     assert!(
         safe.certificate("fr/operator-desk-1.pem").is_issued_by(&fs::read_to_string(safe.at("fr/ca.pem")).unwrap())
     );
+}
+
+#[tokio::test]
+async fn a_new_folder_cannot_tell_who_is_revoked() {
+    let member = "FR".parse().unwrap();
+    let old = Safe::new().await;
+    old.ok("issue --member FR --keys @ --role auditor --name audit-1").await;
+    old.run("revoke --member FR --keys @ --name audit-1 --yes").await;
+    let file = folder::files(&old.at("fr")).unwrap().into_iter().next().unwrap();
+    let lists = [RevocationList::with_own_root(&fs::read(file).unwrap(), member).unwrap()];
+
+    let new = Safe::new().await;
+    let standing = |lists| Revoked::read(&new.at("fr"), member, lists).unwrap().of_person(Role::Auditor, "audit-1");
+    assert_eq!(standing(&[]), Standing::NotRevoked);
+    assert_eq!(standing(&lists), Standing::Unknown);
+    new.ok("issue --member FR --keys @ --role auditor --name audit-1").await;
+    assert_eq!(standing(&lists), Standing::NotRevoked);
 }
 
 #[tokio::test]

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use comity_core::Role;
 use comity_core::genesis::RosterMember;
-use comity_identity::pki::{CertificateInfo, NODE_VALID_DAYS, days, default_validity};
+use comity_identity::pki::{CertificateInfo, NODE_VALID_DAYS, OPERATOR_ENDPOINT_FILE, days, default_validity};
 use comity_identity::revocation::folder;
 use comity_identity::{Authority, DnsName, key_file};
 use comity_system::now;
@@ -89,17 +89,22 @@ fn leave_out_revoked(
     let of_node =
         folder::of_member(&data_dir, row.member).map_err(|e| Failure::error(format!("{}: {e}", data_dir.display())))?;
     let revoked = Revoked::read(&folders.keys, row.member, &of_node)?;
+    let was_set_up = folders.keys.join(OPERATOR_ENDPOINT_FILE).exists();
+    let keys = folders.keys.parent().unwrap_or(&folders.keys).display();
     let mut warnings = Vec::new();
     missing.retain(|needed| {
         let (Needed::Person(role, name) | Needed::Browser(role, name)) = needed else { return true };
         let why = match revoked.of_person(*role, name) {
+            // The lists of a former authority may be gone by now.
+            Standing::NotRevoked if was_set_up && !revoked.knows(*role, name) => "is unknown to this keys folder",
             Standing::NotRevoked => return true,
             Standing::Unknown => "may be revoked, because certificates are revoked that this keys folder lacks",
             Standing::Revoked => "is revoked",
         };
         warnings.push(format!(
-            "warning: {role} {name} {why}, and gets no certificate. `comity pki issue` makes one for whoever has that \
-             role now"
+            "warning: {role} {name} {why}, and gets no certificate. For whoever has that role now:  comity pki issue \
+             --member {} --keys {keys} --role {role} --name NAME",
+            row.member
         ));
         false
     });

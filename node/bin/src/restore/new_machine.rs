@@ -78,7 +78,6 @@ pub(super) fn restore(
     }
     let (settings, found, kept) = restored?;
     report::restored(&backup.manifest, found.as_ref(), kept);
-    report::later_revocations();
     if settings.contains_key("console") && args.setup.console.is_none() {
         report::console_files();
     }

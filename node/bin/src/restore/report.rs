@@ -42,11 +42,6 @@ pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: Kept
     }
 }
 
-pub(super) fn later_revocations() {
-    say("A person who was revoked after this backup and this copy of the keys folder may have got a new key. With a \
-         new keys folder, so may anybody who was ever revoked: revoke them again before you hand out the folders");
-}
-
 pub(super) fn console_files() {
     say("No backup has the certificate that [console] names: install one with a new key, and any emblem");
 }

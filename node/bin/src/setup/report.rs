@@ -105,6 +105,11 @@ pub(super) fn status(status: Option<&LocalStatus>) {
 /// The steps for a node that was just set up. `folder` is the member's own in the keys folder.
 pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs_admission: bool) {
     let mut steps = run_by_hand(layout);
+    if config.incarnation > 1 && !folder.join("people").exists() {
+        let browser = if config.console.is_some() { ", and again with --browser" } else { "" };
+        steps.push(format!("run `comity pki issue` for each person who lacks a certificate{browser}."));
+        steps.push("  Keep their names, on which their clearances depend".to_owned());
+    }
     if needs_admission {
         steps.push(format!(
             "send {} to the member that invited you, whose operator runs",
@@ -126,6 +131,10 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
     }
     if folder.join("people").read_dir().is_ok_and(|mut people| people.next().is_some()) {
         steps.push(format!("give each person their folder in {}", folder.join("people").display()));
+        if config.incarnation > 1 {
+            steps.push("  but none to somebody whom you had revoked: revocations that only the lost node had".into());
+            steps.push("  are unknown here. Revoke that name again with `comity pki revoke`".to_owned());
+        }
     }
     steps.extend(browser_steps(config, folder));
     if config.incarnation == 1 {
