@@ -282,10 +282,10 @@ impl Approvals {
         action: &RecordAction,
         author: &SpiffeId,
     ) -> Result<Outcome, AppError> {
-        self.records.note_shared_again(author, action).await?;
-        self.records.lift_caps(author, action).await?;
         match action {
-            RecordAction::Share { records, parties, until } => self.records.share(records, parties, *until).await,
+            RecordAction::Share { records, parties, until } => {
+                self.records.share(author, records, parties, *until).await
+            }
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
                 self.onward.grant(author, grant, *id, *version, *grant_version, *salts).await
             }

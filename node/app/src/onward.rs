@@ -284,7 +284,7 @@ impl OnwardReleases {
                 at: now,
             });
         }
-        self.store.records().create_and_share(vec![new], shares).await?;
+        self.records.create_and_share(author, vec![new], shares).await?;
         let requester = grant.request.map(|request| request.originator());
         let mut cause = None;
         if let Some(requester) = requester {

@@ -201,6 +201,19 @@ pub(crate) async fn newest_position(connection: &mut Connection) -> Result<u64, 
     columns::count(&last.fetch_one(connection).await?, "last")
 }
 
+/// Adds notes as a part of another change, which bounds their number.
+pub(crate) async fn append(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    notes: Vec<Judgement>,
+) -> Result<(), StoreError> {
+    for note in notes {
+        let position = newest_position(connection).await? + 1;
+        insert(connection, sealer, Judgement { position, ..note }).await?;
+    }
+    Ok(())
+}
+
 /// The position of the last decision about a matter; 0 if there is none.
 async fn last_position(connection: &mut Connection, kind: &'static str, matter: &str) -> Result<u64, StoreError> {
     let last = query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement WHERE kind = $1 AND matter = $2");

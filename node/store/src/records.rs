@@ -19,6 +19,7 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
+use crate::judgements::{self, Judgement};
 use crate::markings::{self, MarkedVersion};
 use crate::outbox::{queue, refused, withheld};
 use crate::page::Page;
@@ -253,7 +254,7 @@ impl Records {
     /// One of the records does not exist, has another version by now, is withdrawn or recalled, or the database failed.
     #[boxed]
     pub async fn share(&self, new: NewShare) -> Result<(), RecordError> {
-        self.create_and_share(Vec::new(), vec![new]).await
+        self.create_and_share(Vec::new(), vec![new], Vec::new()).await
     }
 
     /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not
@@ -273,18 +274,28 @@ impl Records {
     }
 
     /// Stores records and shares records, as one decision that is carried out completely or not at all. It can be carried out again
-    /// without further effect.
+    /// without further effect. `notes` are about the shares.
     ///
     /// # Errors
     /// As [`Records::create`] and [`Records::share`].
     #[boxed]
-    pub async fn create_and_share(&self, new: Vec<NewRecord>, shares: Vec<NewShare>) -> Result<(), RecordError> {
+    pub async fn create_and_share(
+        &self,
+        new: Vec<NewRecord>,
+        shares: Vec<NewShare>,
+        notes: Vec<Judgement>,
+    ) -> Result<(), RecordError> {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
         let result = self
             .database
-            .write(move |c| Box::pin(async move { create_and_share(c, &sealer, &erasures, new, shares).await }))
+            .write(move |c| {
+                Box::pin(async move {
+                    judgements::append(c, &sealer, notes).await?;
+                    create_and_share(c, &sealer, &erasures, new, shares).await
+                })
+            })
             .await;
         self.notified(result)
     }

@@ -125,7 +125,7 @@ impl Inquiries {
             let at = comity_system::now();
             let new = NewRecord { id, version, document, author: author.clone(), at, salts, request_id: None };
             let share = NewShare { records, parties: [asker].into(), terms: StoredShare::PLAIN, at };
-            self.store.records().create_and_share(vec![new], vec![share]).await?;
+            self.records.create_and_share(author, vec![new], vec![share]).await?;
         }
         self.records.outcome_of_share(&ids, &[asker], None).await
     }

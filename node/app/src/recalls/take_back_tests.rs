@@ -319,6 +319,14 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     assert_eq!(explained.missing, [Obstacle::UnseenCondition { party }]);
     assert_eq!(Vec::from_iter(explained.actions.iter().map(|state| state.decision.allow)), [true, false, false]);
 
+    let other = node.draft().await.id;
+    let both = node.records.ask_share(&operator(), vec![(tape, None), (other, None)], vec![party], None).await;
+    let failing = node.approvals.ask(both.unwrap()).await.unwrap().approval.id;
+    node.edit(other, &proposal("Another title")).await;
+    node.approvals.decide(&approver(), &failing, Decided::Yes(None)).await.unwrap_err();
+    node.store.outbox().enqueue(party, tape).await.unwrap();
+    assert_eq!(released().await, View::Discover);
+
     share(&node, tape).await;
     assert_eq!(released().await, View::ReadSources);
 }

@@ -8,7 +8,6 @@ use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::reason::Reason;
-use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
@@ -44,27 +43,14 @@ impl Records {
         Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
     }
 
-    /// Ends the limit of an annulment for what an approved action shares. This comes before the share is queued.
-    pub(crate) async fn note_shared_again(&self, author: &SpiffeId, action: &RecordAction) -> Result<(), AppError> {
-        let ((records, parties), mut notes) = (shared_by(action), Vec::new());
-        for (record, Delisting { entry, .. }) in self.annulled_among(None, &records).await? {
-            let note = |party: &MemberId| (SharedAgain::key(record, *party), SharedAgain { annulled: entry.clone() });
-            notes.extend(parties.iter().map(note));
-        }
-        for step in notes.chunks(ROWS_PER_PAGE) {
-            self.add_notes(author, step.to_vec()).await?;
-        }
-        Ok(())
-    }
-
-    /// A handover makes a new version, which a frozen share would take from its party instead of sending it. A
-    /// capped one would not give what the approver is shown.
+    /// A handover makes a new version, which a frozen share would take from its party instead of sending it.
     pub(super) async fn ensure_no_frozen_share(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
         for &party in parties {
             let candidates = self.store.outbox().candidates(party, &[record]).await.map_err(InternalError::Store)?;
-            let ceilings = self.policies.ceilings(party, &candidates).await?;
-            if ceilings.is_frozen(record) || ceilings.condition_denies(record, View::ReadSources) {
-                let problem = format!("{party} gets no new version of {record} by its share: share it again first");
+            if self.policies.ceilings(party, &candidates).await?.is_frozen(record) {
+                let problem = format!(
+                    "{party} gets no new version of {record} by its share: first take it back, or share it again"
+                );
                 return Err(AppError::Precondition { reason: Reason::RecordState, problem });
             }
         }
@@ -82,7 +68,7 @@ impl Records {
     }
 
     /// Without a reader, hidden links count, too.
-    async fn annulled_among(
+    pub(super) async fn annulled_among(
         &self,
         reader: Option<&SpiffeId>,
         records: &[RecordId],

@@ -15,7 +15,6 @@ use crate::error::{AppError, InternalError};
 use crate::policies::unseen_conditions::ShareCap;
 use crate::records::Records;
 use crate::records::notes::Note;
-use crate::records::shared_by::shared_by;
 
 /// Its key is the id of the evidence.
 impl Note for Conditions {
@@ -111,17 +110,6 @@ impl Records {
                 let caps = levels.into_iter().map(|(party, level)| (ShareCap::key(record, party), ShareCap::At(level)));
                 self.add_notes(approver, caps.collect()).await?;
             }
-        }
-        Ok(())
-    }
-
-    /// The approver of a share has read the conditions. This comes before the share is queued.
-    pub(crate) async fn lift_caps(&self, author: &SpiffeId, action: &RecordAction) -> Result<(), AppError> {
-        let (records, parties) = shared_by(action);
-        for party in parties {
-            let capped = self.policies.capped(party, &records).await?.into_keys();
-            let lifted = capped.map(|record| (ShareCap::key(record, party), ShareCap::Lifted));
-            self.add_notes(author, lifted.collect()).await?;
         }
         Ok(())
     }

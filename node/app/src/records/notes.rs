@@ -17,6 +17,17 @@ use crate::records::Records;
 /// The document of a stored judgement. Its key is a proposal's id, unless its type names another.
 pub(crate) trait Note: Serialize + DeserializeOwned {
     const KIND: &'static str;
+
+    fn to_stored(&self, key: String, author: &SpiffeId) -> Judgement {
+        Judgement {
+            position: 0,
+            kind: Self::KIND,
+            matter: key,
+            document: canonical::to_vec(self),
+            author: author.clone(),
+            at: comity_system::now(),
+        }
+    }
 }
 
 /// The entry that a draft is meant to amend.
@@ -123,15 +134,7 @@ impl Records {
         if notes.is_empty() {
             return Ok(());
         }
-        let stored = |(key, note): (K, T)| Judgement {
-            position: 0,
-            kind: T::KIND,
-            matter: key.to_string(),
-            document: canonical::to_vec(&note),
-            author: author.clone(),
-            at: comity_system::now(),
-        };
-        let notes = notes.into_iter().map(stored).collect();
+        let notes = notes.into_iter().map(|(key, note)| note.to_stored(key.to_string(), author)).collect();
         Ok(self.store.judgements().add(notes, None).await?)
     }
 
