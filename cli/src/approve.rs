@@ -21,6 +21,7 @@ use comity_client::Node;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest, ListedAlready};
 use comity_client::signing::{self, ToSign};
 use comity_core::approval::ApprovalId;
+use comity_core::approval::Attention;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::reason::Reason;
@@ -321,6 +322,9 @@ fn why_not_approvable(approval: &Approval) -> Option<String> {
         return Some(format!(
             "Another vote of this member came first: {choice}. An operator replaces it by voting with --correct."
         ));
+    }
+    if let Some(caution) = approval.cautions.iter().find(|it| it.code.as_ref().is_some_and(Attention::prevents)) {
+        return Some(format!("As things stand, {}.", caution.english));
     }
     // The author must make a new request for the newer text.
     let why = "What this is about was changed or withdrawn since it was requested, and you see its current version: it must be requested again.";

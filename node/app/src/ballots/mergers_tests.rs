@@ -119,3 +119,19 @@ async fn a_name_that_is_made_weak_goes_on_hitting_from_a_merged_entry() {
     let found = cautions(&node, &ask_amendment(&node, &entry, &["Ivo Dorn", "Tarek Olm?"]).await.unwrap()).await;
     assert_eq!(found.last(), Some(&Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] }));
 }
+
+#[tokio::test]
+async fn a_waiting_measure_or_review_says_that_a_merger_has_overtaken_it() {
+    let node = TestNode::with_rules(4).await;
+    let goes = listed(&node, &["Tarek Olm"]).await;
+    let measure =
+        json!({"id": "1", "programme": "CW", "legal_act": "Act", "imposes": ["asset_freeze"], "from": "2020"});
+    let measure = serde_json::from_value(measure).unwrap();
+    let attach = node.ballots.ask_attach_measure(&operator(), goes.clone(), measure).await.unwrap();
+    let review = node.ballots.ask_review(&operator(), goes.clone()).await.unwrap();
+    merge(&node, &goes, &listed(&node, &["Ivo Dorn"]).await).await;
+    for asked in [attach, review] {
+        let found = cautions(&node, &asked).await;
+        assert!(matches!(found[0], Attention::CannotBeDone { reason: Reason::EntryOffTheList, .. }), "{found:?}");
+    }
+}

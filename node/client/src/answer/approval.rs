@@ -119,6 +119,15 @@ pub struct Approval {
 }
 
 impl Approval {
+    /// Whether it waits, and the node has said that approving it would carry nothing out.
+    pub fn is_futile(&self) -> bool {
+        let is_overtaken = |details: &Details| {
+            !details.changed_since.is_empty() || details.ballot_closed.is_some() || details.voted_since.is_some()
+        };
+        self.state == ApprovalState::Pending
+            && (self.consequences.is_refused() || self.details.as_ref().is_some_and(is_overtaken))
+    }
+
     /// What it takes back from one party. `None` for any other action, and without details.
     pub fn take_back(&self) -> Option<&TakeBack> {
         match &self.details.as_ref()?.action {

@@ -90,7 +90,7 @@ impl Decision {
                     Choice::new("yes", words.yes).note(effect(language, approval)),
                     Choice::new("no", words.no).note(words.no_note),
                 ];
-                let mut sentence = match approval.consequences.is_refused() {
+                let mut sentence = match approval.is_futile() {
                     true => words.in_vain.to_owned(),
                     false => consequence::sentence(language, title, approval.details.as_ref()),
                 };

@@ -113,6 +113,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         page.content.documents.insert(0, (title, facts));
         marking = marking.and(&of_questions);
     }
+    page.content.reaches.take_if(|_| approval.is_futile());
     if let Some(take_back) = approval.take_back() {
         page.content.recall = Box::pin(recall::taken_back(visit, take_back)).await?;
     }
