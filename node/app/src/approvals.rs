@@ -50,7 +50,7 @@ use crate::onward::OnwardReleases;
 use crate::pins::{self, PinnedKeys};
 use crate::policies::Policies;
 use crate::recalls::Recalls;
-use crate::records::Records;
+use crate::records::{Records, changed};
 use crate::room::room;
 use crate::upkeep::Upkeep;
 
@@ -308,7 +308,10 @@ impl Approvals {
         let author = &view.approval.author;
         match &view.action {
             Action::Command(action) => self.ballots.carry_out(action, people).await,
-            Action::Record(action) => self.carry_out_on_records(action, author).await,
+            Action::Record(action) => match self.onward.answered_otherwise(action, view.approval.created).await? {
+                Some(request) => Err(changed(request)),
+                None => self.carry_out_on_records(action, author).await,
+            },
             Action::Recall(action) => {
                 let outcome = self.recalls.carry_out(action, author, approver).await?;
                 // From now on the approval shows what was taken back, which may be less than was requested.

@@ -197,6 +197,22 @@ impl OnwardReleases {
         Ok(Asked::new(author, action, summary, Some(row.version)))
     }
 
+    /// The request that an action answers, if colleagues have given it the opposite answer since `asked`.
+    pub(crate) async fn answered_otherwise(
+        &self,
+        action: &RecordAction,
+        asked: Timestamp,
+    ) -> Result<Option<RecordId>, AppError> {
+        let RecordAction::Grant { grant, id, .. } = action else { return Ok(None) };
+        let Some(request) = grant.request else { return Ok(None) };
+        let answers = self.store.records().about(request).await.map_err(InternalError::Store)?;
+        let is_opposite = |row: &StoredRecord| {
+            row.created >= asked && matches!(&row.document, Document::Grant(other) if other.decision != grant.decision)
+        };
+        let is_carried_out = answers.iter().any(|row| row.id == *id);
+        Ok((!is_carried_out && answers.first().is_some_and(is_opposite)).then_some(request))
+    }
+
     /// A request that reached this node and is about a record of this member.
     async fn request(&self, person: &SpiffeId, id: RecordId) -> Result<Request, AppError> {
         let RecordView::Received(copy) = self.records.visible(person, id).await? else {

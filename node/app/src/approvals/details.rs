@@ -110,6 +110,10 @@ impl Approvals {
         }
         details.voted_since = self.voted_since(action);
         details.changed_since = self.changed_since(person, action).await?;
+        if let Action::Record(answer) = action {
+            let request = self.onward.answered_otherwise(answer, shown.approval.created).await?;
+            details.changed_since.extend(request.map(|request| request.to_string()));
+        }
         details.reaches = self.reaches(action, records).await?;
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
             // Today's decision says what a partner got only if record and policy are those of that day.

@@ -166,3 +166,28 @@ async fn an_onward_release_is_not_refused_under_a_marking_that_was_raised_since(
     let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
     assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
 }
+
+#[tokio::test]
+async fn a_waiting_answer_does_not_overturn_one_that_was_given_since() {
+    use GrantDecision::{Granted, Refused};
+    for [waiting, given] in [[Granted, Refused], [Refused, Granted]] {
+        let node = node().await;
+        let reads = crate::test_node::policy("CA", &["discover", "read"]);
+        node.approve(node.policies.ask_policy(&policy_officer(), member("CA"), reads, None).await.unwrap()).await;
+        let record = draft(&node, RESTRICTED).await;
+        let about = RecordId::new(member("DE"), RecordKind::Request, [1; 10]);
+        let marking = json!({"tier": "restricted", "releasable_to": ["FR"]});
+        let request = json!({"marking": marking, "about": record, "to": "CA", "purpose": "A trial"});
+        node.receive(about, Some(&request.to_string())).await;
+        let answer = async |decision| {
+            let purpose = Some("Why.".to_owned());
+            let new = NewGrant { about, decision, to: None, purpose, until: None, intended_use: None };
+            node.onward.ask_grant(&operator(), new).await
+        };
+        let id = ask(&node, answer(waiting).await).await;
+        node.approve(answer(given).await.unwrap()).await;
+        let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
+        assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
+        node.approve(answer(waiting).await.unwrap()).await;
+    }
+}
