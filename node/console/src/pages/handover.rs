@@ -3,6 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Record, RecordChange};
 use comity_core::document::CustodyEvent;
+use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
 use comity_core::timestamp::Timestamp;
 use jiff::civil::Time;
@@ -38,6 +39,10 @@ texts! { struct Words {
     future: "This is in the future. Enter when the handover took place.", "Cette date est dans le futur. Indiquez quand la remise a eu lieu.";
     early: "This is earlier than the last handover, on {}. Record handovers in order.", "Cette date est antérieure à la dernière remise, du {}. Consignez les remises dans l’ordre.";
     sentence: "the handover is added permanently. If the reference is shared, a second person must approve it first.", "la remise est consignée définitivement. Si la référence est partagée, une seconde personne doit d’abord l’approuver.";
+    frozen: "A partner has an earlier share, which can give it no new version. Take the reference back from that \
+        partner, or share it again, and then record the handover.",
+        "Un partage antérieur ne peut plus transmettre de nouvelle version à un partenaire. Reprenez-lui la référence \
+        ou partagez-la de nouveau, puis consignez la remise.";
     send: "Record the handover", "Consigner la remise";
     done: "The handover has been recorded.", "La remise a été consignée.";
 } }
@@ -109,7 +114,12 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     let (seal, note, hash_checked) =
         (reader.optional("seal"), reader.optional("note"), visit.typed("hash_checked") == "yes");
     let event = CustodyEvent { from, to, at: at.ok_or(Problem::NotMade)?, seal, hash_checked, note };
-    match Record::add_custody_event(visit.node(), record.id, &event).await? {
+    let added = Record::add_custody_event(visit.node(), record.id, &event).await;
+    // A withdrawal and a recall have reasons of their own.
+    if added.as_ref().is_err_and(|error| error.reason() == Some(Reason::RecordState)) {
+        return Err(Problem::field("shares", words.frozen));
+    }
+    match added? {
         RecordChange::Done(_) => Ok(Done::new(&visit.path, words.done)),
         RecordChange::Pending(approval) => {
             Box::pin(signatures::deferred(visit, visit.path.clone(), *approval, |_| false)).await
