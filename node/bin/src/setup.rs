@@ -19,7 +19,8 @@ mod steps;
 use std::path::PathBuf;
 
 pub(crate) use self::error::SetupError;
-pub(crate) use self::options::{OWN_CONSOLE_CERTIFICATE, Options};
+pub(crate) use self::options::Options;
+pub(crate) use self::settings::own_console;
 pub(crate) use self::steps::Setup;
 
 const EXAMPLES: &str = "Examples:

@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_identity::browser::ConsoleAddress;
 use comity_store::StoreLocation;
 use toml::Table;
 
@@ -15,7 +14,7 @@ use super::unpacked::{self, Unpacked};
 use super::{cards, database, invitation, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
 use crate::materials::server_location;
-use crate::setup::{OWN_CONSOLE_CERTIFICATE, Setup};
+use crate::setup::{Setup, own_console};
 use crate::start_error::StartError;
 
 /// In the data folder: when the backup was made. It shows that the command is being repeated.
@@ -106,17 +105,6 @@ fn old_settings(setup: &Setup, files: &Unpacked, config: &str) -> Result<Table, 
     }
     cards::install(setup, files, config, &mut settings)?;
     Ok(settings)
-}
-
-/// The lost node's console, if a setup had issued its certificate.
-fn own_console(config: &str) -> Option<ConsoleAddress> {
-    let settings: Table = config.parse().ok()?;
-    let console = settings.get("console")?;
-    let is_own = console.get("certificate")?.as_str()?.ends_with(&format!("/keys/{OWN_CONSOLE_CERTIFICATE}"));
-    match console.get("hosts")?.as_array()?.as_slice() {
-        [host] if is_own => host.as_str()?.parse().ok(),
-        _ => None,
-    }
 }
 
 fn server(setup: &Setup, settings: &Table) -> Result<StoreLocation, StartError> {

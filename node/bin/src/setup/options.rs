@@ -9,7 +9,7 @@ use comity_identity::browser::ConsoleAddress;
 
 pub(super) const DEFAULT_OPERATOR_LISTEN: &str = "127.0.0.1:7444";
 /// The console's certificate among the node's keys, if the member's authority issued it. A restore issues it again.
-pub(crate) const OWN_CONSOLE_CERTIFICATE: &str = "server-console.pem";
+pub(super) const OWN_CONSOLE_CERTIFICATE: &str = "server-console.pem";
 
 #[derive(Debug, Clone, Default, clap::Args)]
 #[group(skip)]

@@ -3,10 +3,11 @@
 use std::net::SocketAddr;
 use std::path::Path;
 
+use comity_identity::browser::ConsoleAddress;
 use toml::{Table, Value};
 
 use super::layout::Layout;
-use super::options::{DEFAULT_OPERATOR_LISTEN, Options};
+use super::options::{DEFAULT_OPERATOR_LISTEN, OWN_CONSOLE_CERTIFICATE, Options};
 use crate::config::Config;
 
 const HEADER: &str =
@@ -114,6 +115,17 @@ impl Prepared {
 
     pub(super) fn text(&self) -> String {
         format!("{HEADER}{}", self.settings)
+    }
+}
+
+/// The console of a node that is replaced, if a setup had issued its certificate. The authority may be new, too.
+pub(crate) fn own_console(config: &str) -> Option<ConsoleAddress> {
+    let settings: Table = config.parse().ok()?;
+    let console = settings.get("console")?;
+    let is_own = console.get("certificate")?.as_str()?.ends_with(&format!("/keys/{OWN_CONSOLE_CERTIFICATE}"));
+    match console.get("hosts")?.as_array()?.as_slice() {
+        [host] if is_own => host.as_str()?.parse().ok(),
+        _ => None,
     }
 }
 

@@ -17,7 +17,7 @@ use super::error::{SetupError, at};
 use super::install::{self, WorkFolder};
 use super::layout::{Layout, resolved};
 use super::options::{DEFAULT_OPERATOR_LISTEN, Options};
-use super::settings::Prepared;
+use super::settings::{Prepared, own_console};
 use super::{ask, check, contexts, report, service};
 use crate::backup;
 use crate::config::Config;
@@ -50,9 +50,12 @@ struct Joined {
 
 impl Setup {
     /// Asks for the member and the keys folder. Nothing is written.
-    pub(crate) fn new(options: Options) -> Result<Self, SetupError> {
+    pub(crate) fn new(mut options: Options) -> Result<Self, SetupError> {
         let layout = Layout::new(options.root.as_deref())?;
         let installed = installed::read(&layout, &options)?;
+        if options.same_machine && options.console.is_none() {
+            options.console = own_console(&fs::read_to_string(layout.config()).map_err(at(&layout.config()))?);
+        }
         let member = options.member.or(installed.as_ref().map(|config| config.member));
         let member = member.map_or_else(|| ask::value("This member's code, such as FR", "--member CODE", None), Ok)?;
         let keys = match &options.keys {

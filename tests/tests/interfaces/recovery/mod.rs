@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use comity_core::{MemberId, Role, Tier};
 use comity_proto::v1;
+use comity_tests::federation::free_ports;
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
 use serde_json::Value;
@@ -217,7 +218,17 @@ async fn consensus_db_by_ballot() {
     fr.lose_consensus_db().await;
     fr.type_section("by-ballot.md", "Have the members").await;
     fr.type_section(NEW_NODE, "1. ").await;
+    // The node starts only if the new authority has issued these files.
+    let config = fr.shell.root.join("etc/comity/node.toml");
+    let files = fr.shell.root.join("var/lib/comity/keys/server-console").display().to_string();
+    let port = free_ports(1).unwrap()[0];
+    let console = format!(
+        "\n[console]\nlisten = '127.0.0.1:{port}'\nhosts = ['localhost']\n\
+         certificate = '{files}.pem'\nkey = '{files}.key'\n"
+    );
+    fs::write(&config, fs::read_to_string(&config).unwrap() + &console).unwrap();
     fr.type_section("by-ballot.md", "On the same machine").await;
+    assert!(fr.shell.safe.join("new/fr/browser").is_dir());
     fr.has(&fr.all(), &Ids::new()).await;
 }
 
