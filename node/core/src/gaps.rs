@@ -40,7 +40,7 @@ pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::listings::Listings;
 pub use self::missing_detail::MissingDetail;
 pub use self::moved::{lost_programmes, moved_on};
-pub use self::own_record::{compared_records, removal_of};
+pub use self::own_record::{cites, compared_records, removal_of};
 pub use self::removed::{Removed, RemovedDigests};
 pub use self::reviewed::close_reviewed;
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};

@@ -113,7 +113,8 @@ fn changed_at(record: &Value, pointer: &str) -> Vec<Designation> {
 
 /// Imports the list of a state, which also has somebody else.
 pub(super) async fn import_of(node: &TestNode, state: &str, records: &[Designation]) {
-    let mut other = Designation::new("us:8".parse().unwrap(), Subject::new(read(json!("person"))));
+    let list = records.first().map_or("us", |first| first.record.list.as_str());
+    let mut other = Designation::new(format!("{list}:8").parse().unwrap(), Subject::new(read(json!("person"))));
     other.subject.names = read(json!([{"full": "OTHER, Ann", "kind": "primary"}]));
     let documents = Vec::from_iter(records.iter().chain([&other]).map(canonical::to_vec));
     let options =

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{
-    Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, compared_records, lost_programmes, moved_on,
+    Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, cites, compared_records, lost_programmes, moved_on,
     removal_of,
 };
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
@@ -60,11 +60,10 @@ fn kept_on_purpose(surveyed: &SurveyResult, member: MemberId) -> Vec<&Gap> {
     dismissed.collect()
 }
 
-fn is_kept(dismissed: &[&Gap], entry: &EntryId, measure: &Measure) -> bool {
-    dismissed
-        .iter()
-        .filter(|gap| gap.entry.as_ref() == Some(entry))
-        .any(|gap| gap.kind == GapKind::MovedProgramme || gap.id == GapId::of_differing(entry, &measure.id))
+fn is_kept(dismissed: &[&Gap], entry: &EntryId, measure: &Measure, has_moved: bool) -> bool {
+    dismissed.iter().filter(|gap| gap.entry.as_ref() == Some(entry)).any(|gap| {
+        (has_moved && gap.kind == GapKind::MovedProgramme) || gap.id == GapId::of_differing(entry, &measure.id)
+    })
 }
 
 const fn is_replaced(gap: &Gap) -> bool {
@@ -112,7 +111,8 @@ impl OfficialLists {
             replaced.extend(unfinished.iter().map(|(old, by)| replace(old, by)));
             // A measure that is left over needs an end, and no replacement.
             let compared = standing.iter().copied().filter(|old| !records_of(old).is_empty());
-            let (dismissed, current): (Vec<_>, Vec<_>) = compared.partition(|it| is_kept(&kept, &entry.id, it));
+            let (dismissed, current): (Vec<_>, Vec<_>) =
+                compared.partition(|it| is_kept(&kept, &entry.id, it, moved(it).is_some()));
             if current.is_empty() && !dismissed.is_empty() {
                 done.left += 1;
                 continue;
@@ -142,7 +142,7 @@ impl OfficialLists {
                 None if lacks_day => Err(MissingParts { from: true, ..MissingParts::default() }),
                 None => Ok(listed.correction_of(old, id)),
             };
-            let measure = match measure {
+            let mut measure = match measure {
                 Ok(Some(measure)) => measure,
                 Ok(None) => continue,
                 Err(missing) => {
@@ -152,6 +152,10 @@ impl OfficialLists {
                     continue;
                 }
             };
+            // A reference in the state's own words stays, and so does one to another list.
+            if histories.iter().any(|history| history.record().list == listed.record.list && cites(old, history)) {
+                measure.reference = Some(listed.reference.clone());
+            }
             // Until then the entry would have no measure in force.
             let now = comity_system::now();
             if measure.from.is_after(now) && !old.from.is_after(now) {

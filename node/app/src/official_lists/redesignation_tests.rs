@@ -191,3 +191,34 @@ async fn a_measure_lasts_until_its_record_is_removed_although_its_successors_beg
     let measures = node.agreed_list.entry(&entry).await.unwrap().entry.measures;
     assert_eq!(Vec::from_iter(measures.iter().map(|attached| attached.ended)), [removed, None]);
 }
+
+#[tokio::test]
+async fn a_measure_whose_list_drops_the_subject_is_not_replaced_from_another_list() {
+    let (node, entry) = listed_by("FR", &Designation { delisted_on: None, ..whole_record() }).await;
+    let before = measures(&node, &entry);
+    let mut other =
+        Designation { record: "un-sc:3".parse().unwrap(), listed_on: "2021-03-04".parse().ok(), ..whole_record() };
+    other.subject.source_records.reverse();
+    import(&node, &other).await;
+    import_of(&node, "FR", &[]).await;
+    follow_routine(&node).await;
+    assert_eq!(measures(&node, &entry), before);
+    let table = node.official_lists.compare_measures(&operator()).await.unwrap();
+    assert!(table[0].listed.is_none());
+    assert!(table[0].gap.is_some());
+
+    let old = before[0].id.clone();
+    let end = node.ballots.ask_end_measure(&operator(), entry.clone(), old, read(json!("2025-06-01"))).await;
+    node.approve(end.unwrap()).await;
+    follow_routine(&node).await;
+    assert_eq!(Vec::from_iter(measures(&node, &entry).into_iter().filter_map(|it| it.reference)), ["3"]);
+}
+
+#[tokio::test]
+async fn a_replacement_cites_the_record_from_which_it_was_made() {
+    let (node, entry) = listed_by("FR", &Designation { delisted_on: None, ..whole_record() }).await;
+    import(&node, &Designation { listed_on: "2019-03-04".parse().ok(), delisted_on: None, ..with_new_id() }).await;
+    join(&node).await;
+    follow_routine(&node).await;
+    assert_eq!(Vec::from_iter(measures(&node, &entry).into_iter().filter_map(|it| it.reference)), ["70"]);
+}

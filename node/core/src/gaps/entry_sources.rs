@@ -101,8 +101,7 @@ impl EntrySources<'_> {
         own.filter(|measure| !measure.standing(None, self.now).is_over()).collect()
     }
 
-    /// The measures that need an end and no replacement, each with its record: that has left its list, and another
-    /// measure stands on a record that has stayed.
+    /// The measures that need an end and no replacement, each with its record, which has left its list.
     fn measures_left_over(&self, basis: &Gap) -> Vec<(&Measure, &SourceRecord)> {
         let measures = self.measures_on(basis);
         let is_left_over =

@@ -45,7 +45,7 @@ pub struct ListedMeasure {
     listed_act: Option<String>,
     /// Those of its programmes that a person has selected.
     selected: Vec<String>,
-    reference: String,
+    pub reference: String,
     pub legal_act: Option<String>,
     pub from: Option<PartialDate>,
     pub imposes: Vec<Slug>,

@@ -173,6 +173,13 @@ impl Survey<'_> {
         };
         let gap = about(entry, group, GapKind::MissingMeasure, member, records, what);
         let Some(ended) = entry.last_end(member, self.now) else { return Some(gap) };
+        // Measures that ended with their own list's record decide nothing about another list's.
+        let is_dropped = |p: &&&Profile| !self.is_live(p) && gap.records.iter().all(|it| it.list != p.record().list);
+        let dropped = Vec::from_iter(group.profiles.iter().filter(is_dropped).map(|p| p.record().id.as_str()));
+        let mut own = entry.measures.iter().filter(|it| it.member == member);
+        if own.all(|it| it.measure.reference.as_deref().is_some_and(|cited| dropped.contains(&cited))) {
+            return Some(gap);
+        }
         let is_later = |p: &Profile| p.listed_on().is_some_and(|day| ended.is_earlier(day));
         let listed_again = group.records(|p| gap.records.contains(p.record()) && is_later(p));
         if !listed_again.is_empty() {
