@@ -20,7 +20,6 @@ pub(crate) mod withheld;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::release::Action;
 use comity_core::view::Views;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 use tokio::sync::watch;
@@ -187,7 +186,7 @@ impl Outbox {
         &self,
         party: MemberId,
         records: &BTreeSet<RecordId>,
-    ) -> Result<BTreeMap<RecordId, (VersionId, Action)>, StoreError> {
+    ) -> Result<BTreeMap<RecordId, (VersionId, PartyAccess)>, StoreError> {
         release::exactly_released(&mut self.database.read().await?, party, records).await
     }
 

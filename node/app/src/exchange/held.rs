@@ -8,6 +8,7 @@ use comity_core::release::Action as View;
 use comity_core::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
 use comity_store::outbox::{Candidate, HeldDecisions, HeldRecord, PartyAccess};
+use comity_store::records::StoredShare;
 use ed25519_dalek::VerifyingKey;
 
 use crate::boxed::boxed;
@@ -25,6 +26,12 @@ pub struct LossNotice {
     pub lost: u64,
     /// When this node's store was restored or replaced by an empty one, if that was recent.
     pub restored: Option<Timestamp>,
+}
+
+/// What a partner has proved to hold of one record.
+struct HeldCopy {
+    record: HeldRecord,
+    purpose: Option<String>,
 }
 
 impl Exchange {
@@ -78,7 +85,7 @@ impl Exchange {
             let _guard = state.paging.lock().await;
             let _policy_guard = self.policies.lock_pages(partner).await;
             let decisions = self.decide_held(partner, &records).await?;
-            let records = records.into_values().collect();
+            let records = records.into_values().map(|copy| copy.record).collect();
             let noted = self.store.outbox().note_held(partner, records, decisions, comity_system::now());
             noted.await.map_err(InternalError::Store)?;
         }
@@ -97,7 +104,7 @@ impl Exchange {
     async fn decide_held(
         &self,
         partner: MemberId,
-        held: &BTreeMap<RecordId, HeldRecord>,
+        held: &BTreeMap<RecordId, HeldCopy>,
     ) -> Result<HeldDecisions, AppError> {
         let withheld = self.withheld(partner, held.keys().copied().collect()).await?;
         let Some(party) = self.members.party(partner) else {
@@ -108,16 +115,19 @@ impl Exchange {
         let decided = self.decide_all(&party, &candidates).await?;
         let mut decisions = HeldDecisions::default();
         for (candidate, decision) in candidates.iter().zip(decided) {
-            let Some(held) = held.get(&candidate.record) else { continue };
+            let Some(copy) = held.get(&candidate.record) else { continue };
+            let held = &copy.record;
             let is_withheld = withheld.contains(&candidate.record);
             let is_left = is_withheld
                 && match &candidate.share {
-                    Some(_) => !gives_no_more(candidate, &decision, held),
+                    Some(_) => !gives_no_more(candidate, &decision, copy),
                     // The share ended after the backup, or a newer version was shared. In that case the partner may
                     // have the only copy of it.
                     None => !self.store.records().was_taken_back(held.record, held.version),
                 };
-            if is_withheld && !is_left && candidate.share.is_some() {
+            // A share that gives nothing now can do so later, and must not lift the terms then.
+            let may_go_on = |share| candidate.taken_back || keeps_terms(share, copy);
+            if is_withheld && !is_left && candidate.share.as_ref().is_some_and(may_go_on) {
                 decisions.no_longer_withheld.insert(candidate.record);
             }
             let has_it = candidate.version == held.version && decision.access() == Some(held.access);
@@ -131,7 +141,7 @@ impl Exchange {
     /// The reported copies that have a valid proof.
     ///
     /// INVARIANT: a partner's report has an effect only for items that this member's node released to that partner.
-    fn proven(&self, partner: MemberId, held: &[ProvenItem], keys: &[VerifyingKey]) -> BTreeMap<RecordId, HeldRecord> {
+    fn proven(&self, partner: MemberId, held: &[ProvenItem], keys: &[VerifyingKey]) -> BTreeMap<RecordId, HeldCopy> {
         let expected = (self.members.genesis.federation(), self.members.member(), partner);
         let mut records = BTreeMap::new();
         // Items of one page are adjacent, so each page is verified once.
@@ -143,7 +153,7 @@ impl Exchange {
             match read {
                 Ok((read, statement)) => {
                     if (statement.federation, statement.from, statement.to) == expected {
-                        records.extend(held_record(&read).map(|held| (held.record, held)));
+                        records.extend(held_copy(&read).map(|copy| (read.record, copy)));
                     } else {
                         tracing::warn!(%partner, "skipped a reported copy that was released to another party");
                     }
@@ -158,17 +168,21 @@ impl Exchange {
     }
 }
 
-/// Whether a decision gives a party nothing beyond its copy: no higher level, no longer time, and no other version,
+/// Whether a decision gives a party nothing beyond its copy: no higher level, no wider terms, and no other version,
 /// which may have been replaced because of its content.
-fn gives_no_more(candidate: &Candidate, decision: &Decision, held: &HeldRecord) -> bool {
-    let Some(level) = decision.level else { return true };
-    let until = decision.terms.as_ref().and_then(|terms| terms.until);
-    let is_as_long = held.access.until.is_none_or(|held| until.is_some_and(|until| until <= held));
-    candidate.version == held.version && level <= held.access.level && is_as_long
+fn gives_no_more(candidate: &Candidate, decision: &Decision, copy: &HeldCopy) -> bool {
+    let Some((level, share)) = decision.level.zip(candidate.share.as_ref()) else { return true };
+    candidate.version == copy.record.version && level <= copy.record.access.level && keeps_terms(share, copy)
+}
+
+/// Whether a share ends no later than a copy, and has its purpose.
+fn keeps_terms(share: &StoredShare, copy: &HeldCopy) -> bool {
+    let is_as_short = copy.record.access.until.is_none_or(|held| share.until.is_some_and(|until| until <= held));
+    is_as_short && share.onward.as_ref().map(|onward| &onward.purpose) == copy.purpose.as_ref()
 }
 
 /// The version and access that an item gave to a party; `None` for a retraction.
-fn held_record(item: &PageItem) -> Option<HeldRecord> {
+fn held_copy(item: &PageItem) -> Option<HeldCopy> {
     let Change::Upsert(documents) = &item.change else { return None };
     let (mut discover, mut links, mut level): (Option<DiscoverView>, _, _) = (None, Vec::new(), View::Discover);
     for document in documents {
@@ -183,5 +197,6 @@ fn held_record(item: &PageItem) -> Option<HeldRecord> {
     let DiscoverView { version, terms, .. } = discover?;
     let until = terms.as_ref().and_then(|terms| terms.until);
     let access = PartyAccess { level, shown: shown(terms.as_ref(), &links), until };
-    Some(HeldRecord { record: item.record, number: item.number, version, access })
+    let record = HeldRecord { record: item.record, number: item.number, version, access };
+    Some(HeldCopy { record, purpose: terms.and_then(|terms| terms.purpose) })
 }

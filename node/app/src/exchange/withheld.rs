@@ -1,6 +1,6 @@
 //! After a restore, shares are withheld that may have been withdrawn after the backup.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 
 use comity_core::{MemberId, RecordId};
@@ -8,7 +8,7 @@ use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::decision::Decision;
+use crate::exchange::decision::{Decision, denied};
 
 impl Exchange {
     /// Which of these records are withheld from a partner.
@@ -31,7 +31,7 @@ impl Exchange {
 
     /// Removes allowed but withheld records from `decided` and from the queue. They are queued again when the partner
     /// proves that it holds them, or somebody shares them again. Withholding ends for a record that the partner already
-    /// has in this version and at this level.
+    /// has in this version, at this level and on these terms.
     pub(super) async fn leave_out_withheld(
         &self,
         partner: MemberId,
@@ -44,20 +44,34 @@ impl Exchange {
         }
         let outbox = self.store.outbox();
         let told = outbox.exactly_released(partner, &withheld).await.map_err(InternalError::Store)?;
-        let has_it = |candidate: &Candidate, decision: &Decision| {
-            let told = told.get(&candidate.record).filter(|(version, _)| *version == candidate.version);
-            told.is_some_and(|(_, level)| decision.level <= Some(*level))
-        };
-        let (left_out, decided): (Vec<_>, Vec<_>) =
-            decided.into_iter().partition(|(candidate, _)| withheld.contains(&candidate.record));
-        let had = left_out.iter().filter(|(candidate, decision)| has_it(candidate, decision)).map(|(c, _)| c.record);
-        let had: BTreeSet<RecordId> = had.collect();
+        // Only a partner that got pages from the lost store can have newer terms than this one.
+        let resumed = outbox.resume_point(partner).await.map_err(InternalError::Store)?;
+        let knows_all_terms = resumed.is_none_or(|point| point.number == 0);
+        let mut kept = Vec::new();
+        let mut had = BTreeSet::new();
+        let mut tickets = BTreeMap::new();
+        for (candidate, decision) in decided {
+            if !withheld.contains(&candidate.record) {
+                kept.push((candidate, decision));
+                continue;
+            }
+            if let Some((_, copy)) = told.get(&candidate.record).filter(|(version, _)| *version == candidate.version) {
+                let has_its_terms = knows_all_terms || decision.access().is_some_and(|it| it.shown == copy.shown);
+                if has_its_terms && decision.level <= Some(copy.level) {
+                    had.insert(candidate.record);
+                } else if decision.level < Some(copy.level) {
+                    // A narrower policy must take effect, but a narrower copy would come without the newer terms.
+                    kept.push((candidate, denied("withheld")));
+                    continue;
+                }
+            }
+            tickets.insert(candidate.record, candidate.ticket);
+        }
         if !had.is_empty() {
             // Queued again, and so not taken off the queue below.
             outbox.end_withholding(partner, had).await.map_err(InternalError::Store)?;
         }
-        let tickets = left_out.iter().map(|(candidate, _)| (candidate.record, candidate.ticket)).collect();
         outbox.dismiss(partner, tickets).await.map_err(InternalError::Store)?;
-        Ok(decided)
+        Ok(kept)
     }
 }

@@ -54,7 +54,7 @@ impl Policies {
         let released = self.store.outbox().exactly_released(party, &ids).await.map_err(InternalError::Store)?;
         let ceilings = frozen.into_iter().map(|candidate| {
             let has = released.get(&candidate.record).filter(|(version, _)| *version == candidate.version);
-            (candidate.record, has.map(|(_, level)| *level))
+            (candidate.record, has.map(|(_, access)| access.level))
         });
         Ok(ceilings.collect())
     }

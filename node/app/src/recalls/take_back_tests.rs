@@ -305,7 +305,7 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     let mut germany = Partner::of(&node, "DE");
     let mut released = async || {
         germany.fetch().await;
-        node.store.outbox().exactly_released(party, &[tape].into()).await.unwrap()[&tape].1
+        node.store.outbox().exactly_released(party, &[tape].into()).await.unwrap()[&tape].1.level
     };
     let low = person("approver", "low");
     let all = ["discover", "read", "read_sources"];

@@ -7,7 +7,7 @@ use comity_core::release::Action;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::queue;
-use super::types::{Decided, Numbered, OutboxError, ReleasedChange};
+use super::types::{Decided, Numbered, OutboxError, PartyAccess, ReleasedChange};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
@@ -211,10 +211,12 @@ pub(super) async fn exactly_released(
     connection: &mut Connection,
     party: MemberId,
     records: &BTreeSet<RecordId>,
-) -> Result<BTreeMap<RecordId, (VersionId, Action)>, StoreError> {
+) -> Result<BTreeMap<RecordId, (VersionId, PartyAccess)>, StoreError> {
     let last_changes = last_released(connection, party, records.iter().copied()).await?;
     let exactly = last_changes.into_iter().filter_map(|(record, last)| match last.holds {
-        Holds::Exactly(version, level, _) => Some((record, (version, level))),
+        Holds::Exactly(version, level, shown) => {
+            Some((record, (version, PartyAccess { level, shown, until: last.ends })))
+        }
         Holds::Nothing | Holds::Unsure => None,
     });
     Ok(exactly.collect())

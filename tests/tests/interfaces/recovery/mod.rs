@@ -267,6 +267,39 @@ async fn national_db_and_copies_are_hidden_until_their_originator_confirms_them(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn a_restored_share_lifts_no_newer_terms_also_under_a_new_policy() {
+    let mut fr = Ministry::at_work().await;
+    let kept = Vec::from_iter(fr.kept.clone());
+    let de = fr.setup.context("DE", Role::Operator);
+    let grant = ["release", "grant", &kept[0], "--to", "DE", "--purpose", "Customs"];
+    let shorter = ["incident", "share", &kept[1], "--with", "DE", "--until", "2098-06-15"];
+    let terms = [(&kept[0], "Customs"), (&kept[1], "2098-06")];
+    for (command, (id, term)) in [grant, shorter].iter().zip(terms) {
+        fr.setup.approved("FR", Role::Operator, command).await;
+        fr.setup.runner.until("the terms", &de, &["incident", "show", id], |it| it.to_string().contains(term)).await;
+    }
+    fr.stop().await;
+    fr.type_page("national-db.md").await;
+    fr.type_page("declare-loss.md").await;
+    let has_answered = |found: &Value| ids(found, "record", "FR").is_superset(&fr.newer);
+    let operator = fr.setup.context("FR", Role::Operator);
+    fr.setup.runner.until("what DE holds", &operator, &["recall", "lost"], has_answered).await;
+
+    let staff = Staff::of(&fr.setup.federation, member("FR")).unwrap();
+    staff.apply_policy(member("DE"), &READS.replace("reads", "again")).await.unwrap();
+    // What the policy releases arrives before this one.
+    let later = shared(&staff, 1, "DE").await;
+    fr.until_de_holds(&[&fr.all(), &later]).await;
+    for (id, term) in terms {
+        let copy = fr.setup.ok("DE", Role::Operator, &["incident", "show", id]).await;
+        assert!(copy.to_string().contains(term), "{copy}");
+    }
+    staff.apply_policy(member("DE"), &READS.replace(r#", Action::"read""#, "")).await.unwrap();
+    fr.until_de_holds(&[&fr.newer, &later]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn national_db_without_a_backup() {
     let mut fr = Ministry::at_work().await;
     fr.shell.type_page_without(&mut fr.setup, "national-db.md", "comity-node restore").await;
