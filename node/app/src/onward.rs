@@ -177,6 +177,8 @@ impl OnwardReleases {
                 ensure_is_holder(&row, to)?;
             }
             self.ensure_releasable_onward(record, to, until).await?;
+        } else {
+            self.ensure_not_granted(new.about, &row).await?;
         }
         let asked = request.as_ref().map(|_| new.about);
         let marking = match asked {
@@ -195,6 +197,23 @@ impl OnwardReleases {
             salts: [fresh::salt()?, fresh::salt()?],
         };
         Ok(Asked::new(author, action, summary, Some(row.version)))
+    }
+
+    /// A refusal ends no grant, so it would be false while one for the same request is in force.
+    async fn ensure_not_granted(&self, request: RecordId, row: &StoredRecord) -> Result<(), AppError> {
+        let answers = self.store.records().about(request).await.map_err(InternalError::Store)?;
+        for (party, share) in &row.shares {
+            let is_its_grant = share.onward.as_ref().is_some_and(|it| answers.iter().any(|row| row.id == it.grant));
+            if is_its_grant && share.until.is_none_or(|until| comity_system::now() < until) {
+                let problem = format!(
+                    "{request} is granted, and a refusal would not end that: first take {} back from {party}, with \
+                     comity recall take-back",
+                    row.id
+                );
+                return Err(AppError::Precondition { reason: Reason::AlreadyAnswered, problem });
+            }
+        }
+        Ok(())
     }
 
     /// The request that an action answers, if colleagues have given it the opposite answer since `asked`.

@@ -188,6 +188,10 @@ async fn a_waiting_answer_does_not_overturn_one_that_was_given_since() {
         node.approve(answer(given).await.unwrap()).await;
         let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
         assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
+        if given == Granted {
+            assert_eq!(answer(Refused).await.err().unwrap().reason(), Reason::AlreadyAnswered);
+            node.store.records().take_back(member("CA"), [record].into(), false).await.unwrap();
+        }
         node.approve(answer(waiting).await.unwrap()).await;
     }
 }

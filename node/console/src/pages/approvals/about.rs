@@ -1,6 +1,8 @@
 //! The facts at the top of an approval: its status, its author, its warnings and its outcome.
 
 use comity_client::answer::{Approval, ApprovalState, ListedAlready};
+use comity_core::action::{Action, RecordAction};
+use comity_core::{RecordId, RecordKind};
 
 use super::outcome;
 use super::status::state;
@@ -17,6 +19,8 @@ texts! { struct Words {
     outcome: "Outcome", "Résultat";
     outdated: "Can no longer be approved", "Ne peut plus être approuvé";
     outdated_text: "The text has changed since your colleague requested this. The new version is shown here, and needs a new request.", "Le texte a changé depuis la demande de votre collègue. La nouvelle version, affichée ici, doit faire l’objet d’une nouvelle demande.";
+    answered_text: "Your ministry has given the opposite answer since your colleague requested this.",
+        "Votre ministère a donné la réponse contraire depuis la demande de votre collègue.";
     closed_text: "The ballot has closed since your colleague requested this.", "Le scrutin a pris fin depuis la demande de votre collègue.";
     voted_text: "Your state has cast another vote since this request, so this one would not count.", "Votre État a émis un autre vote depuis cette demande : celui-ci ne compterait pas.";
     warning: "Warning", "Attention";
@@ -45,8 +49,12 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
         about.extend(Fact::several(words.already, already));
         about.extend(Fact::several(words.warning, language.warnings(approval)));
         if let Some(details) = &approval.details {
+            let is_request = |id: &String| id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Request);
+            let is_answered = matches!(details.action, Action::Record(RecordAction::Grant { .. }))
+                && details.changed_since.iter().any(is_request);
+            let changed = if is_answered { words.answered_text } else { words.outdated_text };
             let reasons = [
-                (!details.changed_since.is_empty()).then_some(words.outdated_text),
+                (!details.changed_since.is_empty()).then_some(changed),
                 details.ballot_closed.as_ref().map(|_| words.closed_text),
                 details.voted_since.map(|_| words.voted_text),
             ];

@@ -113,6 +113,11 @@ impl Play {
             {
                 return;
             }
+            Err(AppError::Precondition { reason: Reason::AlreadyAnswered, .. })
+                if !granted && record.shares.get(&to).is_some_and(|terms| terms.purpose.is_some()) =>
+            {
+                return;
+            }
             asked => asked.unwrap(),
         };
         assert!(!granted || moments.iter().any(goes), "{about} could not go to {}", MEMBERS[to]);
