@@ -4,6 +4,7 @@ use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, Rec
 use comity_core::approval::Details;
 use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, ListState, Statement};
+use comity_core::obstacle::Obstacle;
 use comity_core::proposal::PublicPart;
 use comity_core::reached::Reached;
 use comity_core::release::Share;
@@ -249,6 +250,14 @@ impl Approvals {
         for (party, share) in row.map(|row| row.shares).unwrap_or_default() {
             if parties.contains(&party) {
                 reached.extend(self.policies.reached(&[party], &[record], share_of(&share)).await?);
+            }
+        }
+        for one in &mut reached {
+            let party = one.party;
+            if let Some(cap) = self.policies.capped(party, &[record]).await?.remove(&record).filter(|it| *it < one.sees)
+            {
+                let missing = cap.is_none().then_some(Obstacle::UnseenCondition { party });
+                *one = Reached::new(party, record, cap, missing.as_slice());
             }
         }
         Ok(reached)
