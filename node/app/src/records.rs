@@ -21,6 +21,7 @@ pub(crate) mod former_entries;
 pub(crate) mod holders;
 mod links;
 mod mirror;
+mod new_shares;
 pub(crate) mod notes;
 mod opinions;
 mod overtaken;

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use crate::canonical::Hex32;
 use crate::edtf::DateRange;
-use crate::list::{Authority, EntryId, Publication, PublishedEvent};
+use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
 use crate::subject::Subject;
 
 /// An entry that was merged into another, directly or not.
@@ -27,6 +27,16 @@ pub struct MergedEntry {
 pub struct TextRef {
     pub leaf: u64,
     pub digest: Hex32,
+}
+
+impl ListState {
+    /// The entries that were merged into one, in the order of the mergers.
+    pub fn merged_entries(&self, stays: &EntryId) -> Vec<MergedEntry> {
+        MergedEntry::all_in(stays, u64::MAX, &|id| {
+            let entry = self.entry(id).into_iter();
+            entry.flat_map(|entry| entry.history.iter().copied().zip(self.publications_of(entry))).collect()
+        })
+    }
 }
 
 impl MergedEntry {

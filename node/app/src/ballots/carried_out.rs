@@ -10,7 +10,7 @@ use comity_core::{RecordId, VersionId, sha256};
 use futures::future::try_join_all;
 
 use crate::ballots::Ballots;
-use crate::ballots::tabling::tabled_by;
+use crate::ballots::tabling::{proposal_of, tabled_by};
 use crate::error::{AppError, InternalError};
 use crate::records::ensure_not_taken_back;
 
@@ -61,6 +61,19 @@ impl Ballots {
             self.consensus.read(|list| list.ballot_in_the_way(motion).is_some_and(|it| it.id != ballot))
         };
         tabled_by(action).filter(is_other).map_or(Ok(()), |motion| self.ensure_way_is_free(&motion))
+    }
+
+    /// Checks a merger or an amendment again, because the other ballot may have been tabled since.
+    pub(super) async fn ensure_clears_nobody(&self, action: &CommandAction) -> Result<(), AppError> {
+        match action {
+            CommandAction::Motion { motion, .. } => self.ensure_merger_clears_nobody(motion).await,
+            CommandAction::Table { proposal, amends: Some(entry), .. } => {
+                let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
+                let Some(row) = row else { return Ok(()) };
+                self.ensure_amendment_clears_nobody(&proposal_of(&row)?.subject, Some(entry)).await
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Records that every member gets the public parts of these proposals. INVARIANT: this is recorded before the texts are sent.

@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::list::{BallotId, EntryId, ListState, Motion};
@@ -13,12 +12,10 @@ use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
 use comity_core::retracted::screened_details;
 use comity_core::subject::{NameQuality, Subject};
-use comity_store::records::StoredRecord;
 
 use crate::agreed_list::names::NamedEntry;
 use crate::ballots::Ballots;
-use crate::ballots::tabling::proposal_of;
-use crate::error::{AppError, InternalError};
+use crate::error::AppError;
 
 /// How many details a message names.
 const NAMED_MAX: usize = 100;
@@ -38,19 +35,6 @@ struct OpenBallots {
 }
 
 impl Ballots {
-    /// The checks of a request again, because the other ballot may have been tabled since.
-    pub(super) async fn ensure_clears_nobody(&self, action: &CommandAction) -> Result<(), AppError> {
-        match action {
-            CommandAction::Motion { motion, .. } => self.ensure_merger_clears_nobody(motion).await,
-            CommandAction::Table { proposal, amends: Some(entry), .. } => {
-                let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-                let Some(row) = row else { return Ok(()) };
-                self.ensure_amendment_clears_nobody(&row, Some(entry)).await
-            }
-            _ => Ok(()),
-        }
-    }
-
     /// Refuses a merger that could clear a name together with an open amendment.
     pub(super) async fn ensure_merger_clears_nobody(&self, motion: &Motion) -> Result<(), AppError> {
         let Motion::Merge { entry, into } = motion else { return Ok(()) };
@@ -60,12 +44,12 @@ impl Ballots {
     /// The same for an amendment and the open mergers.
     pub(super) async fn ensure_amendment_clears_nobody(
         &self,
-        row: &StoredRecord,
+        new: &Subject,
         amends: Option<&EntryId>,
     ) -> Result<(), AppError> {
         let Some(entry) = amends else { return Ok(()) };
         for (other, goes) in self.consensus.read(OpenBallots::of).leading_to(entry) {
-            let removed = self.removed_by(entry, &proposal_of(row)?.subject).await?;
+            let removed = self.removed_by(entry, new).await?;
             let cleared = &removed & &self.screened_details_of(&goes).await?;
             if !cleared.is_empty() {
                 return Err(Clash { other, amended: entry.clone(), cleared }.refusal());

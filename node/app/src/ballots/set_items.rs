@@ -154,7 +154,7 @@ impl Ballots {
                     return Err(changed_since_request(proposal));
                 }
                 self.check_tabling(row, amends.clone())?;
-                self.ensure_amendment_clears_nobody(row, amends.as_ref()).await?;
+                self.ensure_amendment_clears_nobody(&proposal_of(row)?.subject, amends.as_ref()).await?;
                 self.prepare_tabling(
                     row,
                     loaded.views.remove(proposal),

@@ -109,7 +109,7 @@ impl Ballots {
         amends: Option<EntryId>,
     ) -> Result<StoredRecord, AppError> {
         self.check_tabling(&row, amends.clone())?;
-        self.ensure_amendment_clears_nobody(&row, amends.as_ref()).await?;
+        self.ensure_amendment_clears_nobody(&proposal_of(&row)?.subject, amends.as_ref()).await?;
         if let Some(entry) = &amends {
             self.ensure_present_base(row.id, entry).await?;
             // Without a known base, the approval is checked against the text of the request.

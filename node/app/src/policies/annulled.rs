@@ -9,13 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
+use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, canonical};
 use comity_store::outbox::Candidate;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::ceilings::Limits;
 
 /// The note that two people have shared a record with a party after this entry was annulled.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -31,6 +31,9 @@ impl SharedAgain {
         format!("{record}/{party}")
     }
 }
+
+/// The most that one partner may have of each record.
+pub(super) type Limits = BTreeMap<RecordId, Option<View>>;
 
 impl Policies {
     /// The most that a partner may have of those records whose shares an annulment has frozen.

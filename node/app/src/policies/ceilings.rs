@@ -1,7 +1,5 @@
 //! The shares that give a partner less than its policy allows, until two people share the record again.
 
-use std::collections::BTreeMap;
-
 use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId};
 use comity_policy::Level;
@@ -9,9 +7,7 @@ use comity_store::outbox::Candidate;
 
 use crate::error::AppError;
 use crate::policies::Policies;
-
-/// The most that one partner may have of each record.
-pub(super) type Limits = BTreeMap<RecordId, Option<View>>;
+use crate::policies::annulled::Limits;
 
 #[derive(Debug, Default)]
 pub(crate) struct Ceilings {

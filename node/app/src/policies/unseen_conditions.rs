@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::ceilings::Limits;
+use crate::policies::annulled::Limits;
 
 /// A note on the share of one record with one party.
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -11,15 +11,12 @@ use comity_core::reached::Reached;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
-use comity_store::records::{NewRecord, NewShare, StoredRecord, StoredShare};
+use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::policies::annulled::SharedAgain;
 use crate::policies::releases::share_of;
-use crate::policies::unseen_conditions::ShareCap;
-use crate::records::notes::Note as _;
 use crate::records::notes::VisibleSets;
 use crate::records::view::OwnRecord;
 use crate::records::{Records, ensure_not_taken_back};
@@ -156,53 +153,6 @@ impl Records {
             }
         }
         Ok(violations.into_result()?)
-    }
-
-    pub(crate) async fn share(
-        &self,
-        author: &SpiffeId,
-        records: &[SharedVersion],
-        parties: &[MemberId],
-        until: Option<Timestamp>,
-    ) -> Result<Outcome, AppError> {
-        let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
-        if let Some(error) = self.overtaken_refusal(&ids).await? {
-            return Err(error);
-        }
-        let new = NewShare {
-            records: records.iter().map(|shared| (shared.record, shared.version)).collect(),
-            parties: parties.iter().copied().collect(),
-            terms: StoredShare { until, onward: None },
-            at: comity_system::now(),
-        };
-        self.create_and_share(author, Vec::new(), vec![new]).await?;
-        self.outcome_of_share(&ids, parties, until).await
-    }
-
-    /// Stores approved shares. They end the ceilings of the earlier ones, because their approver has been shown the
-    /// annulments and the conditions.
-    ///
-    /// INVARIANT: that is one transaction, so a share that fails ends no ceiling.
-    pub(crate) async fn create_and_share(
-        &self,
-        author: &SpiffeId,
-        new: Vec<NewRecord>,
-        shares: Vec<NewShare>,
-    ) -> Result<(), AppError> {
-        let mut notes = Vec::new();
-        for share in &shares {
-            let records = Vec::from_iter(share.records.iter().map(|(record, _)| *record));
-            let annulled = self.annulled_among(None, &records).await?;
-            for &party in &share.parties {
-                for (record, annulment) in &annulled {
-                    let again = SharedAgain { annulled: annulment.entry.clone() };
-                    notes.push(again.to_stored(SharedAgain::key(*record, party), author));
-                }
-                let capped = self.policies.capped(party, &records).await?.into_keys();
-                notes.extend(capped.map(|record| ShareCap::Lifted.to_stored(ShareCap::key(record, party), author)));
-            }
-        }
-        Ok(self.store.records().create_and_share(new, shares, notes).await?)
     }
 
     pub(crate) async fn outcome_of_share(

@@ -12,7 +12,6 @@ use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
-use crate::retracted::MergedEntry;
 use crate::timestamp::Timestamp;
 
 /// The texts of an entry's listing and amendments.
@@ -76,14 +75,6 @@ impl ListState {
     /// None if there is no such entry.
     pub fn entry_texts(&self, id: &EntryId) -> EntryTexts {
         EntryTexts::of(self.entries.get(id).into_iter().flat_map(|entry| self.publications_of(entry)))
-    }
-
-    /// The entries that were merged into one, in the order of the mergers.
-    pub fn merged_entries(&self, stays: &EntryId) -> Vec<MergedEntry> {
-        MergedEntry::all_in(stays, u64::MAX, &|id| {
-            let entry = self.entries.get(id).into_iter();
-            entry.flat_map(|entry| entry.history.iter().copied().zip(self.publications_of(entry))).collect()
-        })
     }
 
     /// Whether an annulment or a motion has erased an entry's last text. A node may not have deleted it yet.
