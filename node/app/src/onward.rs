@@ -179,6 +179,9 @@ impl OnwardReleases {
             self.ensure_releasable_onward(record, to, until).await?;
         } else {
             self.ensure_not_granted(new.about, &row).await?;
+            if row.shares.contains_key(&to) {
+                self.records.ensure_not_withheld(record, &[to]).await?;
+            }
         }
         let asked = request.as_ref().map(|_| new.about);
         let marking = match asked {

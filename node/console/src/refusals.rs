@@ -25,6 +25,11 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "The entry was amended after this was drafted. Compare the texts, and table it again with a confirmation.",
             "L’inscription a été modifiée depuis ce projet. Comparez les textes, puis confirmez le dépôt.",
         ],
+        Reason::ShareWithheld => [
+            "Since the restore, a partner may have this record on other terms. First take it back or share it again.",
+            "Depuis la restauration, un partenaire détient peut-être ce document à d’autres conditions. Reprenez-le \
+             d’abord, ou partagez-le de nouveau.",
+        ],
         Reason::OtherBallotOpen => [
             "Another ballot on the same matter is open. Table this once that one is decided or withdrawn.",
             "Un autre scrutin est en cours sur le même objet. Déposez ce texte après sa clôture ou son retrait.",

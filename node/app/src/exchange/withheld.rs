@@ -55,12 +55,12 @@ impl Exchange {
                 kept.push((candidate, decision));
                 continue;
             }
-            if let Some((_, copy)) = told.get(&candidate.record).filter(|(version, _)| *version == candidate.version) {
+            if let Some((version, copy)) = told.get(&candidate.record) {
                 let has_its_terms = knows_all_terms || decision.access().is_some_and(|it| it.shown == copy.shown);
-                if has_its_terms && decision.level <= Some(copy.level) {
+                if *version == candidate.version && has_its_terms && decision.level <= Some(copy.level) {
                     had.insert(candidate.record);
                 } else if decision.level < Some(copy.level) {
-                    // A narrower policy must take effect, but a narrower copy would come without the newer terms.
+                    // A narrower policy must take effect, but a narrower copy would have the restored text and terms.
                     kept.push((candidate, denied("withheld")));
                     continue;
                 }

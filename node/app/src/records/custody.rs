@@ -40,6 +40,7 @@ impl Records {
             return Ok(None);
         }
         self.ensure_no_frozen_share(id, &parties).await?;
+        self.ensure_not_withheld(id, &parties).await?;
         // INVARIANT: a party gets only versions on which two people decided.
         let summary =
             format!("add a handover to {id}, {}, which stays shared with {}", document.marking(), joined(&parties));

@@ -25,6 +25,21 @@ use crate::records::{Records, ensure_not_taken_back};
 const SHARE_MAX_RECORDS: usize = 1_000;
 
 impl Records {
+    /// A share that is withheld after a restore carries no change to its party, whose copy may have newer terms.
+    pub(crate) async fn ensure_not_withheld(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
+        for &party in parties {
+            let withheld = self.store.outbox().withheld_among(party, &[record].into()).await;
+            if !withheld.map_err(InternalError::Store)?.is_empty() {
+                let problem = format!(
+                    "since the restore, {party} may have {record} on other terms, and this would not reach its copy: \
+                     first take it back (comity recall take-back), or share it again"
+                );
+                return Err(AppError::Precondition { reason: Reason::ShareWithheld, problem });
+            }
+        }
+        Ok(())
+    }
+
     /// Asks that records be shared, all of them or none.
     ///
     /// # Errors

@@ -295,6 +295,15 @@ async fn a_restored_share_lifts_no_newer_terms_also_under_a_new_policy() {
         let copy = fr.setup.ok("DE", Role::Operator, &["incident", "show", id]).await;
         assert!(copy.to_string().contains(term), "{copy}");
     }
+    let of_de = Staff::of(&fr.setup.federation, member("DE")).unwrap();
+    of_de.apply_policy(member("FR"), READS).await.unwrap();
+    let consent = ["release", "request", &kept[0], "--to", "DE", "--use", "proceedings", "--purpose", "A trial"];
+    fr.setup.approved("DE", Role::Operator, &consent).await;
+    let has_request = |listed: &Value| listed["releases"][0]["request"].is_string();
+    let listed = fr.setup.runner.until("the request", &operator, &["release", "list"], has_request).await;
+    let refusal = ["release", "refuse", listed["releases"][0]["request"].as_str().unwrap(), "--reason", "No."];
+    fr.setup.refused(comity_cli::Exit::Conflict, "FR", Role::Operator, &refusal, &["since the restore"]).await;
+
     staff.apply_policy(member("DE"), &READS.replace(r#", Action::"read""#, "")).await.unwrap();
     fr.until_de_holds(&[&fr.newer, &later]).await;
 }
