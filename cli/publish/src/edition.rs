@@ -12,8 +12,8 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All before the ninth are released. Write a change to a data file as
-/// `if edition >= Edition::Ninth`. Pages are made in the newest edition only, so their code never asks for it.
+/// newest. All of these are released. A change to a data file needs a new one, and is written as
+/// `if edition >= Edition::Tenth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
     /// Every measure that was not ended is in force. There is no site.

@@ -292,6 +292,12 @@ mod tests {
         genesis: include_bytes!("../tests/editions/fourth-rules/genesis.json"),
         proof: include_bytes!("../tests/editions/fourth-rules/proof.json"),
     };
+    /// After a merger, an amendment makes aliases weak, removes one and marks passports as forged. Then a measure is
+    /// replaced.
+    const MERGER: Sample = Sample {
+        genesis: include_bytes!("../tests/editions/merger/genesis.json"),
+        proof: include_bytes!("../tests/editions/merger/proof.json"),
+    };
 
     /// Publishes a list in an edition, verifies the folder, and returns the SHA-256 of one of its files.
     fn sha256_in(sample: &Sample, edition: Edition, pages: Pages, file: &str) -> String {
@@ -314,11 +320,17 @@ mod tests {
             (Edition::Sixth, "68ce198ee7f65dc5da297d35f9cf7111a02c5c1bd705dbeff1d39e7698590767"),
             (Edition::Seventh, "563eeeb52d76cedfd731a31ff950cb1068d9493e3e51a389f9ac28bd9e5c6395"),
             (Edition::Eighth, "487f4ede67a5a05a71b286d6bbedba3a3fb1308fd26b5db706f57b1f13a7d846"),
+            (Edition::Ninth, "682e6becb472498601d1c016976a758cc68b7c89c33b5615eb47600c64b4affb"),
         ] {
             assert_eq!(sha256_in(&FIRST_RULES, edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }
-        let under_fourth_rules = sha256_in(&FOURTH_RULES, Edition::Eighth, Pages::Without, INDEX);
-        assert_eq!(under_fourth_rules, "539fab6fe2bc0728f7c0d1b649f254c5bc7629f01889d40771360eb571162259");
+        for (sample, edition, sha256) in [
+            (FOURTH_RULES, Edition::Eighth, "539fab6fe2bc0728f7c0d1b649f254c5bc7629f01889d40771360eb571162259"),
+            (FOURTH_RULES, Edition::Ninth, "99c32b36e1db6cc4b75407dd82157cb8880d8cba67d2117a09a1f0e6b9f64c8d"),
+            (MERGER, Edition::Ninth, "efb8bcaa1dba125b8ef816eb38b98b7f96e01e9423bba1514f40cdf65273efa9"),
+        ] {
+            assert_eq!(sha256_in(&sample, edition, Pages::Without, INDEX), sha256, "{edition:?}");
+        }
     }
 
     /// Change these hashes only together with the edition, or while that is not released.
@@ -328,6 +340,7 @@ mod tests {
         for (sample, sha256) in [
             (FIRST_RULES, "605c9b312fdf3cdf52df70b3a7bb8930d08361cd91b462f80156b7af8cec0290"),
             (FOURTH_RULES, "e24e5bc0848fe4925bab5886ab887a49e7caa8aef6c096f1cf768e84f8bfbb1c"),
+            (MERGER, "a7ee6f6fb9106f007c2fad717fefc3254ef49ec6151db45f1ddfc9020782c219"),
         ] {
             assert_eq!(sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES), sha256);
         }

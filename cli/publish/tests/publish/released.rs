@@ -38,7 +38,9 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.delist(&bob, Ground::Death);
     coalition.delist(&wrong, Ground::MistakenIdentity);
 
-    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7), ("9992f157", 8)] {
+    let releases =
+        [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7), ("9992f157", 8), ("afb6d8a6", 9)];
+    for (release, edition) in releases {
         let packed = need(Need::Data(&format!("released/{release}/bin/comity.xz")));
         let home = tempfile::tempdir().unwrap();
         let home = home.path();

@@ -22,6 +22,8 @@ const SIXTH: &str = "b081b2f0";
 const SEVENTH: &str = "22a40dc0";
 /// Edition 8, with its site, under version 4 of the rules.
 const EIGHTH: &str = "9992f157";
+/// Edition 9, with its site and a merger.
+const NINTH: &str = "afb6d8a6";
 const PAGE: &str = "en/entry/CW-2026-0001.html";
 const PROVEN: &str = "PROVEN: the list of Demonstration Partnership";
 
@@ -88,11 +90,13 @@ fn the_pages_of_an_older_edition_are_not_proven() {
 #[test]
 #[ignore = "slow; needs xz, outside test data"]
 fn the_released_program_proves_todays_folder_of_its_own_edition() {
-    let machine = Machine::with(EIGHTH);
-    let old = Programs::unpack(&Release::named(EIGHTH));
-    machine.publish("todays --files-only --edition 8");
-    let (code, _, message) = machine.run(&old.comity, "verify todays");
-    assert_eq!(code, 0, "{message}");
+    for (release, edition) in [(EIGHTH, 8), (NINTH, 9)] {
+        let machine = Machine::with(release);
+        let old = Programs::unpack(&Release::named(release));
+        machine.publish(&format!("todays --files-only --edition {edition}"));
+        let (code, _, message) = machine.run(&old.comity, "verify todays");
+        assert_eq!(code, 0, "{release}: {message}");
+    }
 }
 
 #[test]

@@ -1,0 +1,1 @@
+var comityListTime = "2027-01-02T20:16:27Z";
