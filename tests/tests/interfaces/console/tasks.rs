@@ -17,8 +17,8 @@ use serde_json::Value;
 use crate::console::browser::{act_as, axe, look};
 use crate::console::states::assert_shows;
 use crate::console::visitor::Visitor;
+use crate::released::Release;
 use crate::released::both_versions::Programs;
-use crate::released::releases;
 use crate::support::{PATIENCE, Setup, program};
 
 const NOTIFY: &str = "\n[notify]\ninterval_s = 1\ncommand = [\"tell\"]\n\
@@ -139,9 +139,9 @@ async fn console_command_and_notification_have_the_same_tasks() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow; needs xz, outside test data"]
+#[ignore = "thorough; needs xz, outside test data"]
 async fn an_older_node_is_said_to_need_an_upgrade_and_never_to_have_no_tasks() {
-    let release = releases().into_iter().find(|release| !release.is_before_fourth()).unwrap();
+    let release = Release::named("22a40dc0");
     let old = Programs::unpack(&release);
     let setup = old.federation(release.rules_version()).await;
     setup.refused(Exit::Error, "FR", Operator, &["tasks"], &["needs an upgrade"]).await;

@@ -18,7 +18,7 @@ use comity_tests::partitions::write_partition;
 use comity_tests::staff::Staff;
 use serde_json::Value;
 
-use crate::released::{Release, releases};
+use crate::released::{Release, live_releases};
 use crate::support::{PATIENCE, Setup, program};
 
 const OLD: [&str; 2] = ["FR", "DE"];
@@ -32,7 +32,7 @@ const READS: &str = r#"@id("reads") permit (principal, action in [Action::"disco
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
-    for release in releases() {
+    for release in live_releases(|_| true) {
         let old = Programs::unpack(&release);
         let mut setup = old.federation(release.rules_version()).await;
 

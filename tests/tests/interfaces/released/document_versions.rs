@@ -7,13 +7,13 @@ use comity_tests::staff::Staff;
 use serde_json::{Value, json};
 
 use crate::released::both_versions::{Programs, exchange, restart, todays};
-use crate::released::{Release, releases};
+use crate::released::{Release, live_releases};
 use crate::support::Setup;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_upgrade() {
-    for release in releases().into_iter().filter(Release::is_before_third) {
+    for release in live_releases(Release::is_before_third) {
         let old = Programs::unpack(&release);
         let mut setup = old.federation(release.rules_version()).await;
         let entry = setup.listed("FR", &["FR", "CA", "AU"], "QASRELI, Bahur").await;
@@ -63,7 +63,7 @@ async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow; needs xz, outside test data"]
+#[ignore = "thorough; needs xz, outside test data"]
 async fn a_request_for_assistance_waits_for_the_upgrade_of_a_node_that_reads_version_two() {
     let release = Release::named("b081b2f0");
     let old = Programs::unpack(&release);
@@ -88,7 +88,7 @@ async fn a_request_for_assistance_waits_for_the_upgrade_of_a_node_that_reads_ver
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow; needs xz, outside test data"]
+#[ignore = "thorough; needs xz, outside test data"]
 async fn requests_for_assistance_and_replies_pass_both_ways_with_a_node_that_reads_version_three() {
     let release = Release::named("22a40dc0");
     let old = Programs::unpack(&release);
@@ -109,7 +109,7 @@ async fn requests_for_assistance_and_replies_pass_both_ways_with_a_node_that_rea
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow; needs xz, outside test data"]
+#[ignore = "thorough; needs xz, outside test data"]
 async fn a_proposal_with_an_event_waits_for_the_upgrade_of_a_node_that_reads_version_three() {
     let release = Release::named("22a40dc0");
     let old = Programs::unpack(&release);
@@ -135,8 +135,13 @@ async fn a_proposal_with_an_event_waits_for_the_upgrade_of_a_node_that_reads_ver
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn proposals_with_events_pass_both_ways_with_a_node_that_reads_version_four_and_are_listed() {
-    let release = Release::named("9992f157");
-    let old = Programs::unpack(&release);
+    for release in live_releases(|release| release.rules_version() >= 4) {
+        exchange_and_list_proposals_with_events(&release).await;
+    }
+}
+
+async fn exchange_and_list_proposals_with_events(release: &Release) {
+    let old = Programs::unpack(release);
     let setup = old.federation(release.rules_version()).await;
     for (author, partner) in [("CA", "FR"), ("FR", "CA")] {
         let earlier = exchange(&setup, author, partner).await;

@@ -20,10 +20,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::genesis::Genesis;
+use comity_core::testing::is_thorough;
 use serde_json::Value;
 
 /// The newest release, from which most members upgrade.
-pub const NEWEST: &str = "9992f157";
+pub const NEWEST: &str = "afb6d8a6";
+const OLDEST: &str = "b2f7a5d";
 
 /// A released version: its folder in `tests/released`, which has the name of its commit.
 pub struct Release {
@@ -69,4 +71,13 @@ pub fn releases() -> Vec<Release> {
     names.sort();
     assert!(!names.is_empty(), "{RELEASED} keeps no version");
     names.iter().map(|name| Release::named(name)).collect()
+}
+
+/// The versions of this kind whose programs run in a federation with today's. Such federations are slow, so only the
+/// thorough run has those between the oldest and the newest.
+pub fn live_releases(is_wanted: impl Fn(&Release) -> bool) -> Vec<Release> {
+    let is_live = |release: &Release| is_thorough() || [OLDEST, NEWEST].contains(&release.name.as_str());
+    let found: Vec<Release> = releases().into_iter().filter(|release| is_live(release) && is_wanted(release)).collect();
+    assert!(!found.is_empty(), "no such version runs here: the test must be a thorough one");
+    found
 }

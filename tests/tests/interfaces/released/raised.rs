@@ -18,7 +18,7 @@ use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _};
 
 use crate::console::visitor::Visitor;
 use crate::released::both_versions::{Programs, STOP, decide, restart, todays};
-use crate::released::{Release, releases};
+use crate::released::{Release, live_releases};
 use crate::support::{PATIENCE, Setup};
 
 const RAISE: [&str; 5] = ["member", "raise-version", "2", "--statement", "All can follow it."];
@@ -30,7 +30,7 @@ const NEEDED: &str = "the members raised the rules version to 2";
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue() {
-    for release in releases_with(|rules| rules == 1) {
+    for release in live_releases(|release| release.rules_version() == 1) {
         let old = Programs::unpack(&release);
         let mut setup = old.federation(1).await;
         let genesis = setup.federation.folder.join("genesis.json").display().to_string();
@@ -91,7 +91,7 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
-    for release in releases_with(|rules| rules >= 2) {
+    for release in live_releases(|release| release.rules_version() >= 2) {
         let old = Programs::unpack(&release);
         let setup = old.federation(1).await;
         until_all_have_attested(&setup).await;
@@ -113,7 +113,7 @@ async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow; needs xz, outside test data"]
+#[ignore = "thorough; needs xz, outside test data"]
 async fn a_federation_under_version_three_upgrades_names_its_old_recipient_and_annuls_a_former_entry() {
     let (old, mut plan) = (Programs::unpack(&Release::named("22a40dc0")), plan(&LEFT, "unanimity").unwrap());
     (plan.rules_version, plan.recipients) = (3, ["OPCW".parse().unwrap()].into());
@@ -150,12 +150,6 @@ async fn a_federation_under_version_three_upgrades_names_its_old_recipient_and_a
     assert!(!since_delisting.split_once("Listing annulled").unwrap().0.contains("court"), "{page}");
     setup.verified("FR").await;
     assert!(!fs::read_to_string(setup.export("FR", "after.json", &["--commands"]).await).unwrap().contains("ORLANTE"));
-}
-
-fn releases_with(newest_rules: impl Fn(u32) -> bool) -> Vec<Release> {
-    let found: Vec<_> = releases().into_iter().filter(|release| newest_rules(release.rules_version())).collect();
-    assert!(!found.is_empty(), "no released version has such rules");
-    found
 }
 
 async fn until_all_have_attested(setup: &Setup) {

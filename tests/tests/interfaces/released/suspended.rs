@@ -1,16 +1,21 @@
-//! What people take back reaches a suspended member whose node has the newest released version.
+//! What people take back reaches a suspended member whose node has version 0.5.0 or a later one.
 
 use comity_core::Role::{Approver, Operator};
 use serde_json::json;
 
-use crate::released::Release;
 use crate::released::both_versions::{Programs, exchange};
+use crate::released::{Release, live_releases};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn a_suspended_node_of_the_released_version_deletes_what_is_withdrawn_or_taken_back() {
-    let release = Release::named("9992f157");
-    let old = Programs::unpack(&release);
+    for release in live_releases(|release| release.rules_version() >= 4) {
+        suspend_and_take_back(&release).await;
+    }
+}
+
+async fn suspend_and_take_back(release: &Release) {
+    let old = Programs::unpack(release);
     let setup = old.federation(release.rules_version()).await;
     let kept = exchange(&setup, "CA", "DE").await;
     let withdrawn = setup.draft("CA", &["DE"]).await;
