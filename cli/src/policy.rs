@@ -218,7 +218,7 @@ async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result
     // The approval exists already, so a failed simulation is ignored.
     if let Ok(Simulation { lost: lost @ 1.., .. }) = Simulation::get(&node, party, text).await {
         session.output.note(&format!(
-            "warning: once this is approved, {party} loses all or a part of {}\nnext:  comity policy simulate --party {party} {file}",
+            "warning: under this policy, {party} loses all or a part of {}\nnext:  comity policy simulate --party {party} {file}",
             counted(lost, "record")
         ));
     }

@@ -132,6 +132,7 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
         _ if task.ticked_by.is_some() => "to reopen",
         Some(Tick::MeasureKept) => "to keep it",
         Some(Tick::RecordsKept) => "to leave them",
+        Some(Tick::LeftPaused) => "to leave it",
         _ => "once done",
     };
     page.command(label, tick_command.as_deref().unwrap_or_default());
@@ -157,6 +158,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::TellCourt { record, is_recalled: true, .. } => format!("comity recall list --name {record}"),
         TaskKind::TellCourt { .. } => "comity tasks --kind tell_court".to_owned(),
         TaskKind::DecideHeldRecords { party, .. } => format!("comity recall held --party {party}"),
+        TaskKind::DecidePausedShare { record, .. } => crate::records::show_command(*record),
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. }
         | TaskKind::SilenceRuns { ballot, .. }

@@ -1,7 +1,9 @@
 //! Simulates and applies one policy for several partners.
 
+use comity_client::Coded;
 use comity_client::answer::{PartyGroups, PoliciesRequest};
 use comity_core::MemberId;
+use comity_core::approval::Attention;
 use comity_core::party_group::{PartyGroup, PartyOrGroup};
 use comity_core::policy_preview::PolicyPreview;
 use serde::Serialize;
@@ -33,6 +35,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, parties: Vec<PartyOrGrou
     let request = PoliciesRequest { parties, text };
     let view = preview(session, &request, file).await?;
     session.output.show(&view, |style| page(style, &view))?;
+    super::trials::note_later(session, &view.later);
     let parties = as_argument(&request.parties);
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {parties} {file}"));
     Ok(())
@@ -63,10 +66,10 @@ async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &st
     let node = session.node_for_long().await?;
     session.output.working("checking what each partner would see");
     let refused = |error| party_groups::refused(&asked(request, file), error);
-    let previews = request.preview(&node).await.map_err(refused)?;
+    let (previews, later) = request.preview(&node).await.map_err(refused)?;
     let groups = PartyGroups::get(&node).await.map_err(refused)?.groups;
     let named = groups.iter().filter(|group| request.parties.contains(&PartyOrGroup::Group(group.name.clone())));
-    Ok(PreviewsView { previews, suspended: PartyGroup::suspended_except(named, &parties) })
+    Ok(PreviewsView { previews, later, suspended: PartyGroup::suspended_except(named, &parties) })
 }
 
 fn asked(request: &PoliciesRequest, file: &str) -> Asked {
@@ -84,6 +87,8 @@ fn page(style: &Style, view: &PreviewsView) -> String {
 #[derive(Debug, Clone, Serialize)]
 struct PreviewsView {
     previews: Vec<PolicyPreview>,
+    /// What does not change at once.
+    later: Vec<Coded<Attention>>,
     /// The members of the groups that keep any policy that they have.
     suspended: Vec<MemberId>,
 }

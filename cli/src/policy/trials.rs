@@ -1,6 +1,8 @@
 //! Tests, explains and simulates policies.
 
+use comity_client::Coded;
 use comity_client::answer::{AccessLevel, Explanation, PolicyState, PolicyTest, Simulation, Truth};
+use comity_core::approval::Attention;
 use comity_core::counted;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
@@ -83,7 +85,10 @@ pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: 
 fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
     match obstacle {
         Obstacle::NotOriginator { .. } => Some(format!("comity release request {record} --to PARTY --purpose TEXT")),
-        Obstacle::NotShared { party } | Obstacle::UnseenCondition { party } | Obstacle::ShareExpired { party, .. } => {
+        Obstacle::NotShared { party }
+        | Obstacle::UnseenCondition { party }
+        | Obstacle::ShareWithheld { party }
+        | Obstacle::ShareExpired { party, .. } => {
             // Other records are sent by the command that makes them.
             matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence)
                 .then(|| format!("comity {} share {record} --with {party}", record.kind()))
@@ -114,7 +119,8 @@ fn page(style: &Style, view: &Explanation) -> String {
     for action in &view.actions {
         let word = if action.allow { "yes" } else { "no" };
         let until = action.until.map(|until| format!(", until {until}")).unwrap_or_default();
-        page.field(action.action.as_str(), format!("{word}: {}{until}", action.because.join(", ")));
+        let because = if action.because == ["share-again"] { "paused".to_owned() } else { action.because.join(", ") };
+        page.field(action.action.as_str(), format!("{word}: {because}{until}"));
     }
     page.heading("Hard rules, which no policy overrides");
     for rule in &view.rules {
@@ -178,11 +184,19 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
         }
         text
     })?;
+    note_later(session, &view.later);
     if view.unnamed > 0 {
         session.output.note(&format!("counted and not named here: {}", counted(view.unnamed, "change")));
     }
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {party} {file}"));
     Ok(())
+}
+
+/// Says what a policy would change only when a rule ends, or on a readmission.
+pub(super) fn note_later(session: &mut Session<'_>, later: &[Coded<Attention>]) {
+    for change in later {
+        session.output.note(&format!("warning: {}", clean(&change.english)));
+    }
 }
 
 #[cfg(test)]

@@ -27,7 +27,7 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
             return lost;
         }
         let rows = view.withheld.iter().map(|share| vec![share.record.to_string(), joined(&share.parties)]);
-        format!("{lost}\n\n{}", table(style, &["SHARED AND WITHHELD", "FROM"], rows.collect()))
+        format!("{lost}\n\n{}", table(style, &["PAUSED OR ENDED SHARE", "WITH"], rows.collect()))
     })?;
     if open > 0 {
         session.output.note(&format!(
@@ -36,8 +36,9 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     }
     if !view.withheld.is_empty() {
         session.output.note(
-            "each withheld record was shared at the time of the backup from which the node's store was restored, and the partner has not shown that it \
-             still has as much: share it again (comity incident share, comity proposal share, comity evidence share), or withdraw it",
+            "each of these shares was in force when the restored backup was made, and the partner has not shown that \
+             it still has as much. The record may have been corrected since: check its text, then share it again \
+             (comity incident share, comity proposal share, comity evidence share), or withdraw it",
         );
     }
     note_unknown_holdings(session).await

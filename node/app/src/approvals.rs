@@ -7,6 +7,7 @@ mod change;
 mod conditions;
 pub(crate) mod details;
 mod node_key;
+mod reaches;
 mod reading;
 mod repeated;
 mod restored_policies;

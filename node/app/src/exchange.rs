@@ -17,10 +17,8 @@ mod resend;
 mod resume;
 mod validity;
 mod versions;
-mod withheld;
 
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -125,12 +123,7 @@ impl Exchange {
         let mut partner_states = self.partner_states.lock().unwrap_or_else(PoisonError::into_inner);
         let state = partner_states.entry(partner).or_insert_with(|| {
             let streams = Arc::new(Semaphore::new(STREAMS_MAX));
-            Arc::new(PartnerState {
-                paging: tokio::sync::Mutex::default(),
-                streams,
-                refusals: Refusals::default(),
-                withholds: AtomicBool::new(true),
-            })
+            Arc::new(PartnerState { paging: tokio::sync::Mutex::default(), streams, refusals: Refusals::default() })
         });
         Some(Arc::clone(state))
     }

@@ -97,6 +97,7 @@ pub use onward::{NewGrant, OnwardReleases, OnwardState, OnwardView, RecordPositi
 pub use pins::PinnedKeys;
 pub use pins::file::{PinsFile, PinsFileError};
 pub use policies::files::{PolicyFilesError, WrongFile, load_policies};
+pub use policies::later::Later;
 pub use policies::trials::{Simulated, Simulation};
 pub use policies::{Policies, PolicyView};
 pub use recalls::erasure::ErasurePreview;

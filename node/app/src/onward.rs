@@ -25,6 +25,7 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
+use crate::policies::releases::{Inactive, Proposed};
 use crate::records::sharing::ensure_use_allowed;
 use crate::records::view::RecordView;
 use crate::records::{Records, changed, ensure_not_taken_back};
@@ -176,11 +177,11 @@ impl OnwardReleases {
             if to == new.about.originator() {
                 ensure_is_holder(&row, to)?;
             }
-            self.ensure_releasable_onward(record, to, until).await?;
+            self.ensure_releasable_onward(author, record, to, until).await?;
         } else {
             self.ensure_not_granted(new.about, &row).await?;
             if row.shares.contains_key(&to) {
-                self.records.ensure_not_withheld(record, &[to]).await?;
+                self.policies.ensure_terms_are_known(record, to).await?;
             }
         }
         let asked = request.as_ref().map(|_| new.about);
@@ -253,23 +254,18 @@ impl OnwardReleases {
     /// Checks in advance that marking and policy would allow the onward release.
     async fn ensure_releasable_onward(
         &self,
+        author: &SpiffeId,
         record: RecordId,
         to: MemberId,
         until: Option<Timestamp>,
     ) -> Result<(), AppError> {
-        let party = self.members.party(to).ok_or(AppError::NotFound("partner"))?;
-        let found = self.store.outbox().candidates(to, &[record]).await.map_err(InternalError::Store)?;
-        let candidate = found.first().ok_or(AppError::NotFound("record"))?;
-        let share = Share { until, granted: true };
-        let header = self.policies.candidate_header(candidate);
-        let in_force = self.policies.in_force.load();
-        let own = self.members.member();
-        let now = comity_system::now();
-        if in_force.level(own, &party, &header, Some(&share), now).action.is_some() {
+        let proposed = Proposed::Share(Share { until, granted: true });
+        let mut reached = self.policies.reached(author, &[to], &[record], proposed, Inactive::GetsNothing).await?;
+        let reached = reached.pop().ok_or(AppError::NotFound("record"))?;
+        if reached.sees.is_some() {
             return Ok(());
         }
-        let explained = in_force.explain(own, &party, &header, Some(&share), now);
-        let missing = explained.missing.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
+        let missing = reached.missing.join("; ");
         Err(AppError::Precondition {
             reason: Reason::NotReleasable,
             problem: format!("{record} would not go to {to}: {missing}"),
@@ -326,7 +322,7 @@ impl OnwardReleases {
         let requester = grant.request.map(|request| request.originator());
         let mut cause = None;
         if let Some(requester) = requester {
-            cause = self.policies.no_access(id, requester, Share::PLAIN).await?;
+            cause = self.policies.causes(author, requester, &[id]).await?.remove(&id);
         }
         let unseen_by = cause.and(requester);
         let record = grant.about;

@@ -2,12 +2,17 @@
 
 pub(crate) mod annulled;
 pub(crate) mod blocked;
-mod ceilings;
+mod causes;
 mod clearances;
+mod deliveries;
 pub(crate) mod files;
 mod groups;
+pub(crate) mod later;
+pub(crate) mod paused;
 pub(crate) mod releases;
 mod shared;
+pub(crate) mod situations;
+pub(crate) mod terms;
 pub(crate) mod trials;
 pub(crate) mod unseen_conditions;
 
@@ -379,6 +384,8 @@ fn invalid(error: &InvalidPolicy) -> AppError {
     comity_core::Violations::one("text", FieldProblem::invalid(error.to_string())).into()
 }
 
+#[cfg(test)]
+mod delivery_tests;
 #[cfg(test)]
 mod shared_tests;
 #[cfg(test)]

@@ -472,6 +472,6 @@ impl RecallView {
 }
 
 #[cfg(test)]
-mod take_back_tests;
+pub(crate) mod take_back_tests;
 #[cfg(test)]
 mod tests;

@@ -11,6 +11,7 @@ mod certificates;
 mod dossiers;
 mod entries;
 pub(crate) mod item;
+mod paused;
 mod policies;
 mod records;
 mod reviews;
@@ -210,7 +211,8 @@ impl Tasks {
                 TaskSource::Inquiries => self.inquiries(of).await?,
                 TaskSource::Releases => {
                     let requests = self.release_requests(of).await?;
-                    [requests, self.courts_to_tell(of).await?, self.records_of_inactive_parties(of).await?].concat()
+                    let held = self.records_of_inactive_parties(of).await?;
+                    [requests, self.courts_to_tell(of).await?, held, self.paused_shares(of).await?].concat()
                 }
                 TaskSource::Questions => self.questions(of).await?,
                 TaskSource::Drafts => self.drafts(of).await?,

@@ -18,19 +18,22 @@ texts! { struct Words {
     expired: "the share has expired", "le partage a expiré";
     withdrawn: "the record was withdrawn or recalled", "le document a été retiré ou rappelé";
     held_back: "its node needs an upgrade", "son nœud doit être mis à jour";
-    annulled: "the entry was annulled", "l’inscription a été annulée";
     refused: "its node has refused the marking as above its accreditation; sharing again resends it",
         "son nœud a refusé le marquage, jugé supérieur à son homologation ; un nouveau partage le renvoie";
-    unseen_condition: "whoever approved the policy could not read the provider’s condition, so it must be shared again",
-        "la politique a été approuvée sans accès à la condition du fournisseur, et un nouveau partage est nécessaire";
+    paused: "the share is paused until two people share the record again",
+        "le partage est en pause jusqu’à ce que deux personnes partagent de nouveau le document";
+    annulled: "{}, because its entry was annulled", "{}, car l’inscription a été annulée";
+    unseen_condition: "{}, because a policy’s approver could not read the provider’s condition",
+        "{}, car une politique a été approuvée sans accès à la condition du fournisseur";
+    restored: "{}, because your node was restored", "{}, car votre nœud a été restauré";
     not_sent: "It was not sent {}: {}.", "Il n’a pas été transmis {} : {}.";
 } }
 
 impl Language {
     /// To follow a colon.
-    pub(crate) fn no_access(self, cause: NoAccess) -> &'static str {
+    pub(crate) fn no_access(self, cause: NoAccess) -> String {
         let words = Words::of(self);
-        match cause {
+        let text = match cause {
             NoAccess::Policy => words.policy,
             NoAccess::Suspended => words.suspended,
             NoAccess::Expelled => words.expelled,
@@ -42,12 +45,21 @@ impl Language {
             NoAccess::Annulled => words.annulled,
             NoAccess::Refused => words.refused,
             NoAccess::UnseenCondition => words.unseen_condition,
-        }
+            NoAccess::Withheld => words.restored,
+        };
+        fill(text, &[words.paused])
+    }
+
+    /// That a share is paused, as a sentence. Without a cause, the reader may not know it.
+    pub(crate) fn paused(self, cause: Option<NoAccess>) -> String {
+        let text = cause.map_or_else(|| Words::of(self).paused.to_owned(), |cause| self.no_access(cause));
+        let mut letters = text.chars();
+        letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).chain(['.']).collect()
     }
 
     /// The sentence about a record that did not go to a partner.
     pub(crate) fn not_sent_to(self, party: MemberId, cause: NoAccess) -> String {
-        fill(Words::of(self).not_sent, &[&self.to_state(party.as_str()), self.no_access(cause)])
+        fill(Words::of(self).not_sent, &[&self.to_state(party.as_str()), &self.no_access(cause)])
     }
 }
 
@@ -55,7 +67,7 @@ impl Language {
 pub(crate) const fn tone(cause: NoAccess) -> Tone {
     match cause {
         NoAccess::Withdrawn | NoAccess::Expired | NoAccess::Annulled => Tone::Neutral,
-        NoAccess::HeldBack | NoAccess::UnseenCondition => Tone::Waiting,
+        NoAccess::HeldBack | NoAccess::UnseenCondition | NoAccess::Withheld => Tone::Waiting,
         NoAccess::Policy
         | NoAccess::Suspended
         | NoAccess::Expelled

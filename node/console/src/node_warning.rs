@@ -56,7 +56,8 @@ texts! { struct Words {
     not_fetched: "{}: its changes cannot be fetched. What it has withdrawn or recalled meanwhile can still be read here.", "{} : ses modifications ne peuvent pas être récupérées. Ce que ce partenaire a retiré ou rappelé entre-temps reste lisible ici.";
     not_confirmed: "{}: no change has been confirmed since {}. It may still read what was withdrawn from it.", "{} : aucune modification n’a été confirmée depuis le {}. Ce partenaire peut encore lire ce qui lui a été retiré.";
     records_lost: "{}: it holds records that your ministry’s node has lost ({}).", "{} : ce partenaire détient des documents que le nœud de votre ministère a perdus ({}).";
-    shares_withheld: "{}: since the node was restored, some records are no longer released to it ({}).", "{} : depuis la restauration du nœud, certains documents ne lui sont plus communiqués ({}).";
+    shares_withheld: "{}: since the node was restored, some shares are paused ({}).",
+        "{} : depuis la restauration du nœud, certains partages sont en pause ({}).";
     store_restored: "The store of your ministry’s node was restored from a backup on {}. What was withdrawn after the backup must be withdrawn again.", "Le stockage du nœud de votre ministère a été restauré à partir d’une sauvegarde le {}. Ce qui a été retiré après la sauvegarde doit l’être de nouveau.";
     holdings_unknown: "{}: it has not yet reported which of your ministry’s lost records it holds.", "{} : ce partenaire n’a pas encore indiqué quels documents perdus par votre ministère il détient.";
     position_unknown: "{}: its node does not report what it has received.", "{} : son nœud n’indique pas ce qu’il a reçu.";

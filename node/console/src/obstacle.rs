@@ -1,6 +1,7 @@
 //! Why a partner would see nothing of a record.
 
 use comity_client::Coded;
+use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 
 use crate::language::Language;
@@ -17,12 +18,6 @@ texts! { struct Words {
     share_expired: "Access expired on {}.", "Le partage a expiré le {}.";
     old_node: "This partner’s node is too old to read it. It is sent once that node is upgraded.", "Le nœud de ce partenaire est trop ancien pour le lire. Il sera envoyé après la mise à niveau de ce nœud.";
     withdrawn: "It was withdrawn or recalled.", "Il a été retiré ou rappelé.";
-    annulled: "It concerns an annulled entry, and was shared before the annulment.",
-        "Il concerne une inscription annulée, et son partage est antérieur à l’annulation.";
-    unseen_condition: "Whoever approved a wider policy could not read the provider’s condition. Share it again.",
-        "Une politique plus large a été approuvée sans accès à la condition du fournisseur. Partagez-le de nouveau.";
-    frozen: "This partner gets no more than it has, until it is shared again.",
-        "Ce partenaire n’en recevra pas davantage sans un nouveau partage.";
     no_policy: "Your ministry has no sharing policy for this partner. Ask your policy officer to set one.", "Votre ministère n’a pas de politique de partage pour ce partenaire. Demandez à votre responsable des politiques de partage d’en définir une.";
     policy_error: "Your ministry’s sharing policy for this partner contains an error. Ask your policy officer to correct it.", "La politique de partage de votre ministère pour ce partenaire contient une erreur. Demandez à votre responsable des politiques de partage de la corriger.";
     not_permitted: "Your ministry’s sharing policy for this partner does not allow it. Ask your policy officer to review the policy.", "La politique de partage de votre ministère pour ce partenaire ne le permet pas. Demandez à votre responsable des politiques de partage de la réexaminer.";
@@ -47,9 +42,10 @@ impl Language {
             Obstacle::ShareExpired { until, .. } => fill(words.share_expired, &[&self.end(Some(until.to_jiff()))]),
             Obstacle::DocumentVersion { .. } => words.old_node.to_owned(),
             Obstacle::Withdrawn { .. } => words.withdrawn.to_owned(),
-            Obstacle::Annulled { .. } => words.annulled.to_owned(),
-            Obstacle::UnseenCondition { .. } => words.unseen_condition.to_owned(),
-            Obstacle::ShareFrozen { .. } => words.frozen.to_owned(),
+            Obstacle::Annulled { .. } => self.paused(Some(NoAccess::Annulled)),
+            Obstacle::UnseenCondition { .. } => self.paused(Some(NoAccess::UnseenCondition)),
+            Obstacle::ShareWithheld { .. } => self.paused(Some(NoAccess::Withheld)),
+            Obstacle::ShareFrozen { .. } => self.paused(None),
             Obstacle::NoPolicy { .. } => words.no_policy.to_owned(),
             Obstacle::PolicyError { .. } | Obstacle::Undecided => words.policy_error.to_owned(),
             Obstacle::Forbidden { .. } | Obstacle::NotPermitted { .. } => words.not_permitted.to_owned(),

@@ -26,9 +26,9 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "L’inscription a été modifiée depuis ce projet. Comparez les textes, puis confirmez le dépôt.",
         ],
         Reason::ShareWithheld => [
-            "Since the restore, a partner may have this record on other terms. First take it back or share it again.",
-            "Depuis la restauration, un partenaire détient peut-être ce document à d’autres conditions. Reprenez-le \
-             d’abord, ou partagez-le de nouveau.",
+            "A share of this record is paused, because your node was restored. First take it back or share it again.",
+            "Un partage de ce document est en pause, car votre nœud a été restauré. Reprenez-le d’abord, ou \
+             partagez-le de nouveau.",
         ],
         Reason::OtherBallotOpen => [
             "Another ballot on the same matter is open. Table this once that one is decided or withdrawn.",

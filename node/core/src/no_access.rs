@@ -2,6 +2,15 @@
 
 use crate::release::{HardRule, PartyStatus};
 
+macro_rules! paused {
+    ($cause:literal) => {
+        concat!("the share is paused until two people share the record again", $cause)
+    };
+}
+
+/// A pause in English, without its cause.
+pub const PAUSED: &str = paused!("");
+
 crate::words! {
     #[derive(serde::Deserialize)]
     pub enum NoAccess {
@@ -18,12 +27,14 @@ crate::words! {
         Withdrawn = "withdrawn",
         /// The party's node cannot read the record, and nothing else prevents the release.
         HeldBack = "held_back",
-        /// It was shared before its entry was annulled, and the party does not have it.
+        /// Paused: it was shared before its entry was annulled.
         Annulled = "annulled",
         /// The party's node has refused to store it, because its own equivalences rate it above its ceiling.
         Refused = "refused",
-        /// A policy allows it, but that policy's approver could not read the provider's condition.
+        /// Paused: a policy allows it, but that policy's approver could not read the provider's condition.
         UnseenCondition = "unseen_condition",
+        /// Paused: the share came back with a backup, and the party has not shown that it has as much.
+        Withheld = "withheld",
     }
 }
 
@@ -53,9 +64,10 @@ impl NoAccess {
             Self::Expired => "the share has expired",
             Self::Withdrawn => "the record was withdrawn or recalled",
             Self::HeldBack => "its node needs an upgrade",
-            Self::Annulled => "the record was shared before its entry was annulled",
             Self::Refused => "its node has refused the marking as above its ceiling. Sharing again resends it",
-            Self::UnseenCondition => "the policy's approver could not read the provider's condition. Share it again",
+            Self::Annulled => paused!(", because its entry was annulled"),
+            Self::UnseenCondition => paused!(", because a policy's approver could not read the provider's condition"),
+            Self::Withheld => paused!(", because this node's store was restored"),
         }
     }
 }

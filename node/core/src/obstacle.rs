@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::document_version::DocumentVersion;
 use crate::marking::Tier;
 use crate::member::MemberId;
+use crate::no_access::{NoAccess, PAUSED};
 use crate::record::RecordId;
 use crate::release::Action;
 use crate::timestamp::Timestamp;
@@ -34,15 +35,14 @@ crate::code::codes! {
         DocumentVersion = "DOCUMENT_VERSION" { party: MemberId, needed: DocumentVersion, supported: DocumentVersion },
         #[error("{record} was withdrawn or recalled: nobody gets it")]
         Withdrawn = "WITHDRAWN" { record: RecordId },
-        #[error("{record} is about an annulled entry: earlier shares give nobody more than they have")]
+        #[error("{}", NoAccess::Annulled.in_words())]
         Annulled = "ANNULLED" { record: RecordId },
-        #[error(
-            "the approver of a wider policy could not read the provider's condition: {party} gets no more than before \
-             until it is shared again"
-        )]
+        #[error("{}", NoAccess::UnseenCondition.in_words())]
         UnseenCondition = "UNSEEN_CONDITION" { party: MemberId },
+        #[error("{}", NoAccess::Withheld.in_words())]
+        ShareWithheld = "SHARE_WITHHELD" { party: MemberId },
         /// It names no cause, because a link to an annulled proposal may be hidden.
-        #[error("its share gives {party} no more than it has, until it is shared again")]
+        #[error("{}", PAUSED)]
         ShareFrozen = "SHARE_FROZEN" { party: MemberId },
         #[error("there is no policy for {party}: write one and put it into force")]
         NoPolicy = "NO_POLICY" { party: MemberId },

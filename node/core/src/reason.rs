@@ -196,7 +196,7 @@ crate::words! {
         NotReplaced = "NOT_REPLACED",
         AmendedSince = "AMENDED_SINCE",
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
-        /// Since a restore, it is unknown on what terms a partner has the record.
+        /// It is unknown on what terms the partner has the record.
         ShareWithheld = "SHARE_WITHHELD",
         /// End another export or stream, or wait for it.
         TooManyStreams = "TOO_MANY_STREAMS",

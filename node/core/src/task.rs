@@ -75,6 +75,9 @@ crate::code::codes! {
             crate::counted(*records, "record")
         )]
         DecideHeldRecords = "DECIDE_HELD_RECORDS" { party: MemberId, is_expelled: bool, records: usize },
+        /// `cause` is a restore or a provider's condition.
+        #[error("share a record again, or leave it: {}", cause.in_words())]
+        DecidePausedShare = "DECIDE_PAUSED_SHARE" { record: RecordId, parties: Vec<MemberId>, cause: NoAccess },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("have the earlier texts of an entry erased, which name an annulled subject")]
@@ -171,6 +174,7 @@ impl TaskKind {
             Self::TellAuthority { .. } => Some(Tick::AuthorityTold),
             Self::TellCourt { .. } => Some(Tick::CourtTold),
             Self::DecideHeldRecords { .. } => Some(Tick::RecordsKept),
+            Self::DecidePausedShare { .. } => Some(Tick::LeftPaused),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
             _ => None,
@@ -249,6 +253,8 @@ crate::words! {
         CourtTold = "court_told",
         /// A suspended or expelled party may keep the records that it holds.
         RecordsKept = "records_kept",
+        /// A record's shares are to stay paused.
+        LeftPaused = "left_paused",
     }
 }
 
@@ -265,7 +271,7 @@ impl Tick {
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
             Self::AuthorityTold => TaskSource::Dossiers,
-            Self::CourtTold | Self::RecordsKept => TaskSource::Releases,
+            Self::CourtTold | Self::RecordsKept | Self::LeftPaused => TaskSource::Releases,
         }
     }
 
@@ -278,6 +284,7 @@ impl Tick {
             Self::AuthorityTold => "tell_authority",
             Self::CourtTold => "tell_court",
             Self::RecordsKept => "decide_held_records",
+            Self::LeftPaused => "decide_paused_share",
         }
     }
 }

@@ -6,13 +6,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cedar_policy::{Authorizer, Response};
-use comity_core::release::{Action, HardRule, Party, RecordHeader, Share, hard_rules};
+use comity_core::no_access::NoAccess;
+use comity_core::release::{Action, HardRule, Party, PartyStatus, RecordHeader, Share, hard_rules};
 use comity_core::{MemberId, Timestamp};
 
 pub(crate) use memory::{Answer, Verdict};
 use memory::{Key, Memory};
 
 use crate::by_action::ByAction;
+use crate::delivery::Permission;
 use crate::partner_policy::PartnerPolicy;
 use crate::policy_id::PolicyId;
 use crate::schema::model;
@@ -149,6 +151,33 @@ impl Policies {
         let allowed = Action::ALL.into_iter().take_while(|action| answer.on(*action).allow).last();
         let because = answer.on(allowed.unwrap_or(Action::Discover)).because.clone();
         Level { action: allowed, because, until }
+    }
+
+    /// [`Self::level`] for the party as if it were active, and the same as the input of [`crate::deliver`].
+    pub fn permission(
+        &self,
+        own: MemberId,
+        party: &Party,
+        header: &RecordHeader,
+        share: Option<&Share>,
+        at: Timestamp,
+    ) -> (Permission, Level) {
+        let party = Party { status: PartyStatus::Active, ..party.clone() };
+        let level = self.level(own, &party, header, share, at);
+        if let Some(action) = level.action {
+            return (Ok(action), level);
+        }
+        // An old node is the cause only if its upgrade would help.
+        let is_too_old = header.document_version > party.document_version;
+        let upgraded = Party { document_version: header.document_version, ..party };
+        let cause = match hard_rules(own, &upgraded, header, share, at) {
+            Err(rule) => NoAccess::of_rule(rule, upgraded.status),
+            Ok(()) if is_too_old && self.level(own, &upgraded, header, share, at).action.is_some() => {
+                NoAccess::HeldBack
+            }
+            Ok(()) => NoAccess::Policy,
+        };
+        (Err(cause), level)
     }
 
     /// When the decision must be made again: when the share or any policy in the party's file ends, even one that did not decide.

@@ -5,6 +5,8 @@
 //!
 //! - [`PartnerPolicy::parse`] reads the file for one partner and finds every problem in it.
 //! - [`Policies::decide`] makes the release decision for one action. [`Policies::level`] says how much a party may have.
+//! - [`deliver`] says what a party gets: from that decision, the share and its pauses, the party's status, and what it
+//!   holds. [`compare`] says what a new policy changes of that.
 //! - [`Policies::explain`] says what prevents a release and what would change that. [`Cases`] are the results that a policy officer
 //!   expects.
 //! - [`decide_local`] decides for the node's own people.
@@ -15,7 +17,9 @@
 mod bounds;
 mod by_action;
 mod cases;
+mod comparison;
 mod decide;
+mod delivery;
 mod entry;
 mod explain;
 mod finding;
@@ -29,7 +33,11 @@ mod schema;
 mod vocabulary;
 
 pub use cases::{CaseOutcome, Cases};
+pub use comparison::{Change, Comparison, Step, When, compare};
 pub use decide::{Decision, Level, Policies};
+pub use delivery::{
+    Cap, Delivery, HeldCopy, Holding, Pauses, Permission, ShareState, Situation, deliver, ends_pause_of_restore,
+};
 pub use explain::{ActionState, Condition, Conjunct, Explanation, PolicyState, RuleState};
 pub use finding::{Fault, Finding, InvalidPolicy, Note, Place, Problem, Warning};
 pub use local::{Held, decide_local};

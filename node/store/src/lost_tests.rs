@@ -189,7 +189,7 @@ async fn a_party_at_a_known_position_keeps_its_records_and_the_others_are_withhe
     assert_eq!(outbox.withheld_among(de, &all).await.unwrap(), kept_back);
     let listed = outbox.withheld(None, 10).await.unwrap();
     assert_eq!(listed.iter().map(|(record, _)| *record).collect::<BTreeSet<_>>(), kept_back, "what it holds is known");
-    let exactly = outbox.exactly_released(de, &all).await.unwrap();
+    let exactly = outbox.last_items(de, &all).await.unwrap();
     assert_eq!(exactly.keys().copied().collect::<Vec<_>>(), [record("FR", 1), record("FR", 2)]);
 
     // The party's store is also lost, so nothing counts as released. Records that were shared since are released to it.

@@ -9,6 +9,7 @@ mod handle;
 mod held;
 mod holders;
 mod inactive;
+mod last_items;
 mod markings;
 mod partner_versions;
 pub(crate) mod queue;
@@ -21,12 +22,13 @@ pub(crate) mod withheld;
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::view::Views;
-use comity_core::{MemberId, RecordId, Timestamp, VersionId};
+use comity_core::{MemberId, RecordId, Timestamp};
 use tokio::sync::watch;
 
 pub use handle::Outbox;
 pub use held::{HeldDecisions, HeldRecord};
 pub use holders::SentCopy;
+pub use last_items::LastItem;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::{Candidate, Decided, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange};
 pub use withheld::Restored;
@@ -177,17 +179,6 @@ impl Outbox {
     #[boxed]
     pub async fn ever_released(&self, party: MemberId, records: &[RecordId]) -> Result<BTreeSet<RecordId>, StoreError> {
         release::ever_released(&mut self.database.read().await?, party, records).await
-    }
-
-    /// For each of the records, the version that was last released to a party, and how much of it. Leaves out records of which the party
-    /// may have something else.
-    #[boxed]
-    pub async fn exactly_released(
-        &self,
-        party: MemberId,
-        records: &BTreeSet<RecordId>,
-    ) -> Result<BTreeMap<RecordId, (VersionId, PartyAccess)>, StoreError> {
-        release::exactly_released(&mut self.database.read().await?, party, records).await
     }
 
     /// Carries out decisions in one transaction: takes the records off the queue and numbers the changes for the party.

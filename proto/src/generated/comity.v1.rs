@@ -1182,8 +1182,8 @@ pub struct Share {
     #[prost(bool, tag = "7")]
     pub annulled: bool,
     /// Why the party gets nothing now: policy, suspended, expelled, above_ceiling, not_releasable, expired, withdrawn,
-    /// held_back, annulled, unseen_condition, or refused (by its node). Empty if it gets something. It may still be among
-    /// the holders.
+    /// held_back, refused (by its node), or that the share is paused: annulled, unseen_condition, withheld (after a
+    /// restore). Empty if it gets something new. It may still be among the holders.
     #[prost(string, tag = "8")]
     pub cause: ::prost::alloc::string::String,
 }
@@ -19024,6 +19024,10 @@ pub struct SimulatePolicyResponse {
     /// Changes that are not in the list, because there are too many or the caller is not cleared for them.
     #[prost(uint64, tag = "6")]
     pub unnamed: u64,
+    /// TAKES_EFFECT_LATER, for each time at which a rule ends and for a readmission. Those changes are counted and listed
+    /// above, except the losses of a suspended or expelled party, which keeps what it has. Since 0.7.0.
+    #[prost(message, repeated, tag = "7")]
+    pub later: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SimulatedChange {
@@ -19065,6 +19069,9 @@ pub struct PreviewPoliciesRequest {
 pub struct PreviewPoliciesResponse {
     #[prost(message, repeated, tag = "1")]
     pub previews: ::prost::alloc::vec::Vec<PolicyPreview>,
+    /// As in SimulatePolicyResponse, for all partners together. Since 0.7.0.
+    #[prost(message, repeated, tag = "2")]
+    pub later: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PolicyPreview {
@@ -24280,7 +24287,7 @@ pub struct TasksIncomplete {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
-    /// court_told or records_kept, which count for everybody.
+    /// court_told, records_kept or left_paused, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.

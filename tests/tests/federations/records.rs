@@ -265,6 +265,9 @@ async fn a_policy_is_tried_before_it_is_applied() {
         "narrow.cedar",
         r#"@id("only-public") permit (principal, action, resource) when { resource.tier == 0 };"#,
     );
+    // A partner loses only what it holds.
+    let reader = setup.context("DE", Role::Operator);
+    setup.runner.until("the copy", &reader, &["proposal", "show", &proposal], |_| true).await;
     let simulated = setup.ok("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
     assert_eq!((&simulated["considered"], &simulated["lost"], &simulated["gained"]), (&1.into(), &1.into(), &0.into()));
     assert_eq!(simulated["changes"][0]["before"], "read");

@@ -6,7 +6,7 @@ use comity_core::policy_preview::PolicyPreview;
 use comity_policy::{CaseOutcome, Explanation, PolicyState};
 use comity_proto::v1;
 
-use crate::convert::codes::code;
+use crate::convert::codes::{cautions, code};
 use crate::convert::fields::{names, time};
 
 pub(crate) fn case_outcome(outcome: CaseOutcome) -> v1::CaseOutcome {
@@ -97,5 +97,6 @@ pub(crate) fn simulation(simulation: Simulation) -> v1::SimulatePolicyResponse {
         lost: simulation.lost,
         changes: changes.collect(),
         unnamed: simulation.unnamed,
+        later: cautions(simulation.later.into_cautions()),
     }
 }

@@ -4,10 +4,7 @@ use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, Rec
 use comity_core::approval::Details;
 use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, ListState, Statement};
-use comity_core::obstacle::Obstacle;
 use comity_core::proposal::PublicPart;
-use comity_core::reached::Reached;
-use comity_core::release::Share;
 use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 
@@ -16,7 +13,7 @@ use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::share_of;
+use crate::policies::releases::Inactive;
 use crate::recalls::uses::UsesFor;
 use crate::records::custody::is_shared_beyond;
 use crate::records::ensure_not_taken_back;
@@ -115,7 +112,8 @@ impl Approvals {
             let request = self.onward.answered_otherwise(answer, shown.approval.created).await?;
             details.changed_since.extend(request.map(|request| request.to_string()));
         }
-        details.reaches = self.reaches(action, records).await?;
+        let inactive = if shown.closed.is_none() { Inactive::AsIfActive } else { Inactive::GetsNothing };
+        details.reaches = self.reaches(person, action, records, inactive).await?;
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
             // Today's decision says what a partner got only if record and policy are those of that day.
             let policies = self.policies.versions_in_force().await?;
@@ -220,47 +218,6 @@ impl Approvals {
             let current = list.ballot(ballot)?.votes.get(&self.members.member())?;
             (current.command != *command_id && Some(current.command) != *replaces).then_some(current.choice)
         })
-    }
-
-    async fn reaches(&self, action: &Action, page: &[RecordId]) -> Result<Vec<Reached>, AppError> {
-        let (parties, records, terms) = match action {
-            Action::Record(RecordAction::Share { parties, until, .. }) => {
-                (parties.clone(), page.to_vec(), Share { until: *until, granted: false })
-            }
-            Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
-                (vec![grant.to], vec![grant.about], Share { until: grant.until, granted: true })
-            }
-            Action::Record(RecordAction::Reply(planned)) => {
-                let records =
-                    planned.records.iter().map(|shared| shared.record).filter(|id| page.contains(id)).collect();
-                (vec![planned.reply.about.originator()], records, Share::PLAIN)
-            }
-            Action::Record(RecordAction::Custody { record, parties, .. }) => {
-                return self.reached_by_shares(*record, parties).await;
-            }
-            _ => return Ok(Vec::new()),
-        };
-        self.policies.reached(&parties, &records, terms).await
-    }
-
-    /// What these parties see of a record, each on the terms that it has.
-    async fn reached_by_shares(&self, record: RecordId, parties: &[MemberId]) -> Result<Vec<Reached>, AppError> {
-        let row = self.store.records().get(record).await.map_err(InternalError::Store)?;
-        let mut reached = Vec::new();
-        for (party, share) in row.map(|row| row.shares).unwrap_or_default() {
-            if parties.contains(&party) {
-                reached.extend(self.policies.reached(&[party], &[record], share_of(&share)).await?);
-            }
-        }
-        for one in &mut reached {
-            let party = one.party;
-            if let Some(cap) = self.policies.capped(party, &[record]).await?.remove(&record).filter(|it| *it < one.sees)
-            {
-                let missing = cap.is_none().then_some(Obstacle::UnseenCondition { party });
-                *one = Reached::new(party, record, cap, missing.as_slice());
-            }
-        }
-        Ok(reached)
     }
 
     async fn parties_of(&self, action: &Action) -> Result<Vec<MemberId>, AppError> {

@@ -1,52 +1,103 @@
-//! Decides what a partner may have of records: the level, the terms and the links.
+//! Turns what a partner gets of records into the items of its pages: the level, the terms and the links.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::access::TAKEN_BACK;
 use comity_core::document::LinkTarget;
+use comity_core::no_access::NoAccess;
 use comity_core::release::{Action as View, Party};
-use comity_core::view::Terms;
 use comity_core::{MemberId, RecordId};
+use comity_policy::{Delivery, Level, Situation};
 use comity_store::outbox::Candidate;
-use comity_store::records::StoredShare;
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
+use crate::policies::situations::Reading;
+use crate::policies::terms::terms_of;
 
 impl Exchange {
-    /// What a party may have of records now.
-    pub(super) async fn decide_all(&self, party: &Party, candidates: &[Candidate]) -> Result<Vec<Decision>, AppError> {
-        let levels = self.policies.levels(party, candidates).await?;
-        let targets: BTreeSet<RecordId> = candidates
-            .iter()
-            .flat_map(|candidate| &candidate.links)
-            .filter_map(own_target(self.members.member()))
-            .collect();
-        let mut discovers = BTreeSet::new();
-        if !targets.is_empty() {
-            let targets: Vec<RecordId> = targets.into_iter().collect();
-            let found = self.store.outbox().candidates(party.member, &targets).await.map_err(InternalError::Store)?;
-            let levels = self.policies.levels(party, &found).await?;
-            discovers.extend(found.iter().zip(levels).filter(|(_, it)| it.action.is_some()).map(|(it, _)| it.record));
-            let withheld = self.withheld(party.member, discovers.clone()).await?;
-            discovers.retain(|record| !withheld.contains(record));
-        }
+    /// One for each candidate. `situations` are theirs, in the same order, and `reading` is how those were read.
+    pub(super) async fn decide_all(
+        &self,
+        party: &Party,
+        candidates: &[Candidate],
+        situations: &[Situation],
+        reading: Reading,
+    ) -> Result<Vec<Decision>, AppError> {
+        let discovers = self.discovered_targets(party, candidates, reading).await?;
         // INVARIANT: no view links to a record that its reader may not discover.
         let named = |target: &LinkTarget| match target {
             LinkTarget::Entry(_) => true,
             LinkTarget::Record(record) => discovers.contains(record) || record.originator() == party.member,
         };
-        let decisions = candidates.iter().zip(levels).map(|(candidate, level)| Decision {
-            links: match level.action {
-                Some(View::Read | View::ReadSources) => candidate.links.iter().filter(|l| named(l)).cloned().collect(),
-                _ => Vec::new(),
-            },
-            terms: level.action.and(candidate.share.as_ref()).and_then(terms),
-            level: level.action,
-            because: level.because,
-            until: level.until,
+        let decisions = candidates.iter().zip(situations).map(|(candidate, situation)| {
+            let (delivery, level) = self.policies.delivery(party, candidate, situation);
+            Decision {
+                links: match delivery.view() {
+                    Some(View::Read | View::ReadSources) => {
+                        candidate.links.iter().filter(|link| named(link)).cloned().collect()
+                    }
+                    Some(View::Discover) | None => Vec::new(),
+                },
+                terms: delivery.view().and(candidate.share.as_ref()).and_then(terms_of),
+                delivery,
+                until: level.until,
+                because: because(delivery, level),
+            }
         });
         Ok(decisions.collect())
+    }
+
+    /// Decides queued rows, and returns those that are to be sent or refused. A row of which the partner keeps what it
+    /// has leaves the queue, and one whose pause ends is queued again.
+    pub(super) async fn decide_rows(
+        &self,
+        party: &Party,
+        rows: Vec<Candidate>,
+    ) -> Result<Vec<(Candidate, Decision)>, AppError> {
+        let situations = self.policies.situations(party, &rows, Reading::NEW_ITEMS).await?;
+        let decisions = self.decide_all(party, &rows, &situations, Reading::NEW_ITEMS).await?;
+        let mut decided = Vec::with_capacity(rows.len());
+        let mut unpaused = BTreeSet::new();
+        let mut kept = BTreeMap::new();
+        for ((row, situation), decision) in rows.into_iter().zip(situations).zip(decisions) {
+            if self.policies.ends_pause(party, &row, &situation) {
+                unpaused.insert(row.record);
+            } else if matches!(decision.delivery, Delivery::Keep(_)) {
+                kept.insert(row.record, row.ticket);
+            } else {
+                decided.push((row, decision));
+            }
+        }
+        if !unpaused.is_empty() {
+            self.store.outbox().end_withholding(party.member, unpaused).await.map_err(InternalError::Store)?;
+        }
+        if !kept.is_empty() {
+            self.store.outbox().dismiss(party.member, kept).await.map_err(InternalError::Store)?;
+        }
+        Ok(decided)
+    }
+
+    /// The own records to which candidates link, and that the party gets. None is from a share that a restore pauses.
+    async fn discovered_targets(
+        &self,
+        party: &Party,
+        candidates: &[Candidate],
+        reading: Reading,
+    ) -> Result<BTreeSet<RecordId>, AppError> {
+        let links = candidates.iter().flat_map(|candidate| &candidate.links);
+        let targets: BTreeSet<RecordId> = links.filter_map(own_target(self.members.member())).collect();
+        if targets.is_empty() {
+            return Ok(targets);
+        }
+        let targets: Vec<RecordId> = targets.into_iter().collect();
+        let found = self.store.outbox().candidates(party.member, &targets).await.map_err(InternalError::Store)?;
+        let situations = self.policies.situations(party, &found, reading).await?;
+        let sent = found.iter().zip(&situations).filter(|(target, situation)| {
+            !situation.pauses.by_restore && self.policies.delivery(party, target, situation).0.view().is_some()
+        });
+        Ok(sent.map(|(target, _)| target.record).collect())
     }
 }
 
@@ -57,8 +108,15 @@ fn own_target(own: MemberId) -> impl Fn(&LinkTarget) -> Option<RecordId> {
     }
 }
 
-/// The terms of a release, as the receiver sees them.
-fn terms(share: &StoredShare) -> Option<Terms> {
-    let purpose = share.onward.as_ref().map(|onward| onward.purpose.clone());
-    (share.until.is_some() || purpose.is_some()).then_some(Terms { until: share.until, purpose })
+/// The reasons for the access log: those of the policy, unless something else has kept the record back.
+fn because(delivery: Delivery, level: Level) -> Vec<String> {
+    let word = match delivery.cause() {
+        Some(NoAccess::Withdrawn) => TAKEN_BACK,
+        _ if delivery.view().is_some() || level.action.is_none() => return level.because,
+        Some(NoAccess::Annulled) => "annulled",
+        Some(NoAccess::UnseenCondition) => "unseen-condition",
+        Some(NoAccess::Withheld) => "withheld",
+        _ => return level.because,
+    };
+    vec![word.to_owned()]
 }

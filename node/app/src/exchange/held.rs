@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 
 use comity_core::access::Touched;
 use comity_core::canonical;
+use comity_core::no_access::NoAccess;
 use comity_core::release::Action as View;
 use comity_core::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
+use comity_policy::{Delivery, HeldCopy, Holding};
 use comity_store::outbox::{Candidate, HeldDecisions, HeldRecord, PartyAccess};
 use comity_store::records::StoredShare;
 use ed25519_dalek::VerifyingKey;
@@ -14,7 +16,8 @@ use ed25519_dalek::VerifyingKey;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::decision::{Decision, shown};
+use crate::policies::situations::Reading;
+use crate::policies::terms::shown;
 use crate::restored;
 
 /// A notice to a partner, sent between pages, that this node's store was restored.
@@ -29,7 +32,7 @@ pub struct LossNotice {
 }
 
 /// What a partner has proved to hold of one record.
-struct HeldCopy {
+struct ProvenCopy {
     record: HeldRecord,
     purpose: Option<String>,
 }
@@ -98,40 +101,39 @@ impl Exchange {
     }
 
     /// Decides on the copies that a partner holds, so that those that are up to date leave the queue.
-    ///
-    /// A record is no longer withheld unless the restored store would give the partner another version or more access,
-    /// which may have been withdrawn after the backup. Such records stay listed until a person decides.
     async fn decide_held(
         &self,
         partner: MemberId,
-        held: &BTreeMap<RecordId, HeldCopy>,
+        held: &BTreeMap<RecordId, ProvenCopy>,
     ) -> Result<HeldDecisions, AppError> {
-        let withheld = self.withheld(partner, held.keys().copied().collect()).await?;
-        let Some(party) = self.members.party(partner) else {
-            return Ok(HeldDecisions { settled: withheld, ..Default::default() });
-        };
+        let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
         let records: Vec<RecordId> = held.keys().copied().collect();
         let candidates = self.store.outbox().candidates(partner, &records).await.map_err(InternalError::Store)?;
-        let decided = self.decide_all(&party, &candidates).await?;
+        let mut situations = self.policies.situations(&party, &candidates, Reading::NEW_ITEMS).await?;
+        for (candidate, situation) in candidates.iter().zip(&mut situations) {
+            situation.holds = held.get(&candidate.record).map_or(Holding::Nothing, |copy| holding(candidate, copy));
+        }
+        let decided = self.decide_all(&party, &candidates, &situations, Reading::NEW_ITEMS).await?;
         let mut decisions = HeldDecisions::default();
-        for (candidate, decision) in candidates.iter().zip(decided) {
-            let Some(copy) = held.get(&candidate.record) else { continue };
-            let held = &copy.record;
-            let is_withheld = withheld.contains(&candidate.record);
-            let is_left = is_withheld
-                && match &candidate.share {
-                    Some(_) => !gives_no_more(candidate, &decision, copy),
-                    // The share ended after the backup, or a newer version was shared. In that case the partner may
-                    // have the only copy of it.
-                    None => !self.store.records().was_taken_back(held.record, held.version),
-                };
-            // A share that gives nothing now can do so later, and must not lift the terms then.
-            let may_go_on = |share| candidate.taken_back || keeps_terms(share, copy);
-            if is_withheld && !is_left && candidate.share.as_ref().is_some_and(may_go_on) {
+        for ((candidate, situation), decision) in candidates.iter().zip(situations).zip(decided) {
+            let Some(ProvenCopy { record: held, .. }) = held.get(&candidate.record) else { continue };
+            let ends_pause = self.policies.ends_pause(&party, candidate, &situation);
+            if ends_pause {
                 decisions.no_longer_withheld.insert(candidate.record);
             }
-            let has_it = candidate.version == held.version && decision.access() == Some(held.access);
-            if has_it || is_left {
+            let is_settled = match decision.delivery {
+                Delivery::Send { .. } => candidate.version == held.version && decision.access() == Some(held.access),
+                // The report alone takes no paused copy away. It stays listed until a person decides.
+                Delivery::Keep(NoAccess::Withheld) | Delivery::Nothing(NoAccess::Withheld) => true,
+                // The share ended after the backup, or a newer version was shared. In that case the partner may have
+                // the only copy of it.
+                Delivery::Keep(_) | Delivery::Nothing(_) => {
+                    situation.pauses.by_restore
+                        && candidate.share.is_none()
+                        && !self.store.records().was_taken_back(held.record, held.version)
+                }
+            };
+            if is_settled {
                 decisions.settled.insert(candidate.record);
             }
         }
@@ -141,7 +143,7 @@ impl Exchange {
     /// The reported copies that have a valid proof.
     ///
     /// INVARIANT: a partner's report has an effect only for items that this member's node released to that partner.
-    fn proven(&self, partner: MemberId, held: &[ProvenItem], keys: &[VerifyingKey]) -> BTreeMap<RecordId, HeldCopy> {
+    fn proven(&self, partner: MemberId, held: &[ProvenItem], keys: &[VerifyingKey]) -> BTreeMap<RecordId, ProvenCopy> {
         let expected = (self.members.genesis.federation(), self.members.member(), partner);
         let mut records = BTreeMap::new();
         // Items of one page are adjacent, so each page is verified once.
@@ -168,21 +170,23 @@ impl Exchange {
     }
 }
 
-/// Whether a decision gives a party nothing beyond its copy: no higher level, no wider terms, and no other version,
-/// which may have been replaced because of its content.
-fn gives_no_more(candidate: &Candidate, decision: &Decision, copy: &HeldCopy) -> bool {
-    let Some((level, share)) = decision.level.zip(candidate.share.as_ref()) else { return true };
-    candidate.version == copy.record.version && level <= copy.record.access.level && keeps_terms(share, copy)
+fn holding(candidate: &Candidate, copy: &ProvenCopy) -> Holding {
+    Holding::Copy(HeldCopy {
+        view: copy.record.access.level,
+        is_present_version: candidate.version == copy.record.version,
+        has_terms_of_share: candidate.share.as_ref().is_some_and(|share| keeps_terms(share, copy)),
+        is_refused: false,
+    })
 }
 
 /// Whether a share ends no later than a copy, and has its purpose.
-fn keeps_terms(share: &StoredShare, copy: &HeldCopy) -> bool {
+fn keeps_terms(share: &StoredShare, copy: &ProvenCopy) -> bool {
     let is_as_short = copy.record.access.until.is_none_or(|held| share.until.is_some_and(|until| until <= held));
     is_as_short && share.onward.as_ref().map(|onward| &onward.purpose) == copy.purpose.as_ref()
 }
 
 /// The version and access that an item gave to a party; `None` for a retraction.
-fn held_copy(item: &PageItem) -> Option<HeldCopy> {
+fn held_copy(item: &PageItem) -> Option<ProvenCopy> {
     let Change::Upsert(documents) = &item.change else { return None };
     let (mut discover, mut links, mut level): (Option<DiscoverView>, _, _) = (None, Vec::new(), View::Discover);
     for document in documents {
@@ -198,5 +202,5 @@ fn held_copy(item: &PageItem) -> Option<HeldCopy> {
     let until = terms.as_ref().and_then(|terms| terms.until);
     let access = PartyAccess { level, shown: shown(terms.as_ref(), &links), until };
     let record = HeldRecord { record: item.record, number: item.number, version, access };
-    Some(HeldCopy { record, purpose: terms.and_then(|terms| terms.purpose) })
+    Some(ProvenCopy { record, purpose: terms.and_then(|terms| terms.purpose) })
 }

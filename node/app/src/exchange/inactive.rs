@@ -3,33 +3,34 @@
 //! INVARIANT: it gets only retractions: of what people took back, and of the items that it has not acknowledged. All
 //! other changes stay queued until its readmission, because a retraction would tell it what has changed.
 
-use comity_core::MemberId;
+use comity_core::release::Party;
 use comity_store::outbox::{Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Released, denied};
 use crate::exchange::resend::lost_before;
 use crate::exchange::{Exchange, outbox_error};
+use crate::policies::situations::Reading;
 
 impl Exchange {
     /// The items after number `sent`.
     pub(super) async fn retractions_after(
         &self,
-        party: MemberId,
+        party: &Party,
         sent: u64,
         limit: usize,
     ) -> Result<Vec<Released>, AppError> {
         let outbox = self.store.outbox();
-        let mut rows = outbox.released_after(party, sent, limit).await.map_err(InternalError::Store)?;
+        let mut rows = outbox.released_after(party.member, sent, limit).await.map_err(InternalError::Store)?;
         let mut because = "hard:not-active";
         if rows.is_empty() {
-            rows = outbox.retract_taken_back(party, limit, comity_system::now()).await.map_err(InternalError::Store)?;
+            rows = self.number_retractions(party, limit).await?;
             because = "taken-back";
         }
         let copies = rows.iter().filter(|row| row.change != ReleasedChange::Retract);
         let copies = Vec::from_iter(copies.map(|row| row.number));
         if !copies.is_empty() {
-            outbox.rewrite_all_as_retractions(party, copies).await.map_err(outbox_error)?;
+            outbox.rewrite_all_as_retractions(party.member, copies).await.map_err(outbox_error)?;
         }
         let mut released = Vec::with_capacity(rows.len());
         for row in rows {
@@ -42,5 +43,20 @@ impl Exchange {
             released.push(Released { row, candidate: None, decision: denied(because) });
         }
         Ok(released)
+    }
+
+    /// Numbers a retraction of each record that the party may have stored, and of which it is to hold nothing.
+    async fn number_retractions(&self, party: &Party, limit: usize) -> Result<Vec<Numbered>, AppError> {
+        let outbox = self.store.outbox();
+        let mut records = outbox.to_retract(party.member, limit).await.map_err(InternalError::Store)?;
+        let candidates = outbox.candidates(party.member, &records).await.map_err(InternalError::Store)?;
+        let situations = self.policies.situations(party, &candidates, Reading::NEW_ITEMS).await?;
+        for (candidate, situation) in candidates.iter().zip(situations) {
+            let (delivery, _) = self.policies.delivery(party, candidate, &situation);
+            if situation.after(delivery).held_view().is_some() {
+                records.retain(|record| *record != candidate.record);
+            }
+        }
+        Ok(outbox.retract(party.member, records, comity_system::now()).await.map_err(InternalError::Store)?)
     }
 }

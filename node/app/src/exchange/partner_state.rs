@@ -1,7 +1,7 @@
 //! The in-memory state of the exchange with each partner.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -67,8 +67,6 @@ pub(crate) struct PartnerState {
     /// The streams that may be open at one time.
     pub(super) streams: Arc<Semaphore>,
     pub(super) refusals: Refusals,
-    /// Whether something may be withheld from it; false once nothing is. Set while `paging` is held.
-    pub(super) withholds: AtomicBool,
 }
 
 /// The refused releases for a partner that are not yet recorded and removed from the queue.

@@ -26,7 +26,7 @@ impl Exchange {
     ) -> Result<(), AppError> {
         let is_full = {
             let mut waiting = state.refusals.waiting();
-            for (row, decision) in decided.iter().filter(|(_, decision)| decision.level.is_none()) {
+            for (row, decision) in decided.iter().filter(|(_, decision)| decision.delivery.view().is_none()) {
                 let because = decision.because.clone();
                 waiting.insert(row.record, Refused { ticket: row.ticket, version: row.version, because, kind });
             }

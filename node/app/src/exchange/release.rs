@@ -108,9 +108,7 @@ impl Exchange {
         let turn = if is_holding_back { Turn::Retractions } else { Turn::All };
         let released = match party.status {
             PartyStatus::Active => self.release_after(&party, sent, &state, &mut paging, turn).await?,
-            PartyStatus::Suspended | PartyStatus::Expelled => {
-                self.retractions_after(partner, sent, paging.fits).await?
-            }
+            PartyStatus::Suspended | PartyStatus::Expelled => self.retractions_after(&party, sent, paging.fits).await?,
         };
         let count = released.len();
         let full = count >= paging.fits;
@@ -206,9 +204,8 @@ impl Exchange {
         if rows.is_empty() {
             return Ok(Vec::new());
         }
-        let decisions = self.decide_all(party, &rows).await?;
-        let decided = self.leave_out_withheld(party.member, rows.into_iter().zip(decisions).collect()).await?;
-        let refused = decided.iter().filter(|(_, decision)| decision.level.is_none());
+        let decided = self.decide_rows(party, rows).await?;
+        let refused = decided.iter().filter(|(_, decision)| decision.delivery.view().is_none());
         let refused: Vec<RecordId> = refused.map(|(row, _)| row.record).collect();
         let once_sent =
             self.store.outbox().ever_released(party.member, &refused).await.map_err(InternalError::Store)?;
@@ -217,7 +214,7 @@ impl Exchange {
         }
         let (visible, hidden): (Vec<_>, Vec<_>) = decided
             .into_iter()
-            .partition(|(row, decision)| decision.level.is_some() || once_sent.contains(&row.record));
+            .partition(|(row, decision)| decision.delivery.view().is_some() || once_sent.contains(&row.record));
         self.defer_refusals(party.member, state, &hidden, Refusal::Silent).await?;
         Ok(visible)
     }

@@ -9,6 +9,7 @@ use comity_store::outbox::{Candidate, Numbered, ReleasedChange};
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Decision, Released, denied};
 use crate::exchange::{Exchange, outbox_error};
+use crate::policies::situations::Reading;
 
 impl Exchange {
     /// The rows that were released but did not arrive, each decided again.
@@ -23,15 +24,12 @@ impl Exchange {
         let records: Vec<RecordId> = rows.iter().map(|row| row.record).collect();
         let candidates =
             outbox.candidates_with_documents(party.member, &records).await.map_err(InternalError::Store)?;
-        let decisions = self.decide_all(party, &candidates).await?;
-        let ceilings = self.policies.ceilings(party.member, &candidates).await?;
+        // INVARIANT: a partner that asks for a number again does not have it, so a paused share gives it nothing.
+        let reading = Reading::ForPage { asked_after: Some(sent) };
+        let situations = self.policies.situations(party, &candidates, reading).await?;
+        let decisions = self.decide_all(party, &candidates, &situations, reading).await?;
         let mut known: BTreeMap<RecordId, (Candidate, Decision)> =
             candidates.into_iter().zip(decisions).map(|(c, d)| (c.record, (c, d))).collect();
-        // INVARIANT: a share that may have been withdrawn after the backup is not sent again, not even under its old
-        // number.
-        let withheld = self.withheld(party.member, known.keys().copied().collect()).await?;
-        // A partner that asks for a number again does not have it, so a frozen share gives it nothing.
-        known.retain(|record, _| !withheld.contains(record) && !ceilings.is_frozen(*record));
         let (mut released, mut forbidden) = (Vec::with_capacity(rows.len()), Vec::new());
         for mut row in rows {
             let next = sent + released.len() as u64 + 1;

@@ -1,15 +1,12 @@
 //! Finds where a partner's stream resumes. If this node's store was restored from a copy, it has lost numbers, records
 //! and sharing decisions that the partner still has.
 
-use std::sync::atomic::Ordering;
-
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::outbox::{PartyPosition, Restored, ResumePoint};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::partner_state::PartnerState;
 use crate::restored;
 
 /// How far a partner's unproven position may exceed the last number known here. It is limited because a partner that
@@ -42,18 +39,12 @@ impl Exchange {
         let state = self.stream_state(partner).ok_or(AppError::NotFound("partner"))?;
         // One stream resumes at a time, and no page is built meanwhile.
         let _guard = state.paging.lock().await;
-        let number = self.resume_at(partner, &state, cursor, stored).await?;
+        let number = self.resume_at(partner, cursor, stored).await?;
         self.store.outbox().note_position(partner, number).await.map_err(InternalError::Store)?;
         Ok(number)
     }
 
-    async fn resume_at(
-        &self,
-        partner: MemberId,
-        state: &PartnerState,
-        cursor: &[u8],
-        stored: Option<u64>,
-    ) -> Result<u64, AppError> {
+    async fn resume_at(&self, partner: MemberId, cursor: &[u8], stored: Option<u64>) -> Result<u64, AppError> {
         let outbox = self.store.outbox();
         let resume_point = outbox.resume_point(partner).await.map_err(InternalError::Store)?;
         let cannot_say = stored.is_none();
@@ -70,7 +61,6 @@ impl Exchange {
                 if let Some(restored) = restored.filter(|restored| !is_settled(*restored)) {
                     let arrival = PartyPosition { number, cursor: cursor.to_vec(), cannot_say };
                     outbox.resume_after_known(partner, arrival, restored).await.map_err(InternalError::Store)?;
-                    state.withholds.store(true, Ordering::Relaxed);
                 }
                 self.note_version(partner, resume_point.as_ref(), cannot_say).await?;
                 return Ok(number);
@@ -92,7 +82,6 @@ impl Exchange {
         let restored = restored.or_else(|| is_lost.then(undeclared));
         let arrival = PartyPosition { number, cursor: cursor.to_vec(), cannot_say };
         outbox.resume_after_unknown(partner, arrival, restored).await.map_err(InternalError::Store)?;
-        state.withholds.store(true, Ordering::Relaxed);
         Ok(number)
     }
 

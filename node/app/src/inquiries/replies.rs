@@ -15,6 +15,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
+use crate::policies::releases::{Inactive, Proposed};
 use crate::records::sharing::ensure_use_allowed;
 use crate::records::{changed, ensure_not_taken_back};
 
@@ -103,7 +104,8 @@ impl Inquiries {
             }
         }
         let new: Vec<RecordId> = planned.records.iter().map(|shared| shared.record).collect();
-        for reached in self.policies.reached(&[asker], &new, Share::PLAIN).await? {
+        let proposed = Proposed::Share(Share::PLAIN);
+        for reached in self.policies.reached(author, &[asker], &new, proposed, Inactive::GetsNothing).await? {
             if reached.sees.is_none() {
                 return Err(unseen(asker, reached.record, &reached.missing.join("; ")));
             }
@@ -127,7 +129,7 @@ impl Inquiries {
             let share = NewShare { records, parties: [asker].into(), terms: StoredShare::PLAIN, at };
             self.records.create_and_share(author, vec![new], vec![share]).await?;
         }
-        self.records.outcome_of_share(&ids, &[asker], None).await
+        self.records.outcome_of_share(author, &ids, &[asker], None).await
     }
 }
 

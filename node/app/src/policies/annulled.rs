@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
-use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, canonical};
 use comity_store::outbox::Candidate;
 use serde::{Deserialize, Serialize};
@@ -32,43 +31,31 @@ impl SharedAgain {
     }
 }
 
-/// The most that one partner may have of each record.
-pub(super) type Limits = BTreeMap<RecordId, Option<View>>;
-
 impl Policies {
-    /// The most that a partner may have of those records whose shares an annulment has frozen.
-    pub(super) async fn frozen(&self, party: MemberId, candidates: &[Candidate]) -> Result<Limits, AppError> {
+    /// Those of the candidates whose shares an annulment has paused.
+    pub(super) async fn shared_before_annulment(
+        &self,
+        party: MemberId,
+        candidates: &[Candidate],
+    ) -> Result<BTreeSet<RecordId>, AppError> {
         let origins = self.consensus.read(annulled_origins);
-        let mut frozen = Vec::new();
-        for candidate in candidates {
-            let annulment = annulment_of(&origins, candidate.record, &candidate.links);
-            let Some(annulment) = annulment.filter(|_| candidate.share.is_some()) else { continue };
-            let key = SharedAgain::key(candidate.record, party);
-            let notes = self.store.judgements().history(SharedAgain::NOTE_KIND, &key, None, 1).await;
-            let again = canonical::to_vec(&SharedAgain { annulled: annulment.entry.clone() });
-            if notes.map_err(InternalError::Store)?.iter().all(|note| note.document != again) {
-                frozen.push(candidate);
+        let mut annulled = BTreeMap::new();
+        for candidate in candidates.iter().filter(|candidate| candidate.share.is_some()) {
+            if let Some(annulment) = annulment_of(&origins, candidate.record, &candidate.links) {
+                let again = canonical::to_vec(&SharedAgain { annulled: annulment.entry.clone() });
+                annulled.insert(SharedAgain::key(candidate.record, party), (candidate.record, again));
             }
         }
-        if frozen.is_empty() {
-            return Ok(Limits::new());
+        if !annulled.is_empty() {
+            let keys: Vec<String> = annulled.keys().cloned().collect();
+            let notes = self.store.judgements().last_of(SharedAgain::NOTE_KIND, &keys).await;
+            for note in notes.map_err(InternalError::Store)? {
+                if annulled.get(&note.matter).is_some_and(|(_, again)| *again == note.document) {
+                    annulled.remove(&note.matter);
+                }
+            }
         }
-        let ids: BTreeSet<RecordId> = frozen.iter().map(|candidate| candidate.record).collect();
-        let released = self.store.outbox().exactly_released(party, &ids).await.map_err(InternalError::Store)?;
-        let ceilings = frozen.into_iter().map(|candidate| {
-            let has = released.get(&candidate.record).filter(|(version, _)| *version == candidate.version);
-            (candidate.record, has.map(|(_, access)| access.level))
-        });
-        Ok(ceilings.collect())
-    }
-
-    /// Whether everybody who sees a record can tell that its entry was annulled. A link to a proposal may be hidden.
-    pub(super) fn is_plainly_annulled(&self, candidate: &Candidate) -> bool {
-        let is_annulled = |link: &LinkTarget| match link {
-            LinkTarget::Entry(entry) => self.consensus.read(|list| list.is_annulled(entry)),
-            LinkTarget::Record(_) => false,
-        };
-        candidate.record.kind() == RecordKind::Proposal || candidate.links.iter().any(is_annulled)
+        Ok(annulled.into_values().map(|(record, _)| record).collect())
     }
 }
 

@@ -2,15 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::obstacle::Obstacle;
-use comity_core::release::{Action as View, Party};
+use comity_core::no_access::NoAccess;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId};
-use comity_store::outbox::Candidate;
+use comity_policy::Delivery;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::releases::share_of;
 
 /// How many of the newest records of each kind are looked at.
 const NEWEST_MAX: usize = 500;
@@ -43,9 +41,9 @@ impl Policies {
         let (outbox, mut blocked) = (self.store.outbox(), Vec::new());
         for (member, records) in shared {
             let Some(party) = self.members.party(member) else { continue };
-            for candidate in outbox.candidates(member, &records).await.map_err(InternalError::Store)? {
-                if self.may_see(person, View::Discover, &self.candidate_header(&candidate), None)
-                    && self.is_blocked_by_policy(&party, &candidate)
+            for (candidate, _, delivery) in self.deliveries(&party, &records).await? {
+                if self.may_discover(person, &candidate)
+                    && delivery == Delivery::Nothing(NoAccess::Policy)
                     && !outbox.ever_received(candidate.record).await.map_err(InternalError::Store)?.contains(&member)
                 {
                     let marking = candidate.marking.as_ref().clone();
@@ -54,25 +52,5 @@ impl Policies {
             }
         }
         Ok(blocked)
-    }
-
-    /// Whether the party sees nothing, and no hard rule is the reason.
-    fn is_blocked_by_policy(&self, party: &Party, candidate: &Candidate) -> bool {
-        let now = comity_system::now();
-        if candidate.taken_back || self.level(party, candidate, now).action.is_some() {
-            return false;
-        }
-        let (header, share) = (self.candidate_header(candidate), candidate.share.as_ref().map(share_of));
-        let explained = self.in_force.load().explain(self.members.member(), party, &header, share.as_ref(), now);
-        explained.missing.iter().all(|obstacle| {
-            matches!(
-                obstacle,
-                Obstacle::NoPolicy { .. }
-                    | Obstacle::PolicyError { .. }
-                    | Obstacle::Undecided
-                    | Obstacle::Forbidden { .. }
-                    | Obstacle::NotPermitted { .. }
-            )
-        })
     }
 }

@@ -3,9 +3,9 @@
 use comity_core::clearance::{Clearance, People};
 use comity_core::reason::Reason;
 use comity_core::release::{Action as View, RecordHeader};
-use comity_core::{Marking, MemberId, Role, SpiffeId, Tier, Timestamp};
+use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
-use comity_store::markings::HiddenMarkings;
+use comity_store::markings::{HiddenMarkings, MarkedVersion};
 use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
@@ -55,6 +55,13 @@ impl Policies {
         let now = comity_system::now();
         comity_policy::decide_local(self.members.member(), person.role(), &clearance, view, header, held.as_ref(), now)
             .allow
+    }
+
+    /// Whether a person may know that one of this member's records exists, by the marking of one version.
+    pub(crate) fn may_discover_version(&self, person: &SpiffeId, record: RecordId, version: &MarkedVersion) -> bool {
+        let tier = self.equivalences.tier(record.originator(), &version.marking, version.since);
+        let header = RecordHeader { tier, ..RecordHeader::new(record, version.marking.clone()) };
+        self.may_see(person, View::Discover, &header, None)
     }
 
     /// The input of access decisions for one of this member's records.

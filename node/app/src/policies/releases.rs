@@ -1,159 +1,168 @@
-//! What partners may have of records, by the policies in force.
-
-#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+//! What people are told that partners get of records: by the shares in force, and by those that wait for approval.
 
 use std::collections::BTreeMap;
 
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
-use comity_core::release::{Action as View, Party, RecordHeader, Share, hard_rules};
-use comity_core::{MemberId, RecordId, Timestamp};
-use comity_policy::Level;
-use comity_store::outbox::Candidate;
-use comity_store::records::StoredShare;
+use comity_core::reason::Reason;
+use comity_core::release::{Action as View, Party, PartyStatus, Share};
+use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_policy::{Delivery, Explanation, deliver};
 
-use crate::error::{AppError, InternalError};
+use crate::boxed::boxed;
+use crate::error::AppError;
 use crate::policies::Policies;
 
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
 
+/// What an action does to shares.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Proposed {
+    /// A share or a grant on these terms.
+    Share(Share),
+    /// A new version for the present shares.
+    Handover,
+}
+
+/// How a suspended or expelled party counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Inactive {
+    GetsNothing,
+    /// For an approver, whose decision takes effect on a readmission.
+    AsIfActive,
+}
+
 impl Policies {
-    /// How much of each record a party may have now, and why.
-    pub(crate) async fn levels(&self, party: &Party, candidates: &[Candidate]) -> Result<Vec<Level>, AppError> {
-        let (ceilings, now) = (self.ceilings(party.member, candidates).await?, comity_system::now());
-        Ok(candidates.iter().map(|it| ceilings.limit(it.record, self.level(party, it, now))).collect())
-    }
-
-    /// The same for one record, without the ceiling of its share.
-    pub(super) fn level(&self, party: &Party, candidate: &Candidate, at: Timestamp) -> Level {
-        if candidate.taken_back {
-            return Level { action: None, because: vec![comity_core::access::TAKEN_BACK.into()], until: None };
+    /// The shares of these records that give a party nothing new, each with its cause.
+    pub(crate) async fn causes(
+        &self,
+        reader: &SpiffeId,
+        party: MemberId,
+        records: &[RecordId],
+    ) -> Result<BTreeMap<RecordId, NoAccess>, AppError> {
+        let mut causes: BTreeMap<RecordId, NoAccess> = records.iter().map(|id| (*id, NoAccess::Policy)).collect();
+        let Some(party) = self.members.party(party) else { return Ok(causes) };
+        for (candidate, situation, delivery) in self.deliveries(&party, records).await? {
+            match self.cause_for(reader, &candidate, &situation, delivery).await? {
+                Some(cause) => causes.insert(candidate.record, cause),
+                None => causes.remove(&candidate.record),
+            };
         }
-        let share = candidate.share.as_ref().map(share_of);
-        self.in_force.load().level(self.members.member(), party, &self.candidate_header(candidate), share.as_ref(), at)
+        Ok(causes)
     }
 
-    /// The input of access decisions for a candidate.
-    pub(crate) fn candidate_header(&self, candidate: &Candidate) -> RecordHeader {
-        let header = RecordHeader::new(candidate.record, candidate.marking.as_ref().clone());
-        let tier = self.equivalences.tier(candidate.record.originator(), &header.marking, candidate.written);
-        RecordHeader { tier, about: candidate.about, document_version: candidate.document_version, ..header }
-    }
-
-    /// What partners see of records by the policies in force, once those are shared on these terms.
+    /// What partners get of records once an action is carried out.
     pub(crate) async fn reached(
         &self,
+        reader: &SpiffeId,
         parties: &[MemberId],
         records: &[RecordId],
-        terms: Share,
+        proposed: Proposed,
+        inactive: Inactive,
     ) -> Result<Vec<Reached>, AppError> {
-        let (policies, now) = (self.in_force.load_full(), comity_system::now());
-        let (mut reached, mut explained) = (Vec::new(), 0);
+        let mut reached = Vec::new();
+        let mut explained = 0;
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
-            for (header, sees) in self.seen_by(&party, &self.candidates(&party, records).await?, &terms, now) {
-                let missing = match sees {
-                    Err(NoAccess::HeldBack) => {
-                        let (needed, supported) = (header.document_version, party.document_version);
-                        vec![Obstacle::DocumentVersion { party: party.member, needed, supported }]
-                    }
-                    Err(_) if explained < EXPLAINED_MAX => {
-                        explained += 1;
-                        policies.explain(self.members.member(), &party, &header, Some(&terms), now).missing
-                    }
-                    Ok(_) | Err(_) => Vec::new(),
+            let status = if inactive == Inactive::AsIfActive { PartyStatus::Active } else { party.status };
+            let party = Party { status, ..party };
+            for (candidate, situation) in self.situations_of(&party, records).await? {
+                let situation = match proposed {
+                    Proposed::Share(terms) => situation.shared_on(terms),
+                    Proposed::Handover => situation.handed_over(),
                 };
-                reached.push(Reached::new(party.member, header.id, sees.ok(), &missing));
+                let (delivery, _) = self.delivery(&party, &candidate, &situation);
+                let missing = if delivery.view().is_some() {
+                    Vec::new()
+                } else if let Some(obstacle) = self.obstacle_for(reader, &party, &candidate, delivery).await? {
+                    vec![obstacle]
+                } else if delivery == Delivery::Nothing(NoAccess::HeldBack) {
+                    let needed = candidate.document_version;
+                    vec![Obstacle::DocumentVersion { party: party.member, needed, supported: party.document_version }]
+                } else if explained < EXPLAINED_MAX {
+                    explained += 1;
+                    self.explain_rules(&party, &candidate, &situation).missing
+                } else {
+                    Vec::new()
+                };
+                reached.push(Reached::new(party.member, candidate.record, delivery.view(), &missing));
             }
         }
         Ok(reached)
     }
 
-    /// The shares that give a partner no access.
-    pub(crate) async fn shares_without_access(
+    /// Explains a partner's access to one of this member's records, and what prevents more.
+    ///
+    /// # Errors
+    /// There is no such record, or the officer may not know of it; or the party is not a partner.
+    #[boxed]
+    pub async fn explain_release(
         &self,
-        shares: Vec<(RecordId, MemberId, Share)>,
-    ) -> Result<BTreeMap<(RecordId, MemberId), NoAccess>, AppError> {
-        // Most shares have no terms of their own, and are decided together.
-        let mut alike: BTreeMap<(MemberId, Option<Timestamp>, bool), Vec<RecordId>> = BTreeMap::new();
-        for (record, party, Share { until, granted }) in shares {
-            alike.entry((party, until, granted)).or_default().push(record);
-        }
-        let (mut blind, now) = (BTreeMap::new(), comity_system::now());
-        for ((member, until, granted), records) in alike {
-            blind.extend(records.iter().map(|record| ((*record, member), NoAccess::Policy)));
-            let Some(party) = self.members.party(member) else { continue };
-            let candidates = self.candidates(&party, &records).await?;
-            let ceilings = self.ceilings(member, &candidates).await?;
-            let refused = self.store.outbox().refused(member, &records).await.map_err(InternalError::Store)?;
-            for ((header, sees), candidate) in
-                self.seen_by(&party, &candidates, &Share { until, granted }, now).into_iter().zip(&candidates)
-            {
-                match sees {
-                    Ok(_) | Err(NoAccess::Policy | NoAccess::HeldBack)
-                        if ceilings.annulment_denies(header.id, View::Discover) =>
-                    {
-                        let why =
-                            if self.is_plainly_annulled(candidate) { NoAccess::Annulled } else { NoAccess::Policy };
-                        blind.insert((header.id, member), why)
-                    }
-                    Ok(_) if ceilings.condition_denies(header.id, View::Discover) => {
-                        blind.insert((header.id, member), NoAccess::UnseenCondition)
-                    }
-                    Ok(_) if refused.contains(&header.id) => blind.insert((header.id, member), NoAccess::Refused),
-                    Ok(_) => blind.remove(&(header.id, member)),
-                    Err(why) => blind.insert((header.id, member), why),
-                };
-            }
-        }
-        Ok(blind)
-    }
-
-    /// Why a party gets nothing of a record on these terms. `None` if it gets something.
-    pub(crate) async fn no_access(
-        &self,
+        officer: &SpiffeId,
         record: RecordId,
         party: MemberId,
-        terms: Share,
-    ) -> Result<Option<NoAccess>, AppError> {
-        Ok(self.shares_without_access(vec![(record, party, terms)]).await?.into_values().next())
+    ) -> Result<Explanation, AppError> {
+        self.members.ensure_partner(party, "party")?;
+        let party = self.members.party(party).ok_or(AppError::NotFound("partner"))?;
+        let found = self.deliveries(&party, &[record]).await?.pop();
+        let found = found.filter(|(candidate, ..)| self.may_discover(officer, candidate));
+        let (candidate, situation, delivery) = found.ok_or(AppError::NotFound(record.kind().as_str()))?;
+        let mut explained = self.explain_rules(&party, &candidate, &situation);
+        let because = if candidate.taken_back { comity_core::access::TAKEN_BACK } else { "share-again" };
+        // A level that the policy allows without the lower ones is shown as the policy has it.
+        for state in explained.actions.iter_mut().take_while(|state| state.decision.allow) {
+            if Some(state.action) > delivery.view() {
+                state.decision.allow = false;
+                state.decision.because = vec![because.to_owned()];
+            }
+        }
+        // A pause is named even while the policy allows no more than it, because a wider policy would not help.
+        let at_best = deliver(&situation.as_if_active(), Ok(View::ReadSources), comity_system::now());
+        if let Some(obstacle) = self.obstacle_for(officer, &party, &candidate, at_best).await? {
+            explained.missing.insert(0, obstacle);
+        }
+        Ok(explained)
     }
 
-    async fn candidates(&self, party: &Party, records: &[RecordId]) -> Result<Vec<Candidate>, AppError> {
-        Ok(self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?)
-    }
-
-    /// Each record's header, and what a party sees of it on these terms.
-    fn seen_by(
-        &self,
-        party: &Party,
-        candidates: &[Candidate],
-        terms: &Share,
-        now: Timestamp,
-    ) -> Vec<(RecordHeader, Result<View, NoAccess>)> {
-        let (policies, us) = (self.in_force.load_full(), self.members.member());
-        let seen = candidates.iter().map(|candidate| {
-            let header = self.candidate_header(candidate);
-            let level = |party: &Party| {
-                policies.level(us, party, &header, Some(terms), now).action.filter(|_| !candidate.taken_back)
-            };
-            let sees = level(party).ok_or_else(|| {
-                let upgraded = Party { document_version: header.document_version, ..party.clone() };
-                match hard_rules(us, &upgraded, &header, Some(terms), now) {
-                    _ if candidate.taken_back => NoAccess::Withdrawn,
-                    Err(rule) => NoAccess::of_rule(rule, party.status),
-                    Ok(()) if level(&upgraded).is_some() => NoAccess::HeldBack,
-                    Ok(()) => NoAccess::Policy,
+    /// Refuses a change of a record that would not reach one of the parties with which it is shared.
+    pub(crate) async fn ensure_change_arrives(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
+        for &party in parties {
+            match self.pause_against_change(record, party).await? {
+                Some(NoAccess::Withheld) => return Err(paused_by_restore(record, party)),
+                Some(_) => {
+                    let problem = format!(
+                        "{party} gets no new version of {record} by its share: first take it back, or share it again"
+                    );
+                    return Err(AppError::Precondition { reason: Reason::RecordState, problem });
                 }
-            });
-            (header, sees)
-        });
-        seen.collect()
+                None => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses while a party may have a record on other terms than this store knows.
+    pub(crate) async fn ensure_terms_are_known(&self, record: RecordId, party: MemberId) -> Result<(), AppError> {
+        match self.pause_against_change(record, party).await? {
+            Some(NoAccess::Withheld) => Err(paused_by_restore(record, party)),
+            _ => Ok(()),
+        }
+    }
+
+    /// The pause that would keep a new version from a party under any policy, although it could have the present one.
+    async fn pause_against_change(&self, record: RecordId, party: MemberId) -> Result<Option<NoAccess>, AppError> {
+        let Some(party) = self.members.party(party) else { return Ok(None) };
+        let Some((_, situation)) = self.situations_of(&party, &[record]).await?.pop() else { return Ok(None) };
+        Ok(situation.pause_against_change())
     }
 }
 
-/// A share as input for the release decision.
-pub(crate) fn share_of(share: &StoredShare) -> Share {
-    Share { until: share.until, granted: share.onward.is_some() }
+fn paused_by_restore(record: RecordId, party: MemberId) -> AppError {
+    let problem = format!(
+        "this would not reach the copy that {party} may have of {record}: {}. First take it back (comity recall \
+         take-back), or share it again",
+        NoAccess::Withheld.in_words()
+    );
+    AppError::Precondition { reason: Reason::ShareWithheld, problem }
 }

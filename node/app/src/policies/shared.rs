@@ -1,8 +1,9 @@
 //! One policy for several partners: the request, and what the approver sees of it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{PolicyAction, SharedPolicy};
+use comity_core::approval::Attention;
 use comity_core::party_group::{Expansion, GroupName, PartyGroup, PartyOrGroup, UnusableGroup};
 use comity_core::policy_preview::{GainedRecord, GainedRecords, PolicyPreview};
 use comity_core::{FieldProblem, MemberId, SpiffeId, Violations, counted};
@@ -53,7 +54,7 @@ impl Policies {
         Ok(asked(author, SharedPolicy { is_extension: true, ..shared }))
     }
 
-    /// What [`Self::ask_policies`] would replace and change. Changes nothing.
+    /// What [`Self::ask_policies`] would replace and change, and what of that does not come at once. Changes nothing.
     ///
     /// # Errors
     /// As [`Self::ask_policies`].
@@ -63,8 +64,10 @@ impl Policies {
         officer: &SpiffeId,
         named: &[PartyOrGroup],
         text: String,
-    ) -> Result<Vec<PolicyPreview>, AppError> {
-        Ok(self.preview_of(officer, &self.shared_policy(self.expand(named).await?, text).await?).await?.0)
+    ) -> Result<(Vec<PolicyPreview>, Vec<Attention>), AppError> {
+        let shared = self.shared_policy(self.expand(named).await?, text).await?;
+        let (previews, _) = self.preview_of(officer, &shared).await?;
+        Ok((previews, self.later_changes(officer, &PolicyAction::Policies(shared)).await?))
     }
 
     /// Compares the text with each partner's policy in force.
@@ -76,7 +79,8 @@ impl Policies {
     ) -> Result<(Vec<PolicyPreview>, Option<GainedRecords>), AppError> {
         let in_force = self.versions_in_force().await?;
         let mut previews = Vec::with_capacity(shared.replaces.len());
-        let (mut union, mut listed) = (BTreeMap::<_, Vec<MemberId>>::new(), 0);
+        let mut union = BTreeMap::<_, Vec<MemberId>>::new();
+        let mut listed = BTreeSet::new();
         for &party in shared.replaces.keys() {
             let current = in_force.get(&party);
             let is_unchanged = current.is_some_and(|current| current.text == shared.text);
@@ -91,7 +95,7 @@ impl Policies {
                 let Some(sees) = change.after.filter(|_| change.after > change.before) else { continue };
                 if union.len() < GAINED_MAX || union.contains_key(&(change.record, sees)) {
                     union.entry((change.record, sees)).or_default().push(party);
-                    listed += 1;
+                    listed.insert((party, change.record));
                 }
             }
             let (replaces, sha256) = (current.map_or(0, |it| it.ordinal), current.map(|it| it.sha256));
@@ -99,7 +103,10 @@ impl Policies {
         }
         let all: u64 = previews.iter().map(|preview| preview.gained).sum();
         let records = union.into_iter().map(|((record, sees), parties)| GainedRecord { record, sees, parties });
-        Ok((previews, (all > 0).then(|| GainedRecords { records: records.collect(), has_more: listed < all })))
+        Ok((
+            previews,
+            (all > 0).then(|| GainedRecords { records: records.collect(), has_more: (listed.len() as u64) < all }),
+        ))
     }
 
     /// The text as each partner's policy.

@@ -1,19 +1,23 @@
-//! Tests, explains and simulates policies before they are applied.
+//! Tests and simulates policies before they are applied.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use comity_core::action::PolicyAction;
+use comity_core::approval::Attention;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
 use comity_core::release::{Action as View, Party, PartyStatus};
-use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
-use comity_policy::{CaseOutcome, Cases, Explanation, InvalidPolicy, PartnerPolicy, Policies as PolicySet};
+use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_policy::{
+    Cap, CaseOutcome, Cases, Change, InvalidPolicy, PartnerPolicy, Policies as PolicySet, Situation, When,
+};
 use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::ceilings::Ceilings;
-use crate::policies::releases::share_of;
+use crate::policies::deliveries::times_of_change;
+use crate::policies::later::Later;
 
 /// How many records are decided in one step.
 const STEP_RECORDS: usize = 1_000;
@@ -25,14 +29,16 @@ const NAMED_MAX: usize = 1_000;
 pub struct Simulation {
     /// How many records were decided on: all that are shared with the partner or were ever released to it, and that the officer may know of.
     pub considered: u64,
-    /// How many it would see more of than now.
+    /// How many it would see more of than under the policy in force: now, when a rule ends, or on its readmission.
     pub gained: u64,
-    /// How many it would see less of.
+    /// Of how many that it holds it would see less. A party that is not active keeps them until its readmission.
     pub lost: u64,
     /// The first changes.
     pub changes: Vec<Simulated>,
     /// How many further changes there are.
     pub unnamed: u64,
+    /// What does not change at once.
+    pub later: Later,
 }
 
 /// A record whose decision would change.
@@ -41,7 +47,7 @@ pub struct Simulated {
     pub record: RecordId,
     /// Its marking, as a banner line.
     pub banner: String,
-    /// What the partner may have of it now.
+    /// What the partner has of it, or would have, under the policy in force.
     pub before: Option<View>,
     /// What it would have.
     pub after: Option<View>,
@@ -73,56 +79,6 @@ impl Policies {
         Ok(self.check_policy(party, text)?.map(|policy: PartnerPolicy| current.with(policy)))
     }
 
-    /// Explains a partner's access to one of this member's records, and what prevents more.
-    ///
-    /// # Errors
-    /// There is no such record, or the officer may not know of it; or the party is not a partner.
-    #[boxed]
-    pub async fn explain_release(
-        &self,
-        officer: &SpiffeId,
-        record: RecordId,
-        party: MemberId,
-    ) -> Result<Explanation, AppError> {
-        self.members.ensure_partner(party, "party")?;
-        let party = self.members.party(party).ok_or(AppError::NotFound("partner"))?;
-        let found = self.store.outbox().candidates(party.member, &[record]).await.map_err(InternalError::Store)?;
-        let candidate = found.into_iter().next().filter(|candidate| self.may_discover(officer, candidate));
-        let candidate = candidate.ok_or(AppError::NotFound(record.kind().as_str()))?;
-        let header = self.candidate_header(&candidate);
-        let share = candidate.share.as_ref().map(share_of);
-        let mut explained =
-            self.in_force.load().explain(self.members.member(), &party, &header, share.as_ref(), comity_system::now());
-        if candidate.taken_back {
-            explained.missing.insert(0, Obstacle::Withdrawn { record });
-        } else {
-            self.explain_ceilings(&candidate, &mut explained).await?;
-        }
-        Ok(explained)
-    }
-
-    async fn explain_ceilings(&self, candidate: &Candidate, explained: &mut Explanation) -> Result<(), AppError> {
-        let Explanation { party, record, .. } = *explained;
-        let ceilings = self.ceilings(party, std::slice::from_ref(candidate)).await?;
-        if ceilings.condition_denies(record, View::ReadSources) {
-            explained.missing.insert(0, Obstacle::UnseenCondition { party });
-        }
-        if self.is_plainly_annulled(candidate) && ceilings.annulment_denies(record, View::ReadSources) {
-            explained.missing.insert(0, Obstacle::Annulled { record });
-        } else if ceilings.annulment_denies(record, View::Discover) {
-            explained.missing.insert(0, Obstacle::NotShared { party });
-        } else if ceilings.annulment_denies(record, View::ReadSources) {
-            explained.missing.insert(0, Obstacle::ShareFrozen { party });
-        }
-        for state in explained.actions.iter_mut().filter(|state| state.decision.allow) {
-            if ceilings.annulment_denies(record, state.action) || ceilings.condition_denies(record, state.action) {
-                state.decision.allow = false;
-                state.decision.because = vec!["share-again".to_owned()];
-            }
-        }
-        Ok(())
-    }
-
     /// Says what a policy would change, over the whole store, without applying it.
     ///
     /// # Errors
@@ -138,7 +94,7 @@ impl Policies {
             Ok(policies) => policies,
             Err(invalid) => return Ok(Err(invalid)),
         };
-        let party = self.once_readmitted(party).ok_or(AppError::NotFound("partner"))?;
+        let party = self.members.party(party).ok_or(AppError::NotFound("partner"))?;
         let outbox = self.store.outbox();
         let mut simulation = Simulation::default();
         let mut after = None;
@@ -146,11 +102,11 @@ impl Policies {
             let concerned = outbox.concerned(party.member, after, STEP_RECORDS).await.map_err(InternalError::Store)?;
             let Some(last) = concerned.last().copied() else { return Ok(Ok(simulation)) };
             after = Some(last);
-            let candidates = outbox.candidates(party.member, &concerned).await.map_err(InternalError::Store)?;
-            let (ceilings, now) = (self.ceilings(party.member, &candidates).await?, comity_system::now());
-            // INVARIANT: records that are hidden from the officer are not counted.
-            for candidate in candidates.iter().filter(|it| self.may_discover(officer, it)) {
-                self.simulate(&party, (&policies, &ceilings), candidate, now, &mut simulation);
+            for (candidate, situation) in self.situations_of(&party, &concerned).await? {
+                // INVARIANT: records that are hidden from the officer are not counted.
+                if self.may_discover(officer, &candidate) {
+                    self.count_changes(&policies, &party, &candidate, &situation, &mut simulation);
+                }
             }
             // Let other tasks run.
             tokio::task::yield_now().await;
@@ -179,72 +135,85 @@ impl Policies {
         Ok((reached.collect(), simulation.unnamed))
     }
 
-    /// Those of these records of which a partner would see more under a policy, whoever may know of them. Each comes
-    /// with what it may have now.
-    pub(crate) async fn widened_among(
+    /// What a new policy changes only when a rule ends, or when its party is readmitted.
+    pub(crate) async fn later_changes(
         &self,
-        party: MemberId,
-        text: &str,
-        records: &[RecordId],
-    ) -> Result<Vec<(RecordId, Option<View>)>, AppError> {
-        // An error is reported when the policy is approved.
-        let Ok(Ok(policies)) = self.policies_with(Some((party, text))) else { return Ok(Vec::new()) };
-        let Some(party) = self.once_readmitted(party) else { return Ok(Vec::new()) };
-        let mut widened = Vec::new();
-        for step in records.chunks(NAMED_MAX) {
-            let candidates = self.store.outbox().candidates(party.member, step).await.map_err(InternalError::Store)?;
-            let ceilings = self.ceilings(party.member, &candidates).await?;
-            let now = comity_system::now();
-            let mut simulation = Simulation::default();
-            for candidate in &candidates {
-                self.simulate(&party, (&policies, &ceilings), candidate, now, &mut simulation);
+        reader: &SpiffeId,
+        action: &PolicyAction,
+    ) -> Result<Vec<Attention>, AppError> {
+        let mut later = Later::default();
+        for (party, new) in self.new_policies(action) {
+            let has_ends = times_of_change(&party, &[&self.in_force.load(), &new]).len() > 1;
+            let text = new.get(party.member).map(PartnerPolicy::text).unwrap_or_default();
+            if (has_ends || party.status != PartyStatus::Active)
+                && let Ok(simulation) = self.simulate_policy(reader, party.member, text).await?
+            {
+                later.add(simulation.later);
             }
-            widened
-                .extend(simulation.changes.iter().filter(|it| it.after > it.before).map(|it| (it.record, it.before)));
         }
-        Ok(widened)
+        Ok(later.into_cautions())
     }
 
-    /// A suspended or expelled party's policy takes effect on its readmission, and nobody is asked again then.
-    fn once_readmitted(&self, member: MemberId) -> Option<Party> {
-        Some(Party { status: PartyStatus::Active, ..self.members.party(member)? })
-    }
-
-    fn simulate(
+    /// Those of these records of which a party would at some time see more under a new policy, whoever may know of
+    /// them. Each comes with the cap that prevents that, if it would be more than the party may have now.
+    pub(crate) async fn gains_among(
         &self,
+        action: &PolicyAction,
+        records: &[RecordId],
+    ) -> Result<Vec<(RecordId, MemberId, Option<Cap>)>, AppError> {
+        let mut gains = Vec::new();
+        if records.is_empty() {
+            return Ok(gains);
+        }
+        for (party, new) in self.new_policies(action) {
+            for (candidate, situation) in self.situations_of(&party, records).await? {
+                let comparison = self.comparison(&new, &party, &candidate, &situation);
+                if comparison.changes.iter().any(Change::is_gain) {
+                    gains.push((candidate.record, party.member, comparison.cap));
+                }
+            }
+        }
+        Ok(gains)
+    }
+
+    /// The parties of an action, each with the policies as they would be for it. A text or a party that is no longer
+    /// valid is left out, and reported when the action is approved.
+    fn new_policies(&self, action: &PolicyAction) -> Vec<(Party, PolicySet)> {
+        let (text, parties) = match action {
+            PolicyAction::Policy { party, text, .. } => (text, vec![*party]),
+            PolicyAction::Policies(shared) => (&shared.text, shared.replaces.keys().copied().collect()),
+            PolicyAction::People { .. } => return Vec::new(),
+        };
+        let with_policies =
+            |party| Some((self.members.party(party)?, self.policies_with(Some((party, text))).ok()?.ok()?));
+        parties.into_iter().filter_map(with_policies).collect()
+    }
+
+    fn count_changes(
+        &self,
+        new: &PolicySet,
         party: &Party,
-        (policies, ceilings): (&PolicySet, &Ceilings),
         candidate: &Candidate,
-        now: Timestamp,
+        situation: &Situation,
         simulation: &mut Simulation,
     ) {
+        let mut changes = self.comparison(new, party, candidate, situation).changes;
+        for change in &changes {
+            simulation.later.note(change.when, party.member, candidate.record, change.is_gain());
+        }
+        // Released clients say of every loss that it comes with the approval.
+        changes.retain(|change| change.is_gain() || change.when != When::OnReadmission);
         simulation.considered += 1;
-        if candidate.taken_back {
-            return;
+        simulation.gained += u64::from(changes.iter().any(Change::is_gain));
+        simulation.lost += u64::from(!changes.iter().all(Change::is_gain));
+        for Change { at, before, after, .. } in changes {
+            if simulation.changes.len() >= NAMED_MAX {
+                simulation.unnamed += 1;
+                continue;
+            }
+            let because = self.permission(new, party, candidate, situation, at).1.because;
+            let banner = candidate.marking.to_string();
+            simulation.changes.push(Simulated { record: candidate.record, banner, before, after, because });
         }
-        let before = ceilings.limit(candidate.record, self.level(party, candidate, now)).action;
-        let share = candidate.share.as_ref().map(share_of);
-        let header = self.candidate_header(candidate);
-        let then = policies.level(self.members.member(), party, &header, share.as_ref(), now);
-        let then = ceilings.limit(candidate.record, then);
-        if then.action == before {
-            return;
-        }
-        *(if then.action > before { &mut simulation.gained } else { &mut simulation.lost }) += 1;
-        if simulation.changes.len() >= NAMED_MAX {
-            simulation.unnamed += 1;
-            return;
-        }
-        simulation.changes.push(Simulated {
-            record: candidate.record,
-            banner: candidate.marking.to_string(),
-            before,
-            after: then.action,
-            because: then.because,
-        });
-    }
-
-    pub(crate) fn may_discover(&self, officer: &SpiffeId, candidate: &Candidate) -> bool {
-        self.may_see(officer, View::Discover, &self.candidate_header(candidate), None)
     }
 }

@@ -26,11 +26,11 @@ use crate::records::shown::Origin;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
-const COPY: bool = true;
+pub(crate) const COPY: bool = true;
 const RETRACTION: bool = false;
 
 /// A node whose policies give DE and CA the texts. The person `low` is cleared for RESTRICTED alone.
-async fn node() -> TestNode {
+pub(crate) async fn node() -> TestNode {
     let node = TestNode::new().await;
     let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
     node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
@@ -40,17 +40,17 @@ async fn node() -> TestNode {
     node
 }
 
-async fn ask_policy(node: &TestNode, party: &str, actions: &[&str]) -> Asked {
+pub(crate) async fn ask_policy(node: &TestNode, party: &str, actions: &[&str]) -> Asked {
     node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap()
 }
 
-async fn share(node: &TestNode, id: RecordId) {
+pub(crate) async fn share(node: &TestNode, id: RecordId) {
     let parties = vec![member("DE"), member("CA")];
     node.approve(node.records.ask_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
 }
 
 /// A new proposal that is shared with DE and CA.
-async fn shared(node: &TestNode, tier: &str) -> RecordId {
+pub(crate) async fn shared(node: &TestNode, tier: &str) -> RecordId {
     let document = proposal("A title").replace("confidential", tier);
     let created = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
     let id = created.unwrap().id;
@@ -59,14 +59,14 @@ async fn shared(node: &TestNode, tier: &str) -> RecordId {
 }
 
 /// A partner's end of the exchange.
-struct Partner<'a> {
+pub(crate) struct Partner<'a> {
     node: &'a TestNode,
     code: &'static str,
     acknowledged: u64,
 }
 
 impl<'a> Partner<'a> {
-    fn of(node: &'a TestNode, code: &'static str) -> Self {
+    pub(crate) fn of(node: &'a TestNode, code: &'static str) -> Self {
         Self { node, code, acknowledged: 0 }
     }
 
@@ -79,7 +79,7 @@ impl<'a> Partner<'a> {
     }
 
     /// Gets and acknowledges all that there is.
-    async fn fetch(&mut self) -> BTreeSet<(RecordId, bool)> {
+    pub(crate) async fn fetch(&mut self) -> BTreeSet<(RecordId, bool)> {
         let mut all = BTreeSet::new();
         loop {
             let items = self.peek().await;
@@ -99,7 +99,7 @@ impl<'a> Partner<'a> {
     }
 }
 
-async fn decide_on_germany(node: &TestNode, verb: &str) {
+pub(crate) async fn decide_on_germany(node: &TestNode, verb: &str) {
     let motion = json!({verb: {"target": "DE"}}).to_string();
     adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
 }
@@ -108,7 +108,7 @@ async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<Asked, A
     node.recalls.ask_take_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect())).await
 }
 
-async fn tasks(node: &TestNode, person: &SpiffeId, kind: &str) -> Vec<TaskKind> {
+pub(crate) async fn tasks(node: &TestNode, person: &SpiffeId, kind: &str) -> Vec<TaskKind> {
     let filter = TaskFilter { kind: Some(kind.into()), ..TaskFilter::default() };
     node.tasks.list(person, &filter, None, 10).await.unwrap().tasks.into_iter().map(|task| task.kind).collect()
 }
@@ -305,7 +305,7 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     let mut germany = Partner::of(&node, "DE");
     let mut released = async || {
         germany.fetch().await;
-        node.store.outbox().exactly_released(party, &[tape].into()).await.unwrap()[&tape].1.level
+        node.store.outbox().last_items(party, &[tape].into()).await.unwrap()[&tape].level
     };
     let low = person("approver", "low");
     let all = ["discover", "read", "read_sources"];
@@ -335,12 +335,11 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
 async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_return() {
     for verb in ["suspend", "expel"] {
         let node = node().await;
-        let id = shared(&node, "restricted").await;
+        shared(&node, "restricted").await;
         decide_on_germany(&node, verb).await;
         let wider = policy("DE", &["discover", "read", "read_sources"]);
         let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await;
         assert_eq!(simulation.unwrap().unwrap().gained, 1);
-        assert_eq!(node.policies.widened_among(member("DE"), &wider, &[id]).await.unwrap(), [(id, Some(View::Read))]);
         node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
     }
 }

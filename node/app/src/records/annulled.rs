@@ -7,8 +7,7 @@ use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
-use comity_core::reason::Reason;
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
+use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
@@ -41,20 +40,6 @@ impl Records {
         records.retain(|id| id.kind() == RecordKind::Proposal);
         let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();
         Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
-    }
-
-    /// A handover makes a new version, which a frozen share would take from its party instead of sending it.
-    pub(super) async fn ensure_no_frozen_share(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
-        for &party in parties {
-            let candidates = self.store.outbox().candidates(party, &[record]).await.map_err(InternalError::Store)?;
-            if self.policies.ceilings(party, &candidates).await?.is_frozen(record) {
-                let problem = format!(
-                    "{party} gets no new version of {record} by its share: first take it back, or share it again"
-                );
-                return Err(AppError::Precondition { reason: Reason::RecordState, problem });
-            }
-        }
-        Ok(())
     }
 
     /// The links of a record that a person may see.

@@ -6,8 +6,8 @@ use comity_core::action::{PolicyAction, RecordAction};
 use comity_core::approval::Attention;
 use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
-use comity_core::release::Action as View;
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations, canonical};
+use comity_policy::Cap;
 use comity_store::judgements::Judgement;
 
 use crate::boxed::boxed;
@@ -25,8 +25,8 @@ impl Note for ShareCap {
     const KIND: &'static str = Self::NOTE_KIND;
 }
 
-/// For each record, the parties that a policy would give more of it, with what they may have now.
-type Widened = BTreeMap<RecordId, Vec<(MemberId, Option<View>)>>;
+/// For each record, the parties that a policy would give more of it, with the caps that prevent that.
+type Widened = BTreeMap<RecordId, Vec<(MemberId, Option<Cap>)>>;
 
 impl Records {
     /// Adds or removes a condition. The record keeps its version, so no partner notices it.
@@ -103,11 +103,13 @@ impl Records {
     /// Keeps a policy from the evidence that has a condition in force, and is hidden from its approver. This comes
     /// before the policy is applied.
     pub(crate) async fn cap_hidden_evidence(&self, approver: &SpiffeId, action: &PolicyAction) -> Result<(), AppError> {
-        for (record, levels) in self.widened_with_conditions(action).await? {
+        for (record, caps) in self.widened_with_conditions(action).await? {
             let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
             let is_bound = conditions.iter().any(|it| matches!(it, Attention::Condition { .. }));
             if is_bound && !self.may_know_existing(approver, record).await? {
-                let caps = levels.into_iter().map(|(party, level)| (ShareCap::key(record, party), ShareCap::At(level)));
+                let caps = caps
+                    .into_iter()
+                    .filter_map(|(party, cap)| Some((ShareCap::key(record, party), ShareCap::At(cap?.0))));
                 self.add_notes(approver, caps.collect()).await?;
             }
         }
@@ -115,18 +117,11 @@ impl Records {
     }
 
     async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<Widened, AppError> {
-        let (text, parties) = match action {
-            PolicyAction::Policy { party, text, .. } => (text, vec![*party]),
-            PolicyAction::Policies(shared) => (&shared.text, shared.replaces.keys().copied().collect()),
-            PolicyAction::People { .. } => return Ok(Widened::new()),
-        };
         let notes = self.store.judgements().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
         let with_conditions = Vec::from_iter(notes.iter().filter_map(|note| note.matter.parse().ok()));
         let mut widened = Widened::new();
-        for party in parties.into_iter().filter(|_| !with_conditions.is_empty()) {
-            for (record, level) in self.policies.widened_among(party, text, &with_conditions).await? {
-                widened.entry(record).or_default().push((party, level));
-            }
+        for (record, party, cap) in self.policies.gains_among(action, &with_conditions).await? {
+            widened.entry(record).or_default().push((party, cap));
         }
         Ok(widened)
     }

@@ -11,7 +11,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::policies::releases::share_of;
+use crate::policies::terms::share_of;
 use crate::records::sharing::joined;
 use crate::records::{Records, changed, ensure_not_taken_back};
 
@@ -39,8 +39,7 @@ impl Records {
             self.store.records().revise(id, row.version, revision).await?;
             return Ok(None);
         }
-        self.ensure_no_frozen_share(id, &parties).await?;
-        self.ensure_not_withheld(id, &parties).await?;
+        self.policies.ensure_change_arrives(id, &parties).await?;
         // INVARIANT: a party gets only versions on which two people decided.
         let summary =
             format!("add a handover to {id}, {}, which stays shared with {}", document.marking(), joined(&parties));
@@ -65,7 +64,7 @@ impl Records {
             if is_shared_beyond(&row, parties) {
                 return Err(changed(id));
             }
-            self.ensure_no_frozen_share(id, &holders(&row)).await?;
+            self.policies.ensure_change_arrives(id, &holders(&row)).await?;
             let document = with_event(&row, event)?;
             let revision = Revision { version, document, author: author.clone(), at: comity_system::now(), salts };
             row = records.revise_for(id, row.version, revision, parties.iter().copied().collect()).await?;

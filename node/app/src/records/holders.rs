@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::holder::{Holder, HolderState};
 use comity_core::reason::Reason;
-use comity_core::release::{Action as View, RecordHeader};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
-use comity_store::markings::MarkedVersion;
+use comity_policy::Delivery;
 use comity_store::outbox::SentCopy;
 use comity_store::records::StoredRecord;
 
@@ -47,7 +46,7 @@ impl Records {
             let Some(newest) = history.last() else { continue };
             // A restored store may not know the version.
             let sent = history.iter().rfind(|it| it.version == holder.version).unwrap_or(newest);
-            if self.may_discover(person, record, newest) && self.may_discover(person, record, sent) {
+            if [newest, sent].iter().all(|version| self.policies.may_discover_version(person, record, version)) {
                 held.push(HeldRecord { record, holder, marking: sent.marking.clone() });
             }
         }
@@ -63,9 +62,11 @@ impl Records {
         let mut denied = BTreeSet::new();
         for (member, records) in queued {
             let Some(party) = self.members.party(member) else { continue };
-            let candidates = self.store.outbox().candidates(member, &records).await.map_err(InternalError::Store)?;
-            let decided = candidates.iter().zip(self.policies.levels(&party, &candidates).await?);
-            denied.extend(decided.filter(|(_, level)| level.action.is_none()).map(|(it, _)| (it.record, member)));
+            for (candidate, _, delivery) in self.policies.deliveries(&party, &records).await? {
+                if matches!(delivery, Delivery::Nothing(_)) {
+                    denied.insert((candidate.record, member));
+                }
+            }
         }
         for SentCopy { record, holder, .. } in copies {
             if holder.can_read() && denied.contains(&(*record, holder.party)) {
@@ -73,12 +74,6 @@ impl Records {
             }
         }
         Ok(())
-    }
-
-    fn may_discover(&self, person: &SpiffeId, record: RecordId, version: &MarkedVersion) -> bool {
-        let tier = self.policies.equivalences.tier(record.originator(), &version.marking, version.since);
-        let header = RecordHeader { tier, ..RecordHeader::new(record, version.marking.clone()) };
-        self.policies.may_see(person, View::Discover, &header, None)
     }
 
     /// What a party holds, in the order of ids from the one after `after` on. It ends with the first record that brings

@@ -30,13 +30,13 @@ impl Records {
             at: comity_system::now(),
         };
         self.create_and_share(author, Vec::new(), vec![new]).await?;
-        self.outcome_of_share(&ids, parties, until).await
+        self.outcome_of_share(author, &ids, parties, until).await
     }
 
-    /// Stores approved shares. They end the ceilings of the earlier ones, because their approver has been shown the
+    /// Stores approved shares. They end the pauses of the earlier ones, because their approver has been shown the
     /// annulments and the conditions.
     ///
-    /// INVARIANT: that is one transaction, so a share that fails ends no ceiling.
+    /// INVARIANT: that is one transaction, so a share that fails ends no pause.
     pub(crate) async fn create_and_share(
         &self,
         author: &SpiffeId,
@@ -52,7 +52,7 @@ impl Records {
                     let again = SharedAgain { annulled: annulment.entry.clone() };
                     notes.push(again.to_stored(SharedAgain::key(*record, party), author));
                 }
-                let capped = self.policies.capped(party, &records).await?.into_keys();
+                let capped = self.policies.caps(party, &records).await?.into_keys();
                 notes.extend(capped.map(|record| ShareCap::Lifted.to_stored(ShareCap::key(record, party), author)));
             }
         }

@@ -16,7 +16,7 @@ use comity_store::records::StoredRecord;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::share_of;
+use crate::policies::releases::{Inactive, Proposed};
 use crate::records::notes::VisibleSets;
 use crate::records::view::OwnRecord;
 use crate::records::{Records, ensure_not_taken_back};
@@ -25,21 +25,6 @@ use crate::records::{Records, ensure_not_taken_back};
 const SHARE_MAX_RECORDS: usize = 1_000;
 
 impl Records {
-    /// A share that is withheld after a restore carries no change to its party, whose copy may have newer terms.
-    pub(crate) async fn ensure_not_withheld(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
-        for &party in parties {
-            let withheld = self.store.outbox().withheld_among(party, &[record].into()).await;
-            if !withheld.map_err(InternalError::Store)?.is_empty() {
-                let problem = format!(
-                    "since the restore, {party} may have {record} on other terms, and this would not reach its copy: \
-                     first take it back (comity recall take-back), or share it again"
-                );
-                return Err(AppError::Precondition { reason: Reason::ShareWithheld, problem });
-            }
-        }
-        Ok(())
-    }
-
     /// Asks that records be shared, all of them or none.
     ///
     /// # Errors
@@ -87,7 +72,8 @@ impl Records {
     ) -> Result<Vec<Reached>, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let records: Vec<RecordId> = seen.iter().map(|row| row.id).collect();
-        self.policies.reached(&parties, &records, Share { until, granted: false }).await
+        let proposed = Proposed::Share(Share { until, granted: false });
+        self.policies.reached(author, &parties, &records, proposed, Inactive::GetsNothing).await
     }
 
     /// Returns the current records if all of them can be shared with these parties.
@@ -172,6 +158,7 @@ impl Records {
 
     pub(crate) async fn outcome_of_share(
         &self,
+        author: &SpiffeId,
         ids: &[RecordId],
         parties: &[MemberId],
         until: Option<Timestamp>,
@@ -180,27 +167,25 @@ impl Records {
         if let Some(until) = until.filter(|until| *until <= comity_system::now()) {
             return Ok(Outcome::ShareExpired { record, count, until });
         }
-        let reached = self.policies.reached(parties, ids, Share { until, granted: false }).await?;
-        let (mut seeing, mut partly, mut denied, mut held_back) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut seeing = Vec::new();
+        let mut partly = Vec::new();
+        let mut denied = Vec::new();
+        let mut held_back = Vec::new();
+        let mut causes = BTreeMap::new();
         for &party in parties {
-            let of_party = || reached.iter().filter(move |it| it.party == party);
+            let unseen = self.policies.causes(author, party, ids).await?;
+            let all: BTreeSet<NoAccess> = unseen.values().copied().collect();
             // INVARIANT: a record that no partner can see is not reported as shared.
-            if of_party().any(|it| it.sees.is_some()) {
-                let hidden: Vec<RecordId> = of_party().filter(|it| it.sees.is_none()).map(|it| it.record).collect();
+            if ids.iter().any(|id| !unseen.contains_key(id)) {
                 seeing.push(party);
-                partly.extend(PartlyHidden::new(party, &hidden));
-            } else if of_party().any(Reached::is_held_back) {
+                partly.extend(PartlyHidden::new(party, &unseen.into_keys().collect::<Vec<_>>()));
+            } else if all.contains(&NoAccess::HeldBack) {
                 held_back.push(party);
             } else {
                 denied.push(party);
+                // The policy is named if it stops any of the records.
+                causes.extend(all.first().filter(|_| !all.contains(&NoAccess::Policy)).map(|cause| (party, *cause)));
             }
-        }
-        let mut causes = BTreeMap::new();
-        for party in &denied {
-            let shares = ids.iter().map(|id| (*id, *party, Share { until, granted: false })).collect();
-            let all = BTreeSet::from_iter(self.policies.shares_without_access(shares).await?.into_values());
-            // The policy is named if it stops any of the records.
-            causes.extend(all.first().filter(|_| !all.contains(&NoAccess::Policy)).map(|cause| (*party, *cause)));
         }
         let causes = Some(causes).filter(|causes| !causes.is_empty());
         Ok(Outcome::Shared { record, count, parties: seeing, partly, denied, causes, held_back })
@@ -208,11 +193,16 @@ impl Records {
 
     /// Own records as this member's people are shown them: with their ballots, and with who has them and who gets them.
     pub(crate) async fn own_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
-        let mut shares = Vec::new();
+        let mut shared = BTreeMap::<MemberId, Vec<RecordId>>::new();
         for row in &rows {
-            shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
+            row.shares.keys().for_each(|party| shared.entry(*party).or_default().push(row.id));
         }
-        let blind = self.policies.shares_without_access(shares).await?;
+        let mut causes = BTreeMap::<RecordId, BTreeMap<MemberId, NoAccess>>::new();
+        for (party, records) in shared {
+            for (record, cause) in self.policies.causes(person, party, &records).await? {
+                causes.entry(record).or_default().insert(party, cause);
+            }
+        }
         let mut holders = BTreeMap::<RecordId, Vec<Holder>>::new();
         for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
             holders.entry(held.record).or_default().push(held.holder);
@@ -220,7 +210,7 @@ impl Records {
         let (mut own, mut sets) = (Vec::with_capacity(rows.len()), VisibleSets::new());
         for row in rows {
             let of = row.id;
-            let blind = row.shares.keys().filter_map(|party| Some((*party, *blind.get(&(of, *party))?))).collect();
+            let blind = causes.remove(&of).unwrap_or_default();
             let (is_struck, struck_from) = match self.struck_from(&row).await? {
                 Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),

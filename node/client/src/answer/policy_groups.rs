@@ -1,6 +1,7 @@
 //! Groups of partners, and one policy for several partners.
 
 use comity_core::MemberId;
+use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::party_group::{GroupName, PartyGroup, PartyOrGroup};
 use comity_core::policy_preview::PolicyPreview;
@@ -8,6 +9,8 @@ use comity_proto::v1;
 use serde::Serialize;
 
 use super::approval::Approval;
+use super::approval::read_cautions;
+use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
@@ -74,10 +77,12 @@ pub struct PoliciesRequest {
 }
 
 impl PoliciesRequest {
-    /// What it would replace and change. Nothing is applied.
-    pub async fn preview(&self, node: &Node) -> Result<Vec<PolicyPreview>, CallError> {
+    /// What it would replace and change, and what of that does not come at once. Nothing is applied.
+    pub async fn preview(&self, node: &Node) -> Result<(Vec<PolicyPreview>, Vec<Coded<Attention>>), CallError> {
         let request = v1::PreviewPoliciesRequest { parties: texts(&self.parties), text: self.text.clone() };
-        node.policies().preview_policies(request).await?.get_ref().previews.iter().map(read_preview).collect()
+        let answer = node.policies().preview_policies(request).await?.into_inner();
+        let previews = answer.previews.iter().map(read_preview).collect::<Result<_, _>>()?;
+        Ok((previews, read_cautions(answer.later)))
     }
 
     /// Requests approval.

@@ -1,5 +1,6 @@
 //! Trials of policies: test cases, explanations, and what a change would do.
 
+use comity_core::approval::Attention;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
@@ -8,6 +9,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::access_level::AccessLevel;
+use super::approval::read_cautions;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -168,6 +170,8 @@ pub struct Simulation {
     pub lost: u64,
     pub unnamed: u64,
     pub changes: Vec<SimulatedChange>,
+    /// What does not change at once.
+    pub later: Vec<Coded<Attention>>,
     /// Why the policy is not valid. If there are any, nothing was simulated.
     #[serde(skip)]
     pub problems: Vec<String>,
@@ -177,10 +181,10 @@ impl Simulation {
     /// Has the node try a text on all records. Nothing is applied.
     pub async fn get(node: &Node, party: MemberId, text: String) -> Result<Self, CallError> {
         let request = v1::SimulatePolicyRequest { party: party.to_string(), text };
-        let v1::SimulatePolicyResponse { problems, considered, gained, lost, changes, unnamed } =
+        let v1::SimulatePolicyResponse { problems, considered, gained, lost, changes, unnamed, later } =
             node.policies().simulate_policy(request).await?.into_inner();
         let changes = changes.into_iter().map(SimulatedChange::read).collect::<Result<_, _>>()?;
-        Ok(Self { party, considered, gained, lost, unnamed, changes, problems })
+        Ok(Self { party, considered, gained, lost, unnamed, changes, later: read_cautions(later), problems })
     }
 }
 

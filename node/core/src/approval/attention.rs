@@ -208,6 +208,14 @@ crate::code::codes! {
         ScreeningEnds = "SCREENING_ENDS" { entry: EntryId, details: Vec<String> },
         #[error("{party} gets what is still shared with it, under its old policy: take that back or narrow it first")]
         SharesReturn = "SHARES_RETURN" { party: MemberId },
+        /// `at` is when a rule of a policy ends. Without it, the parties are suspended or expelled.
+        #[error("{}", later(parties, *at, *gained, *lost))]
+        TakesEffectLater = "TAKES_EFFECT_LATER" {
+            parties: Vec<MemberId>,
+            at: Option<Timestamp>,
+            gained: usize,
+            lost: usize,
+        },
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
             "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \
@@ -292,6 +300,20 @@ fn terms(purpose: &str, intended_use: Option<IntendedUse>, until: Option<Timesta
     let parts = Vec::from_iter(parts.into_iter().flatten());
     // After an edit, only the grant has the text of its purpose.
     if parts.is_empty() { "only for the purpose in its grant".to_owned() } else { listed(&parts) }
+}
+
+fn later(parties: &[MemberId], at: Option<Timestamp>, gained: usize, lost: usize) -> String {
+    let parties = listed(parties);
+    let gained = (gained > 0).then(|| format!("more of {}", crate::counted(gained, "record")));
+    let lost = (lost > 0).then(|| format!("less of {}", crate::counted(lost, "record")));
+    let change = Vec::from_iter(gained.into_iter().chain(lost)).join(" and ");
+    match at {
+        Some(at) => format!("when a rule ends on {at}, {parties} will see {change}"),
+        None => format!(
+            "{parties} will see {change} only on readmission. A suspended or expelled party keeps what it has, unless \
+             that is taken back"
+        ),
+    }
 }
 
 fn or_none(parts: &[String]) -> String {

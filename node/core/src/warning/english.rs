@@ -202,8 +202,8 @@ impl fmt::Display for Warning {
                 counted(*count, "record of this member")
             ),
             Self::SharesWithheld { partner, count } => format!(
-                "{} with {partner} may have been withdrawn after the backup from which this node's store was restored: {partner} has not \
-                 proven that it still has that access, and does not get it again. An operator can share again or withdraw",
+                "paused since this node's store was restored: {} with {partner}, which has not shown that it still has as \
+                 much. People may have ended them after the backup. An operator can share again or withdraw",
                 counted(*count, "share")
             ),
             Self::StoreRestored { at } => format!(

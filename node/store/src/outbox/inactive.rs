@@ -1,5 +1,7 @@
 //! What a suspended or expelled party is still sent: the retractions of what people have taken back.
 
+use std::collections::BTreeSet;
+
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::handle::Outbox;
@@ -7,7 +9,6 @@ use super::release;
 use super::types::Numbered;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
-use crate::database::Connection;
 use crate::error::StoreError;
 use crate::sql::{query, select_in};
 
@@ -18,30 +19,36 @@ const DUE: &str = "SELECT f.record AS record
     JOIN record r ON r.id = f.record JOIN outbox_item i ON i.record = f.record AND i.party || '' = $1
     WHERE (i.level IS NOT NULL OR i.unsure = 1)
     AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
-    AND (r.state = 'withdrawn' OR r.recalled_at IS NOT NULL OR i.replaced_level IS NOT NULL
+    AND (r.state = 'withdrawn' OR r.recalled_at IS NOT NULL OR (i.level IS NULL AND i.replaced_level IS NOT NULL)
          OR EXISTS (SELECT 1 FROM share_taken_back b WHERE b.party = i.party AND b.record = i.record))
     UNION SELECT record FROM share_taken_back WHERE party = $1 AND blind = 1
     ORDER BY record LIMIT $2";
 
 impl Outbox {
-    /// Numbers the retractions that are due to a party that is not active.
-    ///
-    /// INVARIANT: an edit, a policy and the suspension itself retract nothing, which would tell the party what has
-    /// changed. No row leaves the queue, so that each is decided after a readmission.
+    /// The first records for which a retraction may be due to a party that is not active.
     #[boxed]
-    pub async fn retract_taken_back(
+    pub async fn to_retract(&self, party: MemberId, limit: usize) -> Result<Vec<RecordId>, StoreError> {
+        let select = query(DUE).bind(party.as_str()).bind(sql_limit(limit));
+        let rows = select.fetch_all(&mut self.database.read().await?).await?;
+        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+    }
+
+    /// Numbers retractions for a party that is not active.
+    ///
+    /// INVARIANT: no row leaves the queue, so that each is decided after a readmission.
+    #[boxed]
+    pub async fn retract(
         &self,
         party: MemberId,
-        limit: usize,
+        records: Vec<RecordId>,
         at: Timestamp,
     ) -> Result<Vec<Numbered>, StoreError> {
-        if due(&mut self.database.read().await?, party, 1).await?.is_empty() {
+        if records.is_empty() {
             return Ok(Vec::new());
         }
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    let records = due(connection, party, limit).await?;
                     let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
                     let update = "UPDATE share_taken_back SET blind = 0 WHERE party = $1 AND record IN ";
                     select_in(connection, update, Some(party.as_str().into()), &keys, "").await?;
@@ -50,9 +57,18 @@ impl Outbox {
             })
             .await
     }
-}
 
-async fn due(connection: &mut Connection, party: MemberId, limit: usize) -> Result<Vec<RecordId>, StoreError> {
-    let rows = query(DUE).bind(party.as_str()).bind(sql_limit(limit)).fetch_all(connection).await?;
-    rows.iter().map(|row| columns::parsed(row, "record")).collect()
+    /// Those of the records that people have taken back from a party, and not shared with it since.
+    #[boxed]
+    pub async fn taken_back_among(
+        &self,
+        party: MemberId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<BTreeSet<RecordId>, StoreError> {
+        let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+        let select = "SELECT record FROM share_taken_back WHERE party = $1 AND record IN ";
+        let mut connection = self.database.read().await?;
+        let rows = select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await?;
+        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+    }
 }

@@ -3,16 +3,14 @@
 //! A refused item counts as delivered, so that it is not sent over and over. Sharing its record again makes it unsure,
 //! and so gives the record a new number.
 
-use std::collections::BTreeSet;
-
 use comity_core::{MemberId, RecordId};
 
 use super::handle::Outbox;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
+use crate::columns::sql_int;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::sql::{query, select_in};
+use crate::sql::query;
 
 impl Outbox {
     /// Notes that a party has refused these items. Numbers that are not those of a released record are ignored.
@@ -30,20 +28,6 @@ impl Outbox {
                 })
             })
             .await
-    }
-
-    /// Those of the records whose last item the party has refused, and that were not shared again since.
-    #[boxed]
-    pub async fn refused(&self, party: MemberId, records: &[RecordId]) -> Result<BTreeSet<RecordId>, StoreError> {
-        let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
-        // With `party || ''` both databases search by record.
-        let select = "SELECT i.record FROM outbox_item i WHERE i.party || '' = $1 AND i.refused = 1 AND i.unsure = 0
-             AND NOT EXISTS
-                 (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
-             AND i.record IN ";
-        let mut connection = self.database.read().await?;
-        let rows = select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await?;
-        rows.iter().map(|row| columns::parsed(row, "record")).collect()
     }
 }
 

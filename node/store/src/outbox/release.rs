@@ -7,7 +7,7 @@ use comity_core::release::Action;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::queue;
-use super::types::{Decided, Numbered, OutboxError, PartyAccess, ReleasedChange};
+use super::types::{Decided, Numbered, OutboxError, ReleasedChange};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
@@ -203,23 +203,6 @@ pub(crate) async fn ever_released(
     )
     .await?;
     rows.iter().map(|row| columns::parsed(row, "record")).collect()
-}
-
-/// For each of the records, the version that was last released to a party, and how much of it. Leaves out records of which the party may
-/// have something else.
-pub(super) async fn exactly_released(
-    connection: &mut Connection,
-    party: MemberId,
-    records: &BTreeSet<RecordId>,
-) -> Result<BTreeMap<RecordId, (VersionId, PartyAccess)>, StoreError> {
-    let last_changes = last_released(connection, party, records.iter().copied()).await?;
-    let exactly = last_changes.into_iter().filter_map(|(record, last)| match last.holds {
-        Holds::Exactly(version, level, shown) => {
-            Some((record, (version, PartyAccess { level, shown, until: last.ends })))
-        }
-        Holds::Nothing | Holds::Unsure => None,
-    });
-    Ok(exactly.collect())
 }
 
 /// The last change for each of the records that has one.

@@ -45,6 +45,26 @@ impl Outbox {
         Ok(row.is_some())
     }
 
+    /// Those of the records that were shared with a party by this time, and not since.
+    #[boxed]
+    pub async fn shared_by_among(
+        &self,
+        party: MemberId,
+        at: Timestamp,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<BTreeSet<RecordId>, StoreError> {
+        let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
+        let select = "SELECT record, at FROM record_share WHERE party = $1 AND record IN ";
+        let mut connection = self.database.read().await?;
+        let mut found = BTreeSet::new();
+        for row in select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await? {
+            if columns::instant(&row, "at")? <= at {
+                found.insert(columns::parsed(&row, "record")?);
+            }
+        }
+        Ok(found)
+    }
+
     /// Those of the records that are withheld from a party.
     #[boxed]
     pub async fn withheld_among(

@@ -124,7 +124,8 @@ async fn a_party_whose_items_may_be_lost_gets_one_retraction_of_each_record_that
     test.store.records().take_back(member("DE"), [record("FR", 1)].into(), false).await.unwrap();
     test.store.records().take_back(member("DE"), [record("FR", 2)].into(), true).await.unwrap();
     for expected in [vec![record("FR", 2)], vec![]] {
-        let numbered = test.store.outbox().retract_taken_back(member("DE"), 10, at(5)).await.unwrap();
+        let due = test.store.outbox().to_retract(member("DE"), 10).await.unwrap();
+        let numbered = test.store.outbox().retract(member("DE"), due, at(5)).await.unwrap();
         assert_eq!(Vec::from_iter(numbered.iter().map(|it| it.record)), expected);
     }
 }

@@ -29,8 +29,14 @@ async fn the_approval_of_a_policy_begins_with_what_it_widens_and_names_the_recor
         ("first", of_form(false), "Records marked up to “Secret”", "will gain"),
         ("sources", of_form(true), "Sources are released", "will gain"),
         ("narrower", of_form(false), "It gives no further access", "lost or reduced"),
-        ("by-hand", by_hand, "whose sources are released at once: 1", "will gain"),
+        ("by-hand", by_hand, "whose sources are released: 1", "will gain"),
     ] {
+        if name == "narrower" {
+            // A partner loses only what it holds.
+            let has_sources = |held: &serde_json::Value| held.to_string().contains("read_sources");
+            let reader = setup.context("FR", Operator);
+            setup.runner.until("the sources", &reader, &["recall", "held", "--party", "DE"], has_sources).await;
+        }
         let asked = setup.ok("FR", Policy, &["policy", "apply", "--party", "DE", &setup.file("p.cedar", &text)]).await;
         let page = format!("/approvals/{}", asked["id"].as_str().unwrap());
         look(browser, &axe, &visitor.address, &page, &format!("policy-{name}"));

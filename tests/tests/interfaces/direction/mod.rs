@@ -1,5 +1,6 @@
 //! Checks which crate may use which, and that the files of a crate import each other in one direction.
 
+mod deliveries;
 mod documents;
 mod files;
 mod source;

@@ -302,7 +302,7 @@ async fn a_restored_share_lifts_no_newer_terms_also_under_a_new_policy() {
     let has_request = |listed: &Value| listed["releases"][0]["request"].is_string();
     let listed = fr.setup.runner.until("the request", &operator, &["release", "list"], has_request).await;
     let refusal = ["release", "refuse", listed["releases"][0]["request"].as_str().unwrap(), "--reason", "No."];
-    fr.setup.refused(comity_cli::Exit::Conflict, "FR", Role::Operator, &refusal, &["since the restore"]).await;
+    fr.setup.refused(comity_cli::Exit::Conflict, "FR", Role::Operator, &refusal, &["the share is paused"]).await;
 
     staff.apply_policy(member("DE"), &READS.replace(r#", Action::"read""#, "")).await.unwrap();
     fr.until_de_holds(&[&fr.newer, &later]).await;

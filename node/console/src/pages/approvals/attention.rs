@@ -110,6 +110,13 @@ texts! { struct Words {
         "Après la fusion, la modification met aussi fin au filtrage sur ces graphies de l’inscription fusionnée";
     shares_return: "It gets what is still shared with it, under its old policy: take that back or narrow it first",
         "Il recevra ce qui reste partagé avec lui, selon son ancienne politique : reprenez-le ou restreignez-la avant";
+    later: "This does not all take effect at once", "Tout ne prend pas effet immédiatement";
+    at_rule_end: "{}: a rule ends on {}. Records of which more is seen from then on: {}; less: {}.",
+        "{} : une règle prend fin le {}. Documents dont l’accès s’élargit alors : {} ; se réduit : {}.";
+    on_readmission: "{}: a suspended or expelled partner keeps what it has, unless you take that back. Records of \
+        which it sees more on its readmission: {}; less: {}.",
+        "{} : un partenaire suspendu ou exclu conserve ce qu’il détient, sauf si vous le reprenez. Documents dont \
+        l’accès s’élargit à sa réadmission : {} ; se réduit : {}.";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -227,6 +234,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::ScreeningGoesOn { .. }) => words.screening_goes_on,
         Some(Attention::ScreeningEnds { .. }) => words.screening_ends,
         Some(Attention::SharesReturn { .. }) => words.shares_return,
+        Some(Attention::TakesEffectLater { .. }) => words.later,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -237,6 +245,11 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::CannotBeDone { .. }) => words.cannot,
         None => words.unknown,
     }
+}
+
+/// The details of these, each as the sentence of a preview.
+pub(in crate::pages) fn sentences(language: Language, all: &[Coded<Attention>]) -> impl Iterator<Item = String> {
+    all.iter().filter_map(move |attention| Some(detail(language, attention)?.text))
 }
 
 /// What there is to say beyond the [`kind`].
@@ -292,6 +305,15 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             let time = language.time(Some(since.to_jiff()));
             let since = if *or_earlier { fill(words.or_earlier, &[&time]) } else { time };
             fill(words.unconfirmed_since, &[&since]).into()
+        }
+        Some(Attention::TakesEffectLater { parties, at, gained, lost }) => {
+            let words = Words::of(language);
+            let [parties, gained, lost] = [named(parties), gained.to_string(), lost.to_string()];
+            match at {
+                Some(at) => fill(words.at_rule_end, &[&parties, &language.time(Some(at.to_jiff())), &gained, &lost]),
+                None => fill(words.on_readmission, &[&parties, &gained, &lost]),
+            }
+            .into()
         }
         Some(Attention::ReadersMustUpgrade { program }) => format!("comity {program}").into(),
         Some(Attention::ErasesText { number, ballot, lost, .. }) => {

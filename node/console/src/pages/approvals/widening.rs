@@ -28,8 +28,8 @@ texts! { pub(super) struct Words {
         Lisez son texte ci-dessous.";
     replaces: "The exceptions and prohibitions of earlier policies end.",
         "Les exceptions et les interdictions des politiques antérieures prennent fin.";
-    sources: "Records listed below whose sources are released at once: {}.",
-        "Documents ci-dessous dont les sources sont communiquées immédiatement : {}.";
+    sources: "Records listed below whose sources are released: {}.",
+        "Documents ci-dessous dont les sources sont communiquées : {}.";
     gained: "Access that partners will gain", "Accès accordés aux partenaires";
     partly: "Partners gain access to more records than are listed here.",
         "Les partenaires obtiennent l’accès à d’autres documents que ceux affichés ici.";

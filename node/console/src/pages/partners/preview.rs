@@ -9,6 +9,7 @@ use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::approvals::attention;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
@@ -26,7 +27,7 @@ texts! { pub(super) struct Words {
     marking: "Marking", "Marquage";
     sees_now: "Visible now", "Visible actuellement";
     sees_then: "Visible afterwards", "Visible ensuite";
-    same: "Access to the shared records that you are cleared for would not change. The new policy also applies to records that you share later.", "L’accès aux documents partagés que votre habilitation couvre ne changerait pas. La nouvelle politique s’applique aussi à ceux que vous partagerez par la suite.";
+    same: "Of the shared records that you are cleared for, none would be gained or lost at once. The new policy also applies to records that you share later.", "Aucun des documents partagés que votre habilitation couvre ne serait communiqué ni retiré immédiatement. La nouvelle politique s’applique aussi à ceux que vous partagerez par la suite.";
     hidden: "Records above your clearance are neither shown nor counted. The policy applies to them too.",
         "Les documents que votre habilitation ne couvre pas ne sont ni affichés ni comptés. La politique s’y applique \
         aussi.";
@@ -92,6 +93,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     warnings.extend(
         Some(blocked.remaining(language, &simulated.changes)).filter(|it| !it.is_empty() && simulated.unnamed == 0),
     );
+    warnings.extend(attention::sentences(language, &simulated.later));
     let (gained, lost): (Vec<_>, Vec<_>) =
         simulated.changes.into_iter().partition(|change| change.after > change.before);
     let listing = |(key, caption, changes): (&'static str, &'static str, Vec<SimulatedChange>)| {

@@ -48,7 +48,7 @@ pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iter
             None => Cell::from(name),
             Some(cause) => {
                 let text = if share.sees_nothing { words.no_access } else { words.nothing_new };
-                Cell::tag(name, no_access::tone(cause)).note(fill(text, &[language.no_access(cause)]))
+                Cell::tag(name, no_access::tone(cause)).note(fill(text, &[&language.no_access(cause)]))
             }
         };
         Cell { to: held::address_from(share.party, record), ..cell }

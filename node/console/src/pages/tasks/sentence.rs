@@ -17,7 +17,7 @@ use crate::language::Language;
 use crate::motion;
 use crate::pages::gaps::found::KIND;
 use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address};
-use crate::pages::{inquiries, list, requests};
+use crate::pages::{inquiries, list, record_page, requests};
 use crate::texts::fill;
 use crate::visit::Visit;
 
@@ -130,6 +130,14 @@ impl Describing<'_> {
             TaskKind::DecideHeldRecords { party, is_expelled, records } => {
                 let note = fill(if *is_expelled { words.expelled } else { words.suspended }, &[&records.to_string()]);
                 self.say(words.held_records, &[&the(*party)], format!("/partners/{party}/records")).note(note)
+            }
+            TaskKind::DecidePausedShare { cause, .. } if is_many => {
+                self.many(words.paused_many).and(&language.paused(Some(*cause)))
+            }
+            TaskKind::DecidePausedShare { record, parties, cause } => {
+                let with = language.the_states(parties.iter().map(MemberId::as_str));
+                let to = record_page::address_of(*record).unwrap_or_default();
+                self.say(words.paused, &[name, &with], to).note(language.paused(Some(*cause)))
             }
             TaskKind::EraseEarlierTexts { entry } => {
                 self.say(words.erase_texts, &[name], format!("/list/{entry}/erase-texts"))

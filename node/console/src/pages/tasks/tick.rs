@@ -18,6 +18,7 @@ texts! { struct Words {
     authority: "The authority has been told", "L’autorité a été informée";
     court: "The court has been told", "La juridiction a été informée";
     kept: "They may keep them", "Il peut les conserver";
+    paused: "Leave it paused", "Laisser en pause";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -47,6 +48,7 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::MeasureKept => words.measure,
         Tick::CourtTold => words.court,
         Tick::RecordsKept => words.kept,
+        Tick::LeftPaused => words.paused,
     }
 }
 

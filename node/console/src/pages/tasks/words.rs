@@ -32,6 +32,10 @@ texts! { pub(super) struct Words {
     court_retracted: "Tell the court that an exhibit was changed or is no longer released for proceedings by {}",
         "Informer la juridiction qu’une pièce a été modifiée ou n’est plus communiquée pour la procédure par {}";
     court_note: "{} was released for use in proceedings: {}", "{} avait été communiqué pour un usage en justice : {}";
+    paused: "Share {} again with {}, or leave the share paused",
+        "Partager de nouveau {} avec {}, ou laisser le partage en pause";
+    paused_many: "Share {} records again, or leave their shares paused",
+        "Partager de nouveau {} documents, ou laisser leurs partages en pause";
     held_records: "Take back the records held by {}, or decide that they may be kept",
         "Reprendre les documents détenus par {}, ou décider de les lui laisser";
     suspended: "This partner is suspended. Records that it can still read: {}",

@@ -9,6 +9,7 @@ use super::group;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::approvals::attention;
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::pages::partners::{form, preview};
 use crate::parts::{Cell, Fact, Table};
@@ -61,7 +62,7 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
     let (group, then) = (with_partners(visit).await?, form::chosen(visit)?);
     let in_force = Policy::in_force_with_texts(visit.node()).await?;
     let request = request(&group, &then);
-    let previews = request.preview(visit.node()).await?;
+    let (previews, later) = request.preview(visit.node()).await?;
     let current = |party: MemberId| InForce::of(in_force.iter().find(|policy| policy.party == party));
     let rows = previews.iter().map(|PolicyPreview { party, gained, lost, .. }| {
         let name = Cell::link(language.member(party.as_str()), format!("/partners/{party}"));
@@ -78,13 +79,14 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
         group.parties.iter().copied().filter(|party| current(*party).chosen().is_none()).collect();
     let warnings =
         [(words.by_hand, &by_hand), (words.suspended, &group.suspended)].into_iter().filter(|(_, it)| !it.is_empty());
+    let warnings = warnings.map(|(text, parties)| fill(text, &[&names(language, parties)]));
     let is_in_force = previews.iter().all(|preview| preview.is_unchanged)
         && group::policy(&group, &in_force).is_some_and(|policy| policy.text == request.text);
     let page = preview::Preview {
         words: shared,
         both: vec![Fact::new(shared.then, then.in_words(language, None))],
         both_id: visit.field(preview::VERSION, shared.now).id,
-        warnings: warnings.map(|(text, parties)| fill(text, &[&names(language, parties)])).collect(),
+        warnings: warnings.chain(attention::sentences(language, &later)).collect(),
         hand_written: None,
         changes: vec![visit.listing(table)],
         more: words.uncounted.to_owned(),

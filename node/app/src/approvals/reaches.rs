@@ -1,0 +1,80 @@
+//! What the partners get by a share, a grant, an answer or a handover that waits for approval.
+
+use comity_core::action::{Action, RecordAction};
+use comity_core::approval::Attention;
+use comity_core::document::GrantDecision;
+use comity_core::reached::Reached;
+use comity_core::release::Share;
+use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_policy::When;
+
+use crate::approvals::Approvals;
+use crate::error::AppError;
+use crate::policies::later::Later;
+use crate::policies::releases::{Inactive, Proposed};
+
+/// Which records an action gives to whom.
+struct Giving {
+    parties: Vec<MemberId>,
+    records: Vec<RecordId>,
+    proposed: Proposed,
+}
+
+impl Giving {
+    /// With a page, a share and an answer have only the records on it.
+    fn of(action: &Action, page: Option<&[RecordId]>) -> Option<Self> {
+        let Action::Record(action) = action else { return None };
+        let is_wanted = |record: &RecordId| page.is_none_or(|page| page.contains(record));
+        Some(match action {
+            RecordAction::Share { records, parties, until } => Self {
+                parties: parties.clone(),
+                records: records.iter().map(|shared| shared.record).filter(is_wanted).collect(),
+                proposed: Proposed::Share(Share { until: *until, granted: false }),
+            },
+            RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => Self {
+                parties: vec![grant.to],
+                records: vec![grant.about],
+                proposed: Proposed::Share(Share { until: grant.until, granted: true }),
+            },
+            RecordAction::Reply(planned) => Self {
+                parties: vec![planned.reply.about.originator()],
+                records: planned.records.iter().map(|shared| shared.record).filter(is_wanted).collect(),
+                proposed: Proposed::Share(Share::PLAIN),
+            },
+            RecordAction::Custody { record, parties, .. } => {
+                Self { parties: parties.clone(), records: vec![*record], proposed: Proposed::Handover }
+            }
+            RecordAction::Grant { .. } | RecordAction::Dossier(_) => return None,
+        })
+    }
+}
+
+impl Approvals {
+    /// What each party of an action gets of the records on a page.
+    pub(super) async fn reaches(
+        &self,
+        reader: &SpiffeId,
+        action: &Action,
+        page: &[RecordId],
+        inactive: Inactive,
+    ) -> Result<Vec<Reached>, AppError> {
+        let Some(giving) = Giving::of(action, Some(page)) else { return Ok(Vec::new()) };
+        self.policies.reached(reader, &giving.parties, &giving.records, giving.proposed, inactive).await
+    }
+
+    /// What an action changes only when a rule ends, or when a party is readmitted.
+    pub(super) async fn later_changes(&self, reader: &SpiffeId, action: &Action) -> Result<Vec<Attention>, AppError> {
+        if let Action::Policy(action) = action {
+            return self.policies.later_changes(reader, action).await;
+        }
+        let Some(Giving { mut parties, records, proposed }) = Giving::of(action, None) else { return Ok(Vec::new()) };
+        parties.retain(|party| !self.members.exchanges_with(*party));
+        let mut later = Later::default();
+        for reached in self.policies.reached(reader, &parties, &records, proposed, Inactive::AsIfActive).await? {
+            if reached.sees.is_some() {
+                later.note(When::OnReadmission, reached.party, reached.record, true);
+            }
+        }
+        Ok(later.into_cautions())
+    }
+}

@@ -1,0 +1,139 @@
+//! Reads the inputs of [`comity_policy::deliver`], for one party and many records at once.
+
+use std::collections::BTreeSet;
+
+use comity_core::release::{Party, PartyStatus};
+use comity_core::{MemberId, RecordId};
+use comity_policy::{HeldCopy, Holding, Pauses, ShareState, Situation};
+use comity_store::outbox::{Candidate, LastItem, ResumePoint};
+
+use crate::error::{AppError, InternalError};
+use crate::policies::Policies;
+use crate::policies::terms::{is_digest_of, share_of};
+use crate::restored;
+
+/// For whom situations are read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Reading {
+    ForPeople,
+    /// For the sender of pages. What an active party holds is read only where a pause makes that matter.
+    ForPage {
+        /// The party asks again for the items after this number, so it does not hold those.
+        asked_after: Option<u64>,
+    },
+}
+
+impl Reading {
+    /// For items that get new numbers.
+    pub(crate) const NEW_ITEMS: Self = Self::ForPage { asked_after: None };
+}
+
+impl Policies {
+    /// One for each candidate, in their order.
+    pub(crate) async fn situations(
+        &self,
+        party: &Party,
+        candidates: &[Candidate],
+        reading: Reading,
+    ) -> Result<Vec<Situation>, AppError> {
+        if candidates.is_empty() {
+            return Ok(Vec::new());
+        }
+        let outbox = self.store.outbox();
+        let is_active = party.status == PartyStatus::Active;
+        let all: BTreeSet<RecordId> = candidates.iter().map(|candidate| candidate.record).collect();
+        let shared: Vec<RecordId> = candidates.iter().filter(|it| it.share.is_some()).map(|it| it.record).collect();
+        let annulled = self.shared_before_annulment(party.member, candidates).await?;
+        let caps = self.caps(party.member, &shared).await?;
+        let restored = self.shared_before_restore(party.member, &all, reading).await?;
+        let mut taken_back = BTreeSet::new();
+        // For an active party, a share that was taken back is like none.
+        if !is_active {
+            taken_back = outbox.taken_back_among(party.member, &all).await.map_err(InternalError::Store)?;
+        }
+        let wanted = if is_active && reading != Reading::ForPeople { &annulled | &restored } else { all };
+        let mut last_items = outbox.last_items(party.member, &wanted).await.map_err(InternalError::Store)?;
+        if let Reading::ForPage { asked_after: Some(number) } = reading {
+            last_items.retain(|_, item| item.number <= number);
+        }
+        // Only a party that got pages from a lost store can have other terms than this store has sent.
+        let has_lost_pages =
+            !restored.is_empty() && self.resume_point(party.member).await?.is_some_and(|point| point.number > 0);
+
+        let situations = candidates.iter().map(|candidate| {
+            let record = &candidate.record;
+            let pauses = Pauses {
+                by_annulment: annulled.contains(record),
+                by_condition: caps.get(record).copied(),
+                by_restore: restored.contains(record),
+            };
+            let share = match &candidate.share {
+                _ if taken_back.contains(record) => ShareState::TakenBack,
+                Some(share) => ShareState::Shared(share_of(share)),
+                None => ShareState::NotShared,
+            };
+            let may_have_newer_terms = pauses.by_restore && has_lost_pages;
+            let holds = holding(candidate, last_items.get(record), pauses.by_annulment, may_have_newer_terms);
+            Situation { is_withdrawn: candidate.taken_back, share, pauses, status: party.status, holds }
+        });
+        Ok(situations.collect())
+    }
+
+    /// Those of the records that exist, each with its situation for an answer to a person.
+    pub(super) async fn situations_of(
+        &self,
+        party: &Party,
+        records: &[RecordId],
+    ) -> Result<Vec<(Candidate, Situation)>, AppError> {
+        let candidates = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
+        let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
+        Ok(candidates.into_iter().zip(situations).collect())
+    }
+
+    /// Those of the records whose shares a restore has paused.
+    async fn shared_before_restore(
+        &self,
+        party: MemberId,
+        records: &BTreeSet<RecordId>,
+        reading: Reading,
+    ) -> Result<BTreeSet<RecordId>, AppError> {
+        let outbox = self.store.outbox();
+        let mut paused = BTreeSet::new();
+        if outbox.withholds(party).await.map_err(InternalError::Store)? {
+            paused = outbox.withheld_among(party, records).await.map_err(InternalError::Store)?;
+        }
+        // The store notes them at the party's first call, which comes before any page. People may ask earlier.
+        if reading == Reading::ForPeople
+            && let Some(restored) = restored::last(&self.store).await?
+            && self.resume_point(party).await?.is_none_or(|point| point.incarnation < restored.incarnation)
+        {
+            paused.extend(outbox.shared_by_among(party, restored.at, records).await.map_err(InternalError::Store)?);
+        }
+        Ok(paused)
+    }
+
+    async fn resume_point(&self, party: MemberId) -> Result<Option<ResumePoint>, AppError> {
+        Ok(self.store.outbox().resume_point(party).await.map_err(InternalError::Store)?)
+    }
+}
+
+/// The terms of a copy are compared only where a pause asks for them.
+fn holding(
+    candidate: &Candidate,
+    last_item: Option<&LastItem>,
+    is_annulled: bool,
+    may_have_newer_terms: bool,
+) -> Holding {
+    let Some(item) = last_item else { return Holding::Nothing };
+    if item.is_unconfirmed {
+        return Holding::Unconfirmed(item.level);
+    }
+    let share = candidate.share.as_ref().filter(|_| is_annulled || may_have_newer_terms);
+    let has_terms = share.and_then(|share| is_digest_of(item.shown, share, &candidate.links));
+    Holding::Copy(HeldCopy {
+        view: item.level,
+        is_present_version: item.version == candidate.version,
+        has_terms_of_share: has_terms.unwrap_or(!may_have_newer_terms),
+        is_refused: item.is_refused,
+    })
+}

@@ -1,0 +1,45 @@
+//! The task to decide on paused shares.
+
+use std::collections::BTreeMap;
+
+use comity_core::RecordId;
+use comity_core::task::{TaskKind, Tick};
+
+use crate::error::AppError;
+use crate::policies::paused::PausedShare;
+use crate::records::ROWS_PER_PAGE;
+use crate::tasks::item::{Item, Name};
+use crate::tasks::rooms::{Asking, Rooms};
+
+impl Rooms {
+    /// One item for each record. Those of one cause are shown as one task.
+    pub(super) async fn paused_shares(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let mut by_record = BTreeMap::<RecordId, Vec<PausedShare>>::new();
+        for share in self.policies.paused_shares(of.person).await? {
+            if !of.pending.sent.contains(&share.record) {
+                by_record.entry(share.record).or_default().push(share);
+            }
+        }
+        let records: Vec<RecordId> = by_record.keys().copied().collect();
+        let mut items = Vec::new();
+        for step in records.chunks(ROWS_PER_PAGE) {
+            for (record, row) in self.records.visible_rows(of.person, step).await? {
+                let item = by_record.get(&record).and_then(|shares| item(shares));
+                let title = Name::Title(record, row.document.title());
+                items.extend(item.map(|item| item.named(title).marked(row.document.marking())));
+            }
+        }
+        self.with_ticks(Tick::LeftPaused, of, items).await
+    }
+}
+
+/// `shares` are of one record.
+fn item(shares: &[PausedShare]) -> Option<Item> {
+    let &PausedShare { record, cause, .. } = shares.first()?;
+    let parties = shares.iter().map(|share| share.party).collect();
+    let occasions = shares.iter().map(|it| format!("{record}/{}/{}/{}", it.party, it.cause, it.occasion));
+    let tick_keys: Vec<String> = occasions.collect();
+    let keys = tick_keys.iter().map(|occasion| format!("paused/{occasion}")).collect();
+    let item = Item::new(TaskKind::DecidePausedShare { record, parties, cause }, record);
+    Some(Item { keys, tick_keys, ..item.grouped(cause, 1).notified_with_group() })
+}

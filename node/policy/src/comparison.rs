@@ -1,0 +1,98 @@
+//! What a party gains and loses of one record by a new policy: [`deliver`] under both policies, now and whenever a rule
+//! of either ends.
+
+use comity_core::Timestamp;
+use comity_core::release::{Action, PartyStatus};
+
+use crate::delivery::{Cap, Delivery, Permission, Situation, deliver};
+
+/// What the policy in force and the new one allow at an instant.
+#[derive(Debug, Clone, Copy)]
+pub struct Step {
+    pub at: Timestamp,
+    pub before: Permission,
+    pub after: Permission,
+}
+
+/// When a change takes effect.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum When {
+    Now,
+    /// A rule ends then.
+    At(Timestamp),
+    /// The party is suspended or expelled, and keeps what it has until then.
+    OnReadmission,
+}
+
+/// A gain or a loss.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Change {
+    /// The instant of the step in which it happens for an active party.
+    pub at: Timestamp,
+    pub when: When,
+    /// For a gain, what the party would have under the policy in force. For a loss, what it has of that.
+    pub before: Option<Action>,
+    pub after: Option<Action>,
+}
+
+/// All that a new policy changes of one record.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Comparison {
+    /// In the order of their times.
+    pub changes: Vec<Change>,
+    /// What keeps the party from getting more than it may have now. `None` if the new policy never gives it more.
+    pub cap: Option<Cap>,
+}
+
+impl Change {
+    pub fn is_gain(&self) -> bool {
+        self.after > self.before
+    }
+}
+
+/// Compares two policies. The first step is that of now.
+///
+/// INVARIANT: gains are those of an active party, or a readmission would release what nobody saw. A party loses only
+/// what it holds.
+pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
+    let is_active = situation.status == PartyStatus::Active;
+    let mut under_old = situation.as_if_active();
+    let mut under_new = under_old;
+    let mut comparison = Comparison::default();
+    let mut may_have_now = None;
+    let mut most_gained = None;
+    for (index, step) in steps.iter().enumerate() {
+        let held = if is_active { under_new.held_view() } else { under_new.held_view().min(situation.held_view()) };
+        under_old = left_alone(under_old, step);
+        under_new = under_new.after(deliver(&under_new, step.after, step.at));
+        let before = under_old.held_view();
+        let after = under_new.held_view();
+        if index == 0 {
+            may_have_now = before;
+        }
+        let when = match index {
+            _ if !is_active => When::OnReadmission,
+            0 => When::Now,
+            _ => When::At(step.at),
+        };
+        if after > before && after > may_have_now {
+            comparison.cap = Some(Cap(may_have_now));
+        }
+        if after > before && after > most_gained {
+            most_gained = after;
+            comparison.changes.push(Change { at: step.at, when, before, after });
+        } else if after < before.min(held) {
+            comparison.changes.push(Change { at: step.at, when, before: before.min(held), after });
+        }
+    }
+    comparison
+}
+
+/// The situation after a step under the policy in force. A copy whose share is paused by a restore stays until its
+/// record is decided again, which the new policy would bring about. So its end counts as that policy's doing.
+fn left_alone(situation: Situation, step: &Step) -> Situation {
+    match deliver(&situation, step.before, step.at) {
+        Delivery::Nothing(_) if situation.pauses.by_restore => situation,
+        delivery => situation.after(delivery),
+    }
+}

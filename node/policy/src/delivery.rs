@@ -1,0 +1,257 @@
+//! What a party gets of a record. The sender of pages and every answer to a person ask [`deliver`].
+
+use comity_core::Timestamp;
+use comity_core::no_access::NoAccess;
+use comity_core::release::{Action, PartyStatus, Share};
+
+/// What the hard rules and the policy allow an active party, or why they allow nothing.
+pub type Permission = Result<Action, NoAccess>;
+
+/// All that decides between one record and one party, except the policy and the time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Situation {
+    /// Whether the record was withdrawn or recalled.
+    pub is_withdrawn: bool,
+    pub share: ShareState,
+    pub pauses: Pauses,
+    pub status: PartyStatus,
+    pub holds: Holding,
+}
+
+/// What two people have last decided about the record and the party.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ShareState {
+    /// They never shared it, or an edit has ended that.
+    NotShared,
+    /// They took it back from this party.
+    TakenBack,
+    /// A share or a grant, which may have expired.
+    Shared(Share),
+}
+
+/// What keeps a share from giving more, until two people share the record again.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Pauses {
+    /// The record's entry was annulled after the share.
+    pub by_annulment: bool,
+    /// The approver of a wider policy could not read the provider's condition.
+    pub by_condition: Option<Cap>,
+    /// The share came back with a backup, and people may have ended it after that was made.
+    pub by_restore: bool,
+}
+
+/// The most that a party could have before a wider policy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Cap(pub Option<Action>);
+
+/// What a party has of a record once it has every item that was numbered for it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Holding {
+    /// Also if it asks for its last item again.
+    Nothing,
+    /// This view was sent before a loss of this node's store, and the party has not yet said what it has.
+    Unconfirmed(Action),
+    Copy(HeldCopy),
+}
+
+/// A copy that was sent to a party, or that the party has proven to have.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct HeldCopy {
+    pub view: Action,
+    pub is_present_version: bool,
+    /// Whether the terms of the share are known to be no looser than those of the copy.
+    pub has_terms_of_share: bool,
+    /// Whether the party's node has refused to store it.
+    pub is_refused: bool,
+}
+
+/// What a party gets of a record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Delivery {
+    /// It gets this view of the present version, unless it has just that. `pause` is why that is less than the policy
+    /// allows.
+    Send { view: Action, terms: Share, pause: Option<NoAccess> },
+    /// It keeps what it has, which may be nothing, and gets nothing new.
+    Keep(NoAccess),
+    /// It gets nothing, and loses what it has.
+    Nothing(NoAccess),
+}
+
+/// What a party gets of a record at an instant.
+pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> Delivery {
+    if situation.is_withdrawn {
+        return Delivery::Nothing(NoAccess::Withdrawn);
+    }
+    let terms = match (situation.share, situation.status) {
+        (ShareState::TakenBack, _) | (ShareState::NotShared, PartyStatus::Active) => {
+            return Delivery::Nothing(NoAccess::NotReleasable);
+        }
+        // INVARIANT: a party that is not active loses only what people took back. Any other retraction would tell it
+        // what has changed.
+        (_, PartyStatus::Suspended) => return Delivery::Keep(NoAccess::Suspended),
+        (_, PartyStatus::Expelled) => return Delivery::Keep(NoAccess::Expelled),
+        (ShareState::Shared(terms), PartyStatus::Active) => terms,
+    };
+    if !terms.holds(at) {
+        return Delivery::Nothing(NoAccess::Expired);
+    }
+    let limit = situation.limit();
+    let permitted = match (permission, limit) {
+        (Ok(permitted), _) => permitted,
+        // Another policy or an upgrade would not help, so they are not named as the cause.
+        (Err(NoAccess::Policy | NoAccess::HeldBack), Some((None, NoAccess::Annulled))) => {
+            return Delivery::Nothing(NoAccess::Annulled);
+        }
+        (Err(cause), _) => return Delivery::Nothing(cause),
+    };
+    let (view, pause) = match limit {
+        Some((None, cause)) => return Delivery::Nothing(cause),
+        Some((Some(most), cause)) if most < permitted => (most, Some(cause)),
+        Some(_) | None => (permitted, None),
+    };
+    // INVARIANT: a share from a backup gives a party no more than it has shown to have, in the same version and on the
+    // same terms.
+    match situation.holds {
+        _ if !situation.pauses.by_restore => Delivery::Send { view, terms, pause },
+        Holding::Copy(copy) if copy.is_as_shared() && view <= copy.view => Delivery::Send { view, terms, pause },
+        // A narrower policy must take effect, but a narrower copy would have the text and the terms of the backup.
+        Holding::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
+        Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => Delivery::Keep(NoAccess::Withheld),
+    }
+}
+
+/// Whether the pause after a restore can end by itself: the party has the present version on the share's terms, and the
+/// policy never gives it more than it is left with now. `permissions` are those of now, and of each later time at which
+/// a rule ends.
+pub fn ends_pause_of_restore(situation: &Situation, permissions: &[(Timestamp, Permission)]) -> bool {
+    let is_proven = matches!(situation.holds, Holding::Copy(copy) if copy.is_as_shared());
+    let is_paused = situation.pauses.by_restore && matches!(situation.share, ShareState::Shared(_));
+    let Some(&(now, permission)) = permissions.first().filter(|_| is_paused && is_proven) else { return false };
+    let left = match deliver(situation, permission, now) {
+        Delivery::Send { view, .. } => Some(view),
+        Delivery::Nothing(_) => None,
+        Delivery::Keep(_) => return false,
+    };
+    let unpaused = Situation { pauses: Pauses { by_restore: false, ..situation.pauses }, ..*situation };
+    permissions.iter().all(|(at, permission)| deliver(&unpaused, *permission, *at).view() <= left)
+}
+
+impl Situation {
+    /// The same for a party that is active. What two people approve for a suspended party is released on its
+    /// readmission, and nobody is asked again then.
+    #[must_use]
+    pub fn as_if_active(self) -> Self {
+        Self { status: PartyStatus::Active, ..self }
+    }
+
+    /// After two people have shared the record on these terms, which ends every pause.
+    #[must_use]
+    pub fn shared_on(self, terms: Share) -> Self {
+        let holds =
+            if matches!(self.holds, Holding::Copy(copy) if copy.is_refused) { Holding::Nothing } else { self.holds };
+        Self { share: ShareState::Shared(terms), pauses: Pauses::default(), holds, ..self }
+    }
+
+    /// After a handover, which makes a new version and keeps the share.
+    #[must_use]
+    pub fn handed_over(self) -> Self {
+        match self.holds {
+            Holding::Copy(copy) => {
+                Self { holds: Holding::Copy(HeldCopy { is_present_version: false, ..copy }), ..self }
+            }
+            Holding::Nothing | Holding::Unconfirmed(_) => self,
+        }
+    }
+
+    /// After the party has got this delivery.
+    #[must_use]
+    pub fn after(self, delivery: Delivery) -> Self {
+        let holds = match delivery {
+            Delivery::Send { view, .. } => {
+                Holding::Copy(HeldCopy { view, is_present_version: true, has_terms_of_share: true, is_refused: false })
+            }
+            Delivery::Keep(_) => self.holds,
+            Delivery::Nothing(_) => Holding::Nothing,
+        };
+        Self { holds, ..self }
+    }
+
+    /// How much the party has of any version.
+    pub fn held_view(&self) -> Option<Action> {
+        match self.holds {
+            Holding::Copy(copy) if !copy.is_refused => Some(copy.view),
+            Holding::Unconfirmed(view) => Some(view),
+            Holding::Copy(_) | Holding::Nothing => None,
+        }
+    }
+
+    /// Why the party gets nothing new by this delivery. `None` if it gets, or has, all that the policy allows, and
+    /// while the part that a pause allows is still on its way.
+    pub fn cause_of(&self, delivery: Delivery) -> Option<NoAccess> {
+        match (delivery, self.holds) {
+            (Delivery::Keep(cause) | Delivery::Nothing(cause), _) => Some(cause),
+            (Delivery::Send { .. }, Holding::Copy(copy)) if copy.is_refused => Some(NoAccess::Refused),
+            (Delivery::Send { view, pause, .. }, Holding::Copy(copy))
+                if copy.is_present_version && copy.view >= view =>
+            {
+                pause
+            }
+            (Delivery::Send { .. }, _) => None,
+        }
+    }
+
+    /// The pause that keeps every new version from the party, whatever the policy allows.
+    pub fn pause_against_change(&self) -> Option<NoAccess> {
+        let by_restore = self.pauses.by_restore.then_some(NoAccess::Withheld);
+        by_restore.or(self.pauses.by_annulment.then_some(NoAccess::Annulled))
+    }
+
+    /// The terms of the share, if there is one.
+    pub fn terms(&self) -> Option<Share> {
+        match self.share {
+            ShareState::Shared(terms) => Some(terms),
+            ShareState::NotShared | ShareState::TakenBack => None,
+        }
+    }
+
+    /// The most that a condition and an annulment allow, with the cause of the lower of the two.
+    ///
+    /// INVARIANT: a share from before an annulment gives no more than the party has of the present version, and no
+    /// other terms, which may allow its use in court.
+    fn limit(&self) -> Option<(Option<Action>, NoAccess)> {
+        let has = match self.holds {
+            Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
+            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => None,
+        };
+        let by_condition = self.pauses.by_condition.map(|Cap(most)| (most, NoAccess::UnseenCondition));
+        let by_annulment = self.pauses.by_annulment.then_some((has, NoAccess::Annulled));
+        by_condition.into_iter().chain(by_annulment).min_by_key(|(most, _)| *most)
+    }
+}
+
+impl HeldCopy {
+    fn is_as_shared(self) -> bool {
+        self.is_present_version && self.has_terms_of_share
+    }
+}
+
+impl Delivery {
+    /// The view that is sent.
+    pub fn view(self) -> Option<Action> {
+        match self {
+            Self::Send { view, .. } => Some(view),
+            Self::Keep(_) | Self::Nothing(_) => None,
+        }
+    }
+
+    /// Why less is sent than the policy would allow an active party, or nothing.
+    pub fn cause(self) -> Option<NoAccess> {
+        match self {
+            Self::Send { pause, .. } => pause,
+            Self::Keep(cause) | Self::Nothing(cause) => Some(cause),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

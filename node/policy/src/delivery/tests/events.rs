@@ -1,0 +1,148 @@
+//! All that can happen to a share.
+
+use comity_core::release::Action;
+
+use super::world::{Decided, Line, PartyCopy, Policy, Sharing, Terms, VIEWS, World};
+use crate::comparison::Comparison;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Event {
+    Share,
+    Grant,
+    Edit,
+    Handover,
+    Expiry,
+    /// A wider or a narrower one. The evidence and its condition may be hidden from the approver.
+    Policy {
+        new: Policy,
+        is_hidden: bool,
+    },
+    RuleEnds,
+    Annulment,
+    TakeBack,
+    /// A recall is the same for this function.
+    Withdraw,
+    Suspend,
+    Readmit,
+    /// A backup is made, more happens, and the backup is restored. The store forgets all that happened in between, so
+    /// any such history is given by the copy with which it leaves the party.
+    BackupAndRestore {
+        copy: Option<PartyCopy>,
+    },
+    /// The party calls for the first time after a restore.
+    Report,
+    /// The party has lost its copy, and asks for it again.
+    AskAgain,
+}
+
+impl Event {
+    pub(super) fn all() -> Vec<Self> {
+        let mut all = vec![
+            Self::Share,
+            Self::Grant,
+            Self::Edit,
+            Self::Handover,
+            Self::Expiry,
+            Self::RuleEnds,
+            Self::Annulment,
+            Self::TakeBack,
+            Self::Withdraw,
+            Self::Suspend,
+            Self::Readmit,
+            Self::Report,
+            Self::AskAgain,
+            Self::BackupAndRestore { copy: None },
+        ];
+        for now in VIEWS {
+            for later in VIEWS {
+                all.extend([false, true].map(|is_hidden| Self::Policy { new: Policy { now, later }, is_hidden }));
+            }
+        }
+        for view in [Action::Read, Action::ReadSources] {
+            for (is_present_version, terms) in [(true, Terms::Plain), (true, Terms::Strict), (false, Terms::Plain)] {
+                all.push(Self::BackupAndRestore { copy: Some(PartyCopy { view, is_present_version, terms }) });
+            }
+        }
+        all
+    }
+
+    pub(super) fn is_possible(self, world: &World) -> bool {
+        let is_shared = matches!(world.sharing, Sharing::On(_));
+        match self {
+            Self::Readmit => world.line == Line::Suspended,
+            Self::Report => matches!(world.line, Line::AwaySinceRestore(_)),
+            _ if world.sharing == Sharing::Withdrawn => false,
+            // A share that was requested before a suspension can be approved during it.
+            Self::Share | Self::Grant | Self::Edit | Self::Annulment | Self::TakeBack | Self::Withdraw => true,
+            // The node refuses a handover that a paused share would not carry.
+            Self::Handover => is_shared && world.situation().pause_against_change().is_none(),
+            Self::Expiry => world.sharing == Sharing::On(Terms::Strict),
+            Self::Policy { new, .. } => new != world.policy,
+            Self::RuleEnds => world.policy.now != world.policy.later,
+            Self::Suspend => world.line == Line::Open,
+            Self::BackupAndRestore { .. } => world.line == Line::Open && is_shared,
+            Self::AskAgain => world.line == Line::Open && world.copy.is_some(),
+        }
+    }
+
+    /// The world after the event, before the node sends anything. `preview` is that of a new policy.
+    pub(super) fn happen(self, world: World, preview: &Comparison) -> World {
+        let outdated = world.copy.map(|copy| PartyCopy { is_present_version: false, ..copy });
+        match self {
+            Self::Share => shared(world, Terms::Plain),
+            Self::Grant => shared(world, Terms::Strict),
+            Self::Edit if world.sharing == Sharing::TakenBack => World { copy: outdated, ..world },
+            Self::Edit => ended(World { copy: outdated, ..world }, Sharing::NotShared),
+            Self::Handover => World { copy: outdated, ..world },
+            Self::Expiry => World { sharing: Sharing::Expired, ..world },
+            Self::Policy { new, is_hidden } => with_policy(world, new, is_hidden, preview),
+            Self::RuleEnds => World { policy: Policy { now: world.policy.later, ..world.policy }, ..world },
+            Self::Annulment => World { is_annulled: matches!(world.sharing, Sharing::On(_)), ..world },
+            Self::TakeBack => ended(world, Sharing::TakenBack),
+            Self::Withdraw => ended(world, Sharing::Withdrawn),
+            Self::Suspend => World { line: Line::Suspended, ..world },
+            Self::Readmit => World { line: Line::Open, ..world },
+            Self::BackupAndRestore { copy } => {
+                // What the party has, it got by approvals that are lost now.
+                let most_seen = world.decided.most_seen.max(copy.map(|copy| copy.view));
+                let decided = Decided { most_seen, is_in_doubt: true };
+                World { line: Line::AwaySinceRestore(world.view()), is_withheld: true, copy, decided, ..world }
+            }
+            Self::Report => world,
+            Self::AskAgain => World { copy: None, ..world },
+        }
+    }
+
+    /// The world after the node has sent what the event calls for.
+    pub(super) fn exchange(self, world: World) -> World {
+        match self {
+            // These queue no record.
+            Self::Annulment | Self::Suspend => world,
+            Self::Report => world.report(),
+            _ => world.exchange(),
+        }
+    }
+}
+
+fn shared(world: World, terms: Terms) -> World {
+    let decided = Decided { most_seen: world.policy.now.max(world.policy.later), is_in_doubt: false };
+    World { sharing: Sharing::On(terms), is_annulled: false, cap: None, is_withheld: false, decided, ..world }
+}
+
+/// Only a new share can follow, and that ends every pause. So these need not be remembered.
+fn ended(world: World, sharing: Sharing) -> World {
+    World { sharing, is_annulled: false, cap: None, is_withheld: false, decided: World::START.decided, ..world }
+}
+
+fn with_policy(mut world: World, new: Policy, is_hidden: bool, preview: &Comparison) -> World {
+    world.policy = new;
+    // A narrower policy ends what was approved before, except while the party still has that.
+    world.decided.most_seen = world.decided.most_seen.min(new.now.max(new.later)).max(world.view());
+    if is_hidden {
+        world.cap = preview.cap.map(|cap| cap.0).or(world.cap);
+    } else {
+        let gains = preview.changes.iter().filter(|change| change.is_gain());
+        world.decided.most_seen = gains.map(|change| change.after).fold(world.decided.most_seen, Ord::max);
+    }
+    world
+}

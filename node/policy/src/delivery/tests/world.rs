@@ -1,0 +1,188 @@
+//! One piece of evidence with a provider's condition, its originator's node and one party, reduced to what matters.
+//!
+//! The node does what the sender of pages does with the answer of [`deliver`]. [`Decided`] is what people know to have
+//! decided, and the node never reads it.
+
+use comity_core::Timestamp;
+use comity_core::no_access::NoAccess;
+use comity_core::release::{Action, PartyStatus, Share};
+
+use crate::comparison::Step;
+use crate::delivery::{
+    Cap, Delivery, HeldCopy, Holding, Pauses, Permission, ShareState, Situation, deliver, ends_pause_of_restore,
+};
+
+pub(super) type View = Option<Action>;
+
+pub(super) const VIEWS: [View; 3] = [None, Some(Action::Read), Some(Action::ReadSources)];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Terms {
+    Plain,
+    /// A grant, with a purpose and an end.
+    Strict,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Sharing {
+    NotShared,
+    TakenBack,
+    /// Also recalled.
+    Withdrawn,
+    Expired,
+    On(Terms),
+}
+
+/// What a policy allows now, and once its rule with an end has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Policy {
+    pub(super) now: View,
+    pub(super) later: View,
+}
+
+/// What the party really has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct PartyCopy {
+    pub(super) view: Action,
+    pub(super) is_present_version: bool,
+    pub(super) terms: Terms,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Line {
+    Open,
+    Suspended,
+    /// The party has not called since a restore. The backup says that it was sent this view.
+    AwaySinceRestore(View),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Decided {
+    /// The most that two people who could read the condition were shown that the party gets.
+    pub(super) most_seen: View,
+    /// The share is from a backup, and the party has not shown to have as much as it gives.
+    pub(super) is_in_doubt: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct World {
+    pub(super) sharing: Sharing,
+    pub(super) policy: Policy,
+    /// The entry was annulled after the last share.
+    pub(super) is_annulled: bool,
+    pub(super) cap: Option<View>,
+    pub(super) is_withheld: bool,
+    pub(super) line: Line,
+    pub(super) copy: Option<PartyCopy>,
+    pub(super) decided: Decided,
+}
+
+pub(super) fn second(second: i64) -> Timestamp {
+    Timestamp::from_micros(second * 1_000_000).unwrap()
+}
+
+pub(super) fn now() -> Timestamp {
+    second(1)
+}
+
+pub(super) fn rule_end() -> Timestamp {
+    second(2)
+}
+
+fn permission(view: View) -> Permission {
+    view.ok_or(NoAccess::Policy)
+}
+
+impl World {
+    pub(super) const START: Self = Self {
+        sharing: Sharing::NotShared,
+        policy: Policy { now: None, later: None },
+        is_annulled: false,
+        cap: None,
+        is_withheld: false,
+        line: Line::Open,
+        copy: None,
+        decided: Decided { most_seen: None, is_in_doubt: false },
+    };
+
+    pub(super) fn view(&self) -> View {
+        self.copy.map(|copy| copy.view)
+    }
+
+    /// Whether the party has the present version, on terms that are no stricter than those of the share.
+    pub(super) fn has_it_as_shared(&self) -> bool {
+        self.copy.is_some_and(|copy| copy.is_present_version && self.has_terms_of_share(copy))
+    }
+
+    fn has_terms_of_share(&self, copy: PartyCopy) -> bool {
+        self.sharing == Sharing::On(copy.terms)
+    }
+
+    /// What the loader reads.
+    pub(super) fn situation(&self) -> Situation {
+        let share = match self.sharing {
+            Sharing::NotShared | Sharing::Withdrawn => ShareState::NotShared,
+            Sharing::TakenBack => ShareState::TakenBack,
+            Sharing::Expired => ShareState::Shared(Share { until: Some(second(0)), granted: true }),
+            Sharing::On(Terms::Plain) => ShareState::Shared(Share::PLAIN),
+            Sharing::On(Terms::Strict) => ShareState::Shared(Share { until: Some(second(3)), granted: true }),
+        };
+        let holds = match (self.line, self.copy) {
+            (Line::AwaySinceRestore(sent), _) => sent.map_or(Holding::Nothing, Holding::Unconfirmed),
+            (_, None) => Holding::Nothing,
+            (_, Some(copy)) => Holding::Copy(HeldCopy {
+                view: copy.view,
+                is_present_version: copy.is_present_version,
+                has_terms_of_share: self.has_terms_of_share(copy),
+                is_refused: false,
+            }),
+        };
+        Situation {
+            is_withdrawn: self.sharing == Sharing::Withdrawn,
+            share,
+            pauses: Pauses {
+                by_annulment: self.is_annulled,
+                by_condition: self.cap.map(Cap),
+                by_restore: self.is_withheld,
+            },
+            status: if self.line == Line::Suspended { PartyStatus::Suspended } else { PartyStatus::Active },
+            holds,
+        }
+    }
+
+    pub(super) fn delivery(&self, situation: &Situation) -> Delivery {
+        deliver(situation, permission(self.policy.now), now())
+    }
+
+    pub(super) fn steps(&self, new: Policy) -> [Step; 2] {
+        [
+            Step { at: now(), before: permission(self.policy.now), after: permission(new.now) },
+            Step { at: rule_end(), before: permission(self.policy.later), after: permission(new.later) },
+        ]
+    }
+
+    /// The node decides on the record, and the party gets the result.
+    pub(super) fn exchange(mut self) -> Self {
+        if matches!(self.line, Line::AwaySinceRestore(_)) {
+            return self;
+        }
+        let situation = self.situation();
+        let permissions = [(now(), permission(self.policy.now)), (rule_end(), permission(self.policy.later))];
+        self.is_withheld &= !ends_pause_of_restore(&situation, &permissions);
+        self.copy = match self.delivery(&self.situation()) {
+            Delivery::Send { view, terms, .. } => {
+                let terms = if terms == Share::PLAIN { Terms::Plain } else { Terms::Strict };
+                Some(PartyCopy { view, is_present_version: true, terms })
+            }
+            Delivery::Keep(_) => self.copy,
+            Delivery::Nothing(_) => None,
+        };
+        self
+    }
+
+    /// The party calls after a restore, and proves what it has. That alone takes no paused copy away.
+    pub(super) fn report(self) -> Self {
+        let open = Self { line: Line::Open, ..self };
+        if open.delivery(&open.situation()) == Delivery::Nothing(NoAccess::Withheld) { open } else { open.exchange() }
+    }
+}

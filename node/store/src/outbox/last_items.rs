@@ -1,0 +1,64 @@
+//! The last item about each record that was numbered for a party.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::canonical::Hex32;
+use comity_core::release::Action;
+use comity_core::{MemberId, RecordId, VersionId};
+
+use super::handle::Outbox;
+use crate::boxed::boxed;
+use crate::columns;
+use crate::error::StoreError;
+use crate::sql::{Row, select_in};
+
+/// The last item about a record, if that gave the party a copy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LastItem {
+    pub number: u64,
+    pub version: VersionId,
+    pub level: Action,
+    /// SHA-256 of its links and terms. `None` if it has neither.
+    pub shown: Option<Hex32>,
+    pub is_refused: bool,
+    /// After a loss of this store, the party has not yet said whether it has it.
+    pub is_unconfirmed: bool,
+}
+
+/// The expression `party || ''` makes both databases search by record. After a loss, the items that the party has
+/// reported became sure again, so it has none of the others. A refused item is unsure once it is offered again.
+const LAST_ITEMS: &str = "SELECT i.record, i.number, i.version, i.level, i.shown, i.unsure, i.refused
+    FROM outbox_item i LEFT JOIN outbox_taken_up t ON t.party = i.party AND t.answered_at IS NOT NULL
+    WHERE i.party || '' = $1 AND i.level IS NOT NULL
+    AND (i.unsure = 0 OR (i.refused = 0 AND i.number > COALESCE(t.number, 0)))
+    AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
+    AND i.record IN ";
+
+impl Outbox {
+    /// Leaves out the records of which the party has nothing once it has every numbered item.
+    #[boxed]
+    pub async fn last_items(
+        &self,
+        party: MemberId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<BTreeMap<RecordId, LastItem>, StoreError> {
+        if records.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+        let mut connection = self.database.read().await?;
+        let rows = select_in(&mut connection, LAST_ITEMS, Some(party.as_str().into()), &keys, "").await?;
+        rows.iter().map(|row| Ok((columns::parsed(row, "record")?, last_item(row)?))).collect()
+    }
+}
+
+fn last_item(row: &Row) -> Result<LastItem, StoreError> {
+    Ok(LastItem {
+        number: columns::count(row, "number")?,
+        version: columns::parsed(row, "version")?,
+        level: columns::action(&columns::text(row, "level")?, "level")?,
+        shown: columns::digest_if_any(row, "shown")?,
+        is_refused: columns::count(row, "refused")? > 0,
+        is_unconfirmed: columns::count(row, "unsure")? > 0,
+    })
+}
