@@ -76,7 +76,7 @@ pub(crate) enum RecallCommand {
         #[command(flatten)]
         selection: Selection,
     },
-    /// List this member's records that its node's store has lost and that partners still have
+    /// List the records that a loss of this node's store has left open, and what to do about each
     ///
     /// A store that was restored from a backup lacks the records made after the backup, and a new store lacks all of
     /// them. Partners that received these records keep them, and report them when this node reaches them. They can be

@@ -295,6 +295,11 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
     session.confirm(&format!("{id} will be withdrawn, which cannot be undone"), &id.to_string(), yes)?;
     let node = session.node().await?;
     let record = get_as(&node, kind, id).await?;
+    let last_copies = record.last_copies_ended();
+    if !last_copies.is_empty() {
+        approve::warnings::caution(session, &last_copies);
+        session.confirm(&format!("the lost version of {id} may be gone for good"), &id.to_string(), yes)?;
+    }
     let readers = record.readers();
     let when = match Record::withdraw(&node, id, record.etag).await.map_err(|e| asked(id).refused(e))? {
         RecordChange::Pending(approval) => {

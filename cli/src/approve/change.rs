@@ -86,6 +86,10 @@ fn show_returning(page: &mut Page, change: &Change) {
     }
     page.heading("The clearances and policies that return with this store");
     page.prose("Later changes are lost. A policy officer must apply those again, or confirm these.");
+    page.prose(
+        "A partner loses a later version of a record, which may be its last copy, unless the restored marking and \
+         policy allow it. Nobody is warned of such a copy until that partner has reported.",
+    );
     change.after.iter().for_each(|returning| page.json(returning));
 }
 

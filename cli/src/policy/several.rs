@@ -35,7 +35,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, parties: Vec<PartyOrGrou
     let request = PoliciesRequest { parties, text };
     let view = preview(session, &request, file).await?;
     session.output.show(&view, |style| page(style, &view))?;
-    super::trials::note_later(session, &view.later);
+    crate::approve::warnings::caution(session, &view.cautions);
     let parties = as_argument(&request.parties);
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {parties} {file}"));
     Ok(())
@@ -66,10 +66,10 @@ async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &st
     let node = session.node_for_long().await?;
     session.output.working("checking what each partner would see");
     let refused = |error| party_groups::refused(&asked(request, file), error);
-    let (previews, later) = request.preview(&node).await.map_err(refused)?;
+    let (previews, cautions) = request.preview(&node).await.map_err(refused)?;
     let groups = PartyGroups::get(&node).await.map_err(refused)?.groups;
     let named = groups.iter().filter(|group| request.parties.contains(&PartyOrGroup::Group(group.name.clone())));
-    Ok(PreviewsView { previews, later, suspended: PartyGroup::suspended_except(named, &parties) })
+    Ok(PreviewsView { previews, cautions, suspended: PartyGroup::suspended_except(named, &parties) })
 }
 
 fn asked(request: &PoliciesRequest, file: &str) -> Asked {
@@ -87,8 +87,8 @@ fn page(style: &Style, view: &PreviewsView) -> String {
 #[derive(Debug, Clone, Serialize)]
 struct PreviewsView {
     previews: Vec<PolicyPreview>,
-    /// What does not change at once.
-    later: Vec<Coded<Attention>>,
+    /// What does not change at once, and the last copies that it ends.
+    cautions: Vec<Coded<Attention>>,
     /// The members of the groups that keep any policy that they have.
     suspended: Vec<MemberId>,
 }

@@ -1,8 +1,6 @@
 //! Tests, explains and simulates policies.
 
-use comity_client::Coded;
 use comity_client::answer::{AccessLevel, Explanation, PolicyState, PolicyTest, Simulation, Truth};
-use comity_core::approval::Attention;
 use comity_core::counted;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
@@ -103,6 +101,7 @@ fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
         | Obstacle::Addressed { .. }
         | Obstacle::NotReleasable { .. }
         | Obstacle::Withdrawn { .. }
+        | Obstacle::VersionLost { .. }
         | Obstacle::Annulled { .. }
         | Obstacle::ShareFrozen { .. }
         | Obstacle::PolicyError { .. }
@@ -184,19 +183,12 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
         }
         text
     })?;
-    note_later(session, &view.later);
+    crate::approve::warnings::caution(session, &view.cautions);
     if view.unnamed > 0 {
         session.output.note(&format!("counted and not named here: {}", counted(view.unnamed, "change")));
     }
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {party} {file}"));
     Ok(())
-}
-
-/// Says what a policy would change only when a rule ends, or on a readmission.
-pub(super) fn note_later(session: &mut Session<'_>, later: &[Coded<Attention>]) {
-    for change in later {
-        session.output.note(&format!("warning: {}", clean(&change.english)));
-    }
 }
 
 #[cfg(test)]

@@ -1,13 +1,69 @@
-//! This member's records that its node's store has lost and that partners still have.
+//! This member's records that its node's store has lost and that partners still have, and those on which a
+//! restore has left a decision.
 
-use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall};
+use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall, WithheldShare};
 use comity_core::MemberId;
+use comity_core::holder::AfterRestore;
 
 use crate::failure::Failure;
 use crate::node_status::warning_note;
-use crate::page::table;
+use crate::page::{Page, Style, one_line, table};
+use crate::records::view::title;
 use crate::refusal::Asked;
 use crate::session::Session;
+
+/// How the records in one situation are listed.
+struct Situation {
+    situation: AfterRestore,
+    heading: &'static str,
+    /// The heading of the column of parties.
+    parties: &'static str,
+    advice: &'static str,
+}
+
+const SITUATIONS: [Situation; 6] = [
+    Situation {
+        situation: AfterRestore::LostVersion,
+        heading: "A partner has a version that this store has lost",
+        parties: "HELD BY",
+        advice: "That may be its last copy. Ask the partner for its text, marking and terms, and put them into the \
+                 record. Only then share it again, which replaces that copy.",
+    },
+    Situation {
+        situation: AfterRestore::Replaced,
+        heading: "Changed after the backup",
+        parties: "WAS SHARED WITH",
+        advice: "Text and marking may be out of date, so the record goes nowhere. Correct both and save it with edit, \
+                 even if you change nothing. Then share it again, or else withdraw it.",
+    },
+    Situation {
+        situation: AfterRestore::Withdrawn,
+        heading: "Withdrawn or recalled after the backup",
+        parties: "WAS SHARED WITH",
+        advice: "It goes nowhere, and no edit changes that. Withdraw it again, or recall it to get signed answers.",
+    },
+    Situation {
+        situation: AfterRestore::HeldOtherwise,
+        heading: "Paused: the partner has other terms, another view or an earlier version",
+        parties: "HELD BY",
+        advice: "Ask the partner for its terms, and check your policy for it. Then share or grant the record again, or \
+                 take it back (comity recall take-back).",
+    },
+    Situation {
+        situation: AfterRestore::NotHeld,
+        heading: "Paused: the partner has not shown that it holds the record",
+        parties: "SHARED WITH",
+        advice: "It may never have arrived, or your people may have ended the share after the backup. Ask them. Then \
+                 share it again, or take it back (comity recall take-back).",
+    },
+    Situation {
+        situation: AfterRestore::Unknown,
+        heading: "Paused or ended shares",
+        parties: "WITH",
+        advice: "The node and this command have different versions, so the cause is unknown. The record may have been \
+                 corrected or withdrawn after the backup: check its text and marking before you share it again.",
+    },
+];
 
 fn about_lost() -> Asked {
     Asked::about("lost records", "comity node status")
@@ -22,29 +78,48 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
             let recall = lost.recall.map_or_else(|| "-".to_owned(), |recall| recall.to_string());
             vec![lost.record.to_string(), joined(&lost.parties), recall]
         });
-        let lost = table(style, &["RECORD", "HELD BY", "RECALL"], rows.collect());
-        if view.withheld.is_empty() {
-            return lost;
-        }
-        let rows = view.withheld.iter().map(|share| vec![share.record.to_string(), joined(&share.parties)]);
-        format!("{lost}\n\n{}", table(style, &["PAUSED OR ENDED SHARE", "WITH"], rows.collect()))
+        let mut sections = vec![table(style, &["RECORD", "HELD BY", "RECALL"], rows.collect())];
+        sections.extend(SITUATIONS.iter().filter_map(|situation| situation.section(style, &view.withheld)));
+        sections.join("\n\n")
     })?;
     if open > 0 {
         session.output.note(&format!(
             "{open} not recalled: comity recall start RECORD --reason TEXT, or all of them with comity recall start --lost --reason TEXT"
         ));
     }
-    if !view.withheld.is_empty() {
-        session.output.note(
-            "each of these shares was in force when the restored backup was made, and the partner has not shown that \
-             it still has as much. The record may have been corrected since: check its text, then share it again \
-             (comity incident share, comity proposal share, comity evidence share), or withdraw it",
-        );
-    }
     note_unknown_holdings(session).await
 }
 
+impl Situation {
+    /// Its heading, its records and its advice. `None` if no record is in this situation.
+    fn section(&self, style: &Style, records: &[WithheldShare]) -> Option<String> {
+        let mut rows = Vec::new();
+        for record in records {
+            let Some(found) = record.situations.iter().find(|found| found.situation == self.situation) else {
+                continue;
+            };
+            let title = record.title.as_ref().map_or_else(|| "-".to_owned(), title);
+            let banner = record.banner.as_deref().map_or_else(|| "-".to_owned(), one_line);
+            rows.push(vec![record.record.to_string(), joined(&found.parties), banner, title]);
+        }
+        if rows.is_empty() {
+            return None;
+        }
+        let mut page = Page::new(style);
+        page.heading(self.heading);
+        page.prose(self.advice);
+        Some(format!(
+            "{}\n\n{}",
+            page.finish().trim(),
+            table(style, &["RECORD", self.parties, "MARKING", "TITLE"], rows)
+        ))
+    }
+}
+
 fn joined(parties: &[MemberId]) -> String {
+    if parties.is_empty() {
+        return "-".to_owned();
+    }
     parties.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", ")
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
-use comity_client::answer::{Approval, HeldRecords, RecordTitle, Titles};
+use comity_client::answer::{Approval, HeldRecords, Holder, RecordTitle, Titles};
 use comity_core::{MemberId, RecordId};
 
 use crate::failure::Failure;
@@ -45,7 +45,7 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
                 held.id.to_string(),
                 banner_in_cell(&held.banner),
                 view_in_words(held.holder.view).to_owned(),
-                format!("{:.8}", held.holder.version.to_string()),
+                version_of(&held.holder),
                 when::minute(held.holder.since),
                 state_in_words(held.holder.state).to_owned(),
             ]
@@ -61,6 +61,11 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
         session.output.note(&format!("warning: {MAY_BE_INCOMPLETE}"));
     }
     Ok(())
+}
+
+fn version_of(holder: &Holder) -> String {
+    let lost = if holder.is_lost_version { " (lost by this store)" } else { "" };
+    format!("{:.8}{lost}", holder.version.to_string())
 }
 
 /// Today's title must not stand under the marking of the version that the party has, which may be lower.

@@ -83,6 +83,9 @@ pub(super) async fn replace(
 ) -> Result<(), Failure> {
     let id = before.id;
     let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
+    if updated.etag == etag {
+        return session.output.show(&updated, |_| format!("{id}  {}  unchanged: version {etag}", updated.banner));
+    }
     show_changed(session, &updated)?;
     crate::approve::warnings::caution(session, &updated.cautions);
     for party in before.keeping_after_edit() {

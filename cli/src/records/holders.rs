@@ -14,9 +14,12 @@ pub(super) const UNKNOWN_HOLDERS: &str = "this node's store has had a loss, so a
 /// One line for each copy of an own record.
 pub(super) fn lines(record: &Record) -> impl Iterator<Item = String> {
     let line = |holder: &Holder| {
-        let version = match holder.version == record.etag {
-            true => "this version".to_owned(),
-            false => format!("the earlier version {:.8}", holder.version.to_string()),
+        let version = if holder.version == record.etag {
+            "this version".to_owned()
+        } else if holder.is_lost_version {
+            format!("a version that this node's store has lost ({:.8})", holder.version.to_string())
+        } else {
+            format!("the earlier version {:.8}", holder.version.to_string())
         };
         let since = when::local(holder.since);
         let view = view_in_words(holder.view);

@@ -45,6 +45,10 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
         );
     }
     session.output.note(&rows(&session.output.style(), &drafts));
+    for draft in drafts.iter().filter(|draft| draft.held_by.iter().any(|holder| holder.is_lost_version)) {
+        let whole = Record::get(&node, draft.id).await.map_err(|error| asked(draft.id).refused(error))?;
+        crate::approve::warnings::caution(session, &whole.last_copies_ended());
+    }
     session.confirm(
         &format!("{} will be withdrawn, which cannot be undone", counted(drafts.len(), "draft")),
         "withdraw",

@@ -6,6 +6,7 @@ pub(crate) mod annulled;
 mod change;
 mod conditions;
 pub(crate) mod details;
+mod lost_versions;
 mod node_key;
 mod reaches;
 mod reading;

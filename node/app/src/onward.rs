@@ -173,6 +173,7 @@ impl OnwardReleases {
         }
         self.members.ensure_in_roster(to, "to")?;
         if new.decision == GrantDecision::Granted {
+            self.records.ensure_may_leave(&row)?;
             ensure_use_allowed(record, row.document.marking(), purpose.intended_use)?;
             if to == new.about.originator() {
                 ensure_is_holder(&row, to)?;

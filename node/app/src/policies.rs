@@ -1,13 +1,14 @@
 //! Policies for partners and clearances of this member's people: checked, applied by two people, in force.
 
+mod after_restore;
 pub(crate) mod annulled;
 pub(crate) mod blocked;
 mod causes;
+pub(crate) mod change_cautions;
 mod clearances;
 mod deliveries;
 pub(crate) mod files;
 mod groups;
-pub(crate) mod later;
 pub(crate) mod paused;
 pub(crate) mod releases;
 mod shared;

@@ -4,7 +4,7 @@ mod answering;
 pub(crate) mod erasure;
 mod hidden_dossiers;
 mod holds;
-mod lost;
+pub(crate) mod lost;
 pub(crate) mod take_back;
 pub(crate) mod uses;
 

@@ -20,6 +20,7 @@ pub(crate) mod feed;
 pub(crate) mod former_entries;
 pub(crate) mod holders;
 mod links;
+mod lost_versions;
 mod mirror;
 mod new_shares;
 pub(crate) mod notes;
@@ -30,7 +31,7 @@ pub(crate) mod reading;
 pub(crate) mod related;
 mod replaced_terms;
 mod sets;
-mod shared_by;
+pub(crate) mod shared_by;
 pub(crate) mod sharing;
 pub(crate) mod shown;
 mod texts;
@@ -311,10 +312,11 @@ impl From<RecordError> for AppError {
         match error {
             RecordError::NotFound { id } | RecordError::NotOurs { id, .. } => Self::NotFound(id.kind().as_str()),
             RecordError::Conflict { id, .. } => changed(id),
-            RecordError::WrongState { .. } | RecordError::Kind { .. } => {
+            RecordError::WrongState { .. } | RecordError::Kind { .. } | RecordError::WithdrawnAfterBackup { .. } => {
                 Self::Precondition { reason: Reason::RecordState, problem }
             }
             RecordError::Recalled { .. } => Self::Precondition { reason: Reason::RecordRecalled, problem },
+            RecordError::VersionLost { .. } => Self::Precondition { reason: Reason::VersionLost, problem },
             RecordError::NotAppended { .. } => Self::Precondition { reason: Reason::NotAppended, problem },
             RecordError::IdTaken { .. } => Self::Conflict { reason: Reason::IdTaken, problem },
             RecordError::Store(error) => Self::Internal(InternalError::Store(error)),
@@ -322,5 +324,7 @@ impl From<RecordError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod lost_version_tests;
 #[cfg(test)]
 mod tests;

@@ -21,6 +21,9 @@ texts! { struct Words {
     no_policy: "Your ministry has no sharing policy for this partner. Ask your policy officer to set one.", "Votre ministère n’a pas de politique de partage pour ce partenaire. Demandez à votre responsable des politiques de partage d’en définir une.";
     policy_error: "Your ministry’s sharing policy for this partner contains an error. Ask your policy officer to correct it.", "La politique de partage de votre ministère pour ce partenaire contient une erreur. Demandez à votre responsable des politiques de partage de la corriger.";
     not_permitted: "Your ministry’s sharing policy for this partner does not allow it. Ask your policy officer to review the policy.", "La politique de partage de votre ministère pour ce partenaire ne le permet pas. Demandez à votre responsable des politiques de partage de la réexaminer.";
+    version_lost: "A later version was lost when your node was restored. Check its text and marking, and save it again.",
+        "Une version ultérieure a été perdue à la restauration de votre nœud. Vérifiez son texte et son marquage, puis \
+        enregistrez-le de nouveau.";
     new_policy: "The new policy ends this access.", "La nouvelle politique de partage met fin à ce partage.";
 } }
 
@@ -45,6 +48,7 @@ impl Language {
             Obstacle::Annulled { .. } => self.paused(Some(NoAccess::Annulled)),
             Obstacle::UnseenCondition { .. } => self.paused(Some(NoAccess::UnseenCondition)),
             Obstacle::ShareWithheld { .. } => self.paused(Some(NoAccess::Withheld)),
+            Obstacle::VersionLost { .. } => words.version_lost.to_owned(),
             Obstacle::ShareFrozen { .. } => self.paused(None),
             Obstacle::NoPolicy { .. } => words.no_policy.to_owned(),
             Obstacle::PolicyError { .. } | Obstacle::Undecided => words.policy_error.to_owned(),

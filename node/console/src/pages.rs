@@ -14,6 +14,7 @@ mod handover;
 mod help;
 mod incidents;
 mod inquiries;
+mod last_day;
 mod list;
 mod list_work;
 mod matches;

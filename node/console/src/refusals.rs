@@ -30,6 +30,12 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "Un partage de ce document est en pause, car votre nœud a été restauré. Reprenez-le d’abord, ou \
              partagez-le de nouveau.",
         ],
+        Reason::VersionLost => [
+            "This record was changed after your node’s backup, so its text and marking may be out of date. Its page \
+             names the partners to ask. Check both, and save it again.",
+            "Ce document a été modifié après la sauvegarde de votre nœud : son texte et son marquage sont peut-être \
+             périmés. Sa page indique les partenaires à consulter. Vérifiez-le, puis enregistrez-le de nouveau.",
+        ],
         Reason::OtherBallotOpen => [
             "Another ballot on the same matter is open. Table this once that one is decided or withdrawn.",
             "Un autre scrutin est en cours sur le même objet. Déposez ce texte après sa clôture ou son retrait.",

@@ -10,6 +10,8 @@ use crate::timestamp::Timestamp;
 pub struct Holder {
     pub party: MemberId,
     pub version: VersionId,
+    /// Whether this node's store has lost that version.
+    pub is_lost_version: bool,
     /// How much of it was sent.
     pub view: Action,
     /// When it was sent.
@@ -28,6 +30,22 @@ crate::words! {
         Retracting = "retracting",
         /// The party has answered the recall that a copy remains.
         Retained = "retained",
+    } else Unknown = "unknown"
+}
+
+crate::words! {
+    /// What a restore of this node's store has left open about a record that the store still has.
+    pub enum AfterRestore {
+        /// It was withdrawn or recalled after the backup. The parties have lost their shares.
+        Withdrawn = "withdrawn",
+        /// It was changed after the backup, and nobody has saved it again. The parties have lost their shares.
+        Replaced = "replaced",
+        /// The parties have a version that the store has lost.
+        LostVersion = "lost_version",
+        /// The share is paused, because the parties have another version, other terms or another view than it gives.
+        HeldOtherwise = "held_otherwise",
+        /// The share is paused, because the parties have not shown that they have the record.
+        NotHeld = "not_held",
     } else Unknown = "unknown"
 }
 

@@ -41,6 +41,8 @@ crate::code::codes! {
         UnseenCondition = "UNSEEN_CONDITION" { party: MemberId },
         #[error("{}", NoAccess::Withheld.in_words())]
         ShareWithheld = "SHARE_WITHHELD" { party: MemberId },
+        #[error("a later text and marking of {record} were lost in a restore: check both, and save it again")]
+        VersionLost = "VERSION_LOST" { record: RecordId },
         /// It names no cause, because a link to an annulled proposal may be hidden.
         #[error("{}", PAUSED)]
         ShareFrozen = "SHARE_FROZEN" { party: MemberId },

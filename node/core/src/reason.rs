@@ -198,6 +198,8 @@ crate::words! {
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
         /// It is unknown on what terms the partner has the record.
         ShareWithheld = "SHARE_WITHHELD",
+        /// `comity recall lost` names the partners that have the later version.
+        VersionLost = "VERSION_LOST",
         /// End another export or stream, or wait for it.
         TooManyStreams = "TOO_MANY_STREAMS",
         TooManyWaiting = "TOO_MANY_WAITING",

@@ -4,7 +4,7 @@
 use comity_core::Timestamp;
 use comity_core::release::{Action, PartyStatus};
 
-use crate::delivery::{Cap, Delivery, Permission, Situation, deliver};
+use crate::delivery::{Cap, Delivery, Holding, Permission, Situation, deliver};
 
 /// What the policy in force and the new one allow at an instant.
 #[derive(Debug, Clone, Copy)]
@@ -42,6 +42,8 @@ pub struct Comparison {
     pub changes: Vec<Change>,
     /// What keeps the party from getting more than it may have now. `None` if the new policy never gives it more.
     pub cap: Option<Cap>,
+    /// Whether one of the losses is that of what may be the last copy of a lost version.
+    pub ends_last_copy: bool,
 }
 
 impl Change {
@@ -82,6 +84,7 @@ pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
             most_gained = after;
             comparison.changes.push(Change { at: step.at, when, before, after });
         } else if after < before.min(held) {
+            comparison.ends_last_copy |= matches!(under_old.holds, Holding::Lost(_));
             comparison.changes.push(Change { at: step.at, when, before: before.min(held), after });
         }
     }
@@ -92,7 +95,9 @@ pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
 /// record is decided again, which the new policy would bring about. So its end counts as that policy's doing.
 fn left_alone(situation: Situation, step: &Step) -> Situation {
     match deliver(&situation, step.before, step.at) {
-        Delivery::Nothing(_) if situation.pauses.by_restore => situation,
+        Delivery::Nothing(_) if situation.pauses.by_restore && !matches!(situation.holds, Holding::Lost(_)) => {
+            situation
+        }
         delivery => situation.after(delivery),
     }
 }

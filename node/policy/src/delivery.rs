@@ -52,6 +52,18 @@ pub enum Holding {
     /// This view was sent before a loss of this node's store, and the party has not yet said what it has.
     Unconfirmed(Action),
     Copy(HeldCopy),
+    /// It has proven to have a version that this node's store has lost.
+    Lost(LostCopy),
+}
+
+/// A copy of a version that this node's store has lost. It may be the last one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LostCopy {
+    pub view: Action,
+    /// Those on which it was sent.
+    pub terms: Share,
+    /// Whether the file of erasures says that this version was replaced or withdrawn in its turn.
+    pub is_taken_back: bool,
 }
 
 /// A copy that was sent to a party, or that the party has proven to have.
@@ -82,15 +94,15 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
     if situation.is_withdrawn {
         return Delivery::Nothing(NoAccess::Withdrawn);
     }
-    let terms = match (situation.share, situation.status) {
-        (ShareState::TakenBack, _) | (ShareState::NotShared, PartyStatus::Active) => {
-            return Delivery::Nothing(NoAccess::NotReleasable);
-        }
+    let terms = match (situation.share, situation.status, situation.holds) {
+        (ShareState::TakenBack, ..) => return Delivery::Nothing(NoAccess::NotReleasable),
         // INVARIANT: a party that is not active loses only what people took back. Any other retraction would tell it
         // what has changed.
-        (_, PartyStatus::Suspended) => return Delivery::Keep(NoAccess::Suspended),
-        (_, PartyStatus::Expelled) => return Delivery::Keep(NoAccess::Expelled),
-        (ShareState::Shared(terms), PartyStatus::Active) => terms,
+        (_, PartyStatus::Suspended, _) => return Delivery::Keep(NoAccess::Suspended),
+        (_, PartyStatus::Expelled, _) => return Delivery::Keep(NoAccess::Expelled),
+        (share, PartyStatus::Active, Holding::Lost(copy)) => return copy.delivery(share, permission, at),
+        (ShareState::NotShared, PartyStatus::Active, _) => return Delivery::Nothing(NoAccess::NotReleasable),
+        (ShareState::Shared(terms), PartyStatus::Active, _) => terms,
     };
     if !terms.holds(at) {
         return Delivery::Nothing(NoAccess::Expired);
@@ -116,7 +128,9 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
         Holding::Copy(copy) if copy.is_as_shared() && view <= copy.view => Delivery::Send { view, terms, pause },
         // A narrower policy must take effect, but a narrower copy would have the text and the terms of the backup.
         Holding::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
-        Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => Delivery::Keep(NoAccess::Withheld),
+        Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Nothing => {
+            Delivery::Keep(NoAccess::Withheld)
+        }
     }
 }
 
@@ -144,11 +158,19 @@ impl Situation {
         Self { status: PartyStatus::Active, ..self }
     }
 
-    /// After two people have shared the record on these terms, which ends every pause.
+    /// After two people have shared the record on these terms, which ends every pause and replaces a lost version.
     #[must_use]
     pub fn shared_on(self, terms: Share) -> Self {
-        let holds =
-            if matches!(self.holds, Holding::Copy(copy) if copy.is_refused) { Holding::Nothing } else { self.holds };
+        let holds = match self.holds {
+            Holding::Copy(copy) if copy.is_refused => Holding::Nothing,
+            Holding::Lost(LostCopy { view, .. }) => Holding::Copy(HeldCopy {
+                view,
+                is_present_version: false,
+                has_terms_of_share: false,
+                is_refused: false,
+            }),
+            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => self.holds,
+        };
         Self { share: ShareState::Shared(terms), pauses: Pauses::default(), holds, ..self }
     }
 
@@ -159,7 +181,7 @@ impl Situation {
             Holding::Copy(copy) => {
                 Self { holds: Holding::Copy(HeldCopy { is_present_version: false, ..copy }), ..self }
             }
-            Holding::Nothing | Holding::Unconfirmed(_) => self,
+            Holding::Nothing | Holding::Unconfirmed(_) | Holding::Lost(_) => self,
         }
     }
 
@@ -180,9 +202,15 @@ impl Situation {
     pub fn held_view(&self) -> Option<Action> {
         match self.holds {
             Holding::Copy(copy) if !copy.is_refused => Some(copy.view),
-            Holding::Unconfirmed(view) => Some(view),
+            Holding::Unconfirmed(view) | Holding::Lost(LostCopy { view, .. }) => Some(view),
             Holding::Copy(_) | Holding::Nothing => None,
         }
+    }
+
+    /// Whether this delivery leaves the party with what may be the last copy of a lost version. People are told so
+    /// before they end it.
+    pub fn keeps_last_copy(&self, delivery: Delivery) -> bool {
+        matches!((self.holds, delivery), (Holding::Lost(copy), Delivery::Keep(_)) if !copy.is_taken_back)
     }
 
     /// Why the party gets nothing new by this delivery. `None` if it gets, or has, all that the policy allows, and
@@ -214,6 +242,14 @@ impl Situation {
         }
     }
 
+    /// The terms on which the policy is asked. For a lost version, it is asked as if the record were still shared.
+    pub fn terms_to_permit(&self) -> Option<Share> {
+        match self.holds {
+            Holding::Lost(copy) => Some(copy.terms),
+            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => self.terms(),
+        }
+    }
+
     /// The most that a condition and an annulment allow, with the cause of the lower of the two.
     ///
     /// INVARIANT: a share from before an annulment gives no more than the party has of the present version, and no
@@ -221,7 +257,7 @@ impl Situation {
     fn limit(&self) -> Option<(Option<Action>, NoAccess)> {
         let has = match self.holds {
             Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
-            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => None,
+            Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Nothing => None,
         };
         let by_condition = self.pauses.by_condition.map(|Cap(most)| (most, NoAccess::UnseenCondition));
         let by_annulment = self.pauses.by_annulment.then_some((has, NoAccess::Annulled));
@@ -232,6 +268,25 @@ impl Situation {
 impl HeldCopy {
     fn is_as_shared(self) -> bool {
         self.is_present_version && self.has_terms_of_share
+    }
+}
+
+impl LostCopy {
+    /// INVARIANT: the party keeps the copy for as long as it may have that much. It gets nothing in its place, because
+    /// this store has only an older text and marking, or one whose author did not know of it.
+    fn delivery(self, share: ShareState, permission: Permission, at: Timestamp) -> Delivery {
+        if self.is_taken_back {
+            return Delivery::Nothing(NoAccess::NotReleasable);
+        }
+        if !self.terms.holds(at) {
+            return Delivery::Nothing(NoAccess::Expired);
+        }
+        match permission {
+            Err(cause) => Delivery::Nothing(cause),
+            Ok(permitted) if permitted < self.view => Delivery::Nothing(NoAccess::Policy),
+            Ok(_) if share == ShareState::NotShared => Delivery::Keep(NoAccess::NotReleasable),
+            Ok(_) => Delivery::Keep(NoAccess::Withheld),
+        }
     }
 }
 

@@ -36,7 +36,8 @@ pub use cases::{CaseOutcome, Cases};
 pub use comparison::{Change, Comparison, Step, When, compare};
 pub use decide::{Decision, Level, Policies};
 pub use delivery::{
-    Cap, Delivery, HeldCopy, Holding, Pauses, Permission, ShareState, Situation, deliver, ends_pause_of_restore,
+    Cap, Delivery, HeldCopy, Holding, LostCopy, Pauses, Permission, ShareState, Situation, deliver,
+    ends_pause_of_restore,
 };
 pub use explain::{ActionState, Condition, Conjunct, Explanation, PolicyState, RuleState};
 pub use finding::{Fault, Finding, InvalidPolicy, Note, Place, Problem, Warning};

@@ -120,6 +120,7 @@ async fn erase(
         "DELETE FROM record_version WHERE record = $1",
         "UPDATE record SET request_id = NULL WHERE id = $1",
         "DELETE FROM record_link WHERE record = $1",
+        "DELETE FROM lost_copy WHERE record = $1",
         "DELETE FROM judgement WHERE matter LIKE $1 || '%'",
     ] {
         query(sql).bind(id.to_string()).execute(connection).await?;

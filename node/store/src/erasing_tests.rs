@@ -9,7 +9,7 @@ use super::*;
 use crate::NationalStore;
 use crate::answered::AnsweredCall;
 use crate::approvals::{ApprovalError, ItemResult, NewApproval};
-use crate::records::NewRecord;
+use crate::records::{NewRecord, NewShare, StoredShare};
 use crate::request_id::{RequestId, RequestKind};
 use crate::test_store::{
     FEDERATION, TestStore, at, draft, member, open_copy, person, proposal, record, revision, version,
@@ -57,7 +57,10 @@ async fn with_canaries() -> TestStore {
     let request_id = Some(RequestId::of_document("key/0/row".to_owned(), &proposal(CANARY)));
     store.records().create(NewRecord { document: proposal(CANARY), request_id, ..draft(1) }).await.unwrap();
     store.records().create(NewRecord { document: proposal("KEPT"), ..draft(2) }).await.unwrap();
-    store.records().revise(id, version(1), revision(9, CANARY)).await.unwrap();
+    let terms = StoredShare { until: Some(at(900)), onward: None };
+    let share = NewShare { records: vec![(id, version(1))], parties: [member("CA")].into(), terms, at: at(2) };
+    store.records().share(share).await.unwrap();
+    store.records().revise(id, version(1), revision(9, &format!("{CANARY}, edited"))).await.unwrap();
     test.share(1, 9, &["DE"]).await;
     test.tamper(RELEASED).await;
     let recall = Recall { marking: marking.clone(), about: id, reason: CANARY.to_owned() };
@@ -140,8 +143,10 @@ async fn count(store: &NationalStore, word: &str) -> usize {
 async fn no_text_of_an_erased_record_is_left_and_those_of_others_stay() {
     let (test, id, author) = (with_canaries().await, record("FR", 1), draft(1).author);
     let (store, before, kept) = (&test.store, opened(&test.store).await, count(&test.store, "KEPT").await);
+    assert_eq!(store.records().ended_terms(&[id]).await.unwrap().len(), 1);
     for _ in 0..2 {
         store.eraser().erase(erased(), version(9), at(5)).await.unwrap();
+        assert_eq!(store.records().ended_terms(&[id]).await.unwrap(), [].into());
         assert_eq!((count(store, CANARY).await, count(store, "KEPT").await), (0, kept));
         assert_eq!(store.recalls().get(id).await.unwrap().unwrap().parties[0].envelope, None);
         store.recalls().answered(member("DE"), recall_id(), Answer::Retained, CANARY.into(), at(6)).await.unwrap();

@@ -129,11 +129,7 @@ impl Judgements {
     /// The last decision about each of these matters.
     #[boxed]
     pub async fn last_of(&self, kind: &'static str, matters: &[String]) -> Result<Vec<Judgement>, StoreError> {
-        let select = "SELECT * FROM judgement j WHERE matter IN ";
-        let is_last = " AND kind = $1 AND position =
-                       (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)";
-        let rows = select_in(&mut self.database.read().await?, select, Some(kind.into()), matters, is_last).await?;
-        rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
+        last_of(&mut self.database.read().await?, &self.sealer, kind, matters).await
     }
 
     /// Every decision about a matter, newest first, from below position `before` on.
@@ -156,6 +152,19 @@ impl Judgements {
         .await?;
         rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
     }
+}
+
+pub(crate) async fn last_of(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    kind: &'static str,
+    matters: &[String],
+) -> Result<Vec<Judgement>, StoreError> {
+    let select = "SELECT * FROM judgement j WHERE matter IN ";
+    let is_last = " AND kind = $1 AND position =
+                   (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)";
+    let rows = select_in(connection, select, Some(kind.into()), matters, is_last).await?;
+    rows.iter().map(|row| read(sealer, kind, row)).collect()
 }
 
 pub(crate) fn read(sealer: &Sealer, kind: &'static str, row: &Row) -> Result<Judgement, StoreError> {

@@ -8,7 +8,7 @@ use crate::outbox::{
     Candidate, Decided, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
 };
 use crate::recalls::RecallError;
-use crate::records::{NewRecord, NewShare, RecordError, StoredShare};
+use crate::records::{EndedTerms, LostVersion, NewRecord, NewShare, RecordError, Revision, StoredShare};
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, record, revision, version};
 
 /// Allows only what is shared. Returns what is released to the party: number, record, and whether the party may have it.
@@ -26,7 +26,14 @@ async fn told(test: &TestStore, party: MemberId) -> Vec<(u64, RecordId, bool)> {
 /// Records that a party has in their first version. Their numbers are those in their ids.
 fn held_by(records: &[u8]) -> Vec<HeldRecord> {
     let access = PartyAccess { level: Action::Read, shown: None, until: None };
-    let held = |n: &u8| HeldRecord { record: record("FR", *n), number: u64::from(*n), version: version(*n), access };
+    let held = |n: &u8| HeldRecord {
+        record: record("FR", *n),
+        number: u64::from(*n),
+        version: version(*n),
+        access,
+        purpose: None,
+        released_at: at(50),
+    };
     records.iter().map(held).collect()
 }
 
@@ -277,8 +284,9 @@ async fn a_restored_store_withholds_what_was_withdrawn_after_the_backup_on_sqlit
     assert_eq!(open, [(record("FR", 1), false), (record("FR", 2), false), (record("FR", 3), true)]);
     assert!(copy.records().was_taken_back(record("FR", 2), version(2)));
     assert!(!copy.records().was_taken_back(record("FR", 2), version(12)));
+    copy.records().revise(record("FR", 2), version(2), revision(22, "Saved again")).await.unwrap();
     let again = NewShare {
-        records: vec![(record("FR", 2), version(2))],
+        records: vec![(record("FR", 2), version(22))],
         parties: BTreeSet::from([de]),
         terms: StoredShare::PLAIN,
         at: at(61),
@@ -303,15 +311,63 @@ async fn a_restored_store_knows_of_withdrawals_of_later_versions_on_sqlite() {
     std::fs::write(folder.path().join("erasures"), lines).unwrap();
 
     let ids = [1, 2, 3, 4].map(|n| record("FR", n));
-    for expected in [[true, true, true, false], [true, true, false, false]] {
-        let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
-        let rows = copy.records().get_many(&ids).await.unwrap();
-        assert_eq!(Vec::from_iter(rows.iter().map(|row| copy.records().may_be_taken_back(row))), expected);
-        assert_eq!(rows[0].state, crate::records::RecordState::Withdrawn);
-        let (records, parties) = (vec![(ids[1], version(2)), (ids[2], version(3))], [member("DE")].into());
-        copy.records().share(NewShare { records, parties, terms: StoredShare::PLAIN, at: at(61) }).await.unwrap();
-        copy.close().await;
+    let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
+    let rows = copy.records().get_many(&ids).await.unwrap();
+    assert_eq!(rows[0].state, crate::records::RecordState::Withdrawn);
+    let refusals = Vec::from_iter(rows.iter().map(|row| copy.records().expect_up_to_date(row)));
+    assert!(matches!(refusals[1], Err(RecordError::WithdrawnAfterBackup { .. })));
+    assert!(matches!(refusals[2], Err(RecordError::VersionLost { .. })));
+    assert!(refusals[3].is_ok());
+
+    // An unchanged save makes a new version, and lifts nothing for a withdrawn record.
+    for (row, n) in [(&rows[1], 22), (&rows[2], 23)] {
+        let same = Revision { document: row.document.clone(), ..revision(n, "Ignored") };
+        assert_eq!(copy.records().revise(row.id, row.version, same).await.unwrap().version, version(n));
     }
+    copy.close().await;
+    let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
+    let share = |id, n| {
+        let records = vec![(id, version(n))];
+        NewShare { records, parties: [member("DE")].into(), terms: StoredShare::PLAIN, at: at(61) }
+    };
+    let refused = copy.records().share(share(ids[1], 22)).await;
+    assert!(matches!(refused, Err(RecordError::WithdrawnAfterBackup { .. })), "{refused:?}");
+    copy.records().share(share(ids[2], 23)).await.unwrap();
+    assert_eq!(copy.records().get(ids[2]).await.unwrap().unwrap().lost_version, None);
+}
+
+#[tokio::test]
+async fn a_reported_version_that_the_store_lacks_ends_the_shares_and_keeps_their_terms() {
+    let test = TestStore::with_drafts(2).await;
+    let (outbox, records) = (test.store.outbox(), test.store.records());
+    let [de, ca] = ["DE", "CA"].map(member);
+    let id = record("FR", 1);
+    let terms = StoredShare { until: Some(at(900)), onward: None };
+    records
+        .share(NewShare { records: vec![(id, version(1))], parties: [de, ca].into(), terms, at: at(2) })
+        .await
+        .unwrap();
+    told(&test, de).await;
+    outbox.resume_after_unknown(de, arrival(9, vec![1]), Some(Restored { incarnation: 2, at: at(55) })).await.unwrap();
+    let mut held = held_by(&[1, 2]);
+    held[0].version = version(11);
+    outbox.note_held(de, held, HeldDecisions::default(), at(60)).await.unwrap();
+    outbox.note_answered(de, at(60)).await.unwrap();
+
+    let row = records.get(id).await.unwrap().unwrap();
+    assert_eq!(row.shares, [].into());
+    assert_eq!(row.lost_version, Some(LostVersion { holders: vec![de], is_saved_again: false }));
+    let ended = records.ended_terms(&[id]).await.unwrap().remove(&id).unwrap();
+    assert_eq!(ended, [(ca, EndedTerms { version: version(1), intended_use: None, until: Some(at(900)) })].into());
+    assert_eq!(outbox.withheld(None, 10).await.unwrap(), [(id, vec![de])]);
+    assert!(outbox.sent_copies(Some(de), &[id]).await.unwrap()[0].holder.is_lost_version);
+    outbox.decide_again_at(de, vec![(id, at(700))]).await.unwrap();
+    assert_eq!(outbox.next_end().await.unwrap(), Some(at(700)));
+
+    let added = records.revise_for(id, version(1), revision(3, "Added"), [].into()).await;
+    assert!(matches!(added, Err(RecordError::VersionLost { .. })), "{added:?}");
+    records.take_back(de, [id].into(), false).await.unwrap();
+    assert_eq!(outbox.lost_copies(&[id]).await.unwrap(), []);
 }
 
 /// Evidence was released to the party while the record that it points to was withheld, so the link was left out.

@@ -351,7 +351,7 @@ async fn prepare(
                 for (party, changes) in &share_changes {
                     taken_back::end_shares_again(connection, *party, changes).await?;
                 }
-                let again = taken_back::take_back_again(connection, &taken_back, &all, length).await?;
+                let again = taken_back::take_back_again(connection, &claiming, &taken_back, &all, length).await?;
                 approvals::put_back_running(connection, &claiming).await?;
                 Ok::<_, StoreError>(again)
             })

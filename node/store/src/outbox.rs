@@ -10,13 +10,14 @@ mod held;
 mod holders;
 mod inactive;
 mod last_items;
+pub(crate) mod lost_copies;
 mod markings;
 mod partner_versions;
 pub(crate) mod queue;
 pub(crate) mod refused;
 pub(crate) mod release;
 mod resume;
-mod types;
+pub(crate) mod types;
 pub(crate) mod withheld;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,11 +27,13 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use tokio::sync::watch;
 
 pub use handle::Outbox;
-pub use held::{HeldDecisions, HeldRecord};
+pub use held::HeldDecisions;
 pub use holders::SentCopy;
 pub use last_items::LastItem;
 pub use resume::{PartyPosition, ResumePoint};
-pub use types::{Candidate, Decided, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange};
+pub use types::{
+    Candidate, Decided, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange, ReportedVersion,
+};
 pub use withheld::Restored;
 
 use crate::boxed::boxed;

@@ -1,26 +1,33 @@
 //! This member's own records with all their versions, and the parties that two people decided to share them with.
 
+mod ended_terms;
+pub(crate) mod lost_version;
+mod revising;
 pub(crate) mod rows;
 mod sets;
 pub(crate) mod types;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
+pub use ended_terms::{EndedTerms, EndedTermsByParty};
 pub use types::{
-    InvalidRecordState, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare, VersionInfo,
+    InvalidRecordState, LostVersion, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare,
+    VersionInfo,
 };
 
+use self::revising::{Change, revise};
+use self::rows::Doubt;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::judgements::{self, Judgement};
-use crate::markings::{self, MarkedVersion};
+use crate::markings;
 use crate::outbox::{queue, refused, withheld};
 use crate::page::Page;
 use crate::seal::Sealer;
@@ -76,6 +83,7 @@ impl Records {
     }
 
     /// Stores new drafts and new versions, each after the version that is named, in one transaction: all of them or none.
+    /// Returns the version that each revised record has then.
     ///
     /// # Errors
     /// As [`Records::create`] and [`Records::revise`], for the first one that cannot be stored.
@@ -84,7 +92,7 @@ impl Records {
         &self,
         new: Vec<NewRecord>,
         revised: Vec<(RecordId, VersionId, Revision)>,
-    ) -> Result<(), RecordError> {
+    ) -> Result<BTreeMap<RecordId, VersionId>, RecordError> {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
         let result = self
@@ -105,7 +113,8 @@ impl Records {
     }
 
     /// Stores a new version of a draft or shared record. The record is a draft again, because two people decided to share only the
-    /// version that they saw. The parties that it was shared with lose it until it is shared again.
+    /// version that they saw. The parties that it was shared with lose it until it is shared again, and their terms are
+    /// kept for [`Records::ended_terms`]. The same document changes nothing, unless its version is known to be replaced.
     ///
     /// # Errors
     /// There is no such record, it has another version by now, it is tabled, withdrawn or recalled, the new version does not continue the
@@ -117,7 +126,7 @@ impl Records {
         expected: VersionId,
         revision: Revision,
     ) -> Result<StoredRecord, RecordError> {
-        self.revise_for(id, expected, revision, BTreeSet::new()).await
+        self.revise_by(id, expected, revision, Change::Save { closed: None }).await
     }
 
     /// As [`Records::revise`], for a proposal whose ballot the caller knows to have closed without adopting it. It becomes a draft.
@@ -132,30 +141,14 @@ impl Records {
         revision: Revision,
         closed: Hex32,
     ) -> Result<StoredRecord, RecordError> {
-        let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
-        let result = self
-            .database
-            .write(move |connection| {
-                Box::pin(async move {
-                    let found = rows::require(connection, &sealer, id).await?;
-                    found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
-                    found.expect_version(expected)?;
-                    if found.state == RecordState::Tabled && found.ballot == Some(closed) {
-                        // Others have had this version, so it is replaced like a shared one.
-                        rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
-                    }
-                    revise(connection, &sealer, &erasures, id, expected, revision, &BTreeSet::new()).await
-                })
-            })
-            .await;
-        self.notified(result)
+        self.revise_by(id, expected, revision, Change::Save { closed: Some(closed) }).await
     }
 
-    /// As [`Records::revise`], for a version that two people decided to give to the parties in `kept`. Their shares stay, on the same
-    /// terms.
+    /// Stores a version that adds to the one before, as a handover does. The shares of the parties in `kept` stay, on the
+    /// same terms.
     ///
     /// # Errors
-    /// As [`Records::revise`].
+    /// As [`Records::revise`] and [`Records::expect_up_to_date`].
     #[boxed]
     pub async fn revise_for(
         &self,
@@ -164,10 +157,22 @@ impl Records {
         revision: Revision,
         kept: BTreeSet<MemberId>,
     ) -> Result<StoredRecord, RecordError> {
+        self.revise_by(id, expected, revision, Change::Addition { kept }).await
+    }
+
+    async fn revise_by(
+        &self,
+        id: RecordId,
+        expected: VersionId,
+        revision: Revision,
+        change: Change,
+    ) -> Result<StoredRecord, RecordError> {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
         let result = self
             .database
-            .write(move |c| Box::pin(async move { revise(c, &sealer, &erasures, id, expected, revision, &kept).await }))
+            .write(move |c| {
+                Box::pin(async move { revise(c, &sealer, &erasures, id, expected, revision, change).await })
+            })
             .await;
         self.notified(result)
     }
@@ -251,7 +256,8 @@ impl Records {
     /// them. A draft becomes shared. Repeating the call only makes the decisions again.
     ///
     /// # Errors
-    /// One of the records does not exist, has another version by now, is withdrawn or recalled, or the database failed.
+    /// One of the records does not exist, has another version by now, is withdrawn, recalled or known to be replaced, or
+    /// the database failed.
     #[boxed]
     pub async fn share(&self, new: NewShare) -> Result<(), RecordError> {
         self.create_and_share(Vec::new(), vec![new], Vec::new()).await
@@ -332,9 +338,31 @@ impl Records {
         [Some(version), None].into_iter().any(|version| self.erasures.has_taken_back(&(id, version)))
     }
 
-    /// Whether a record was withdrawn or recalled by that file, or may have been and nobody has shared it since.
-    pub fn may_be_taken_back(&self, row: &StoredRecord) -> bool {
-        row.is_in_doubt || self.erasures.has_taken_back(&(row.id, None))
+    /// Whether a record was withdrawn or recalled, by that file.
+    pub fn was_withdrawn(&self, id: RecordId) -> bool {
+        self.erasures.has_taken_back(&(id, None))
+    }
+
+    /// Checks that the present version of a record may be shared, handed over, tabled or put into a dossier.
+    ///
+    /// # Errors
+    /// It was replaced, withdrawn or recalled after the backup from which this store comes.
+    pub fn expect_up_to_date(&self, row: &StoredRecord) -> Result<(), RecordError> {
+        lost_version::expect_up_to_date(&self.erasures, row)
+    }
+
+    /// Those of these records that have a [`LostVersion`].
+    #[boxed]
+    pub async fn with_lost_versions(&self, ids: &[RecordId]) -> Result<Vec<StoredRecord>, StoreError> {
+        let mut connection = self.database.read().await?;
+        let found = lost_version::among(&mut connection, ids).await?;
+        rows::load_all(&mut connection, &self.sealer, &found).await
+    }
+
+    /// The terms on which parties had these records until a new version ended their shares.
+    #[boxed]
+    pub async fn ended_terms(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, EndedTermsByParty>, StoreError> {
+        ended_terms::read(&mut self.database.read().await?, &self.sealer, ids).await
     }
 
     /// Notes the ballot that decides on a record. Repeating the call with the same ballot changes nothing.
@@ -407,16 +435,18 @@ async fn save_all(
     erasures: &Erasures,
     new: Vec<NewRecord>,
     revised: Vec<(RecordId, VersionId, Revision)>,
-) -> Result<(), RecordError> {
+) -> Result<BTreeMap<RecordId, VersionId>, RecordError> {
     // A rollback does not undo the note that a shared version is taken back, so all versions are compared first.
     for (id, expected, _) in &revised {
         rows::require(connection, sealer, *id).await?.expect_revisable(*expected)?;
     }
     create_all(connection, sealer, new).await?;
+    let mut versions = BTreeMap::new();
     for (id, expected, revision) in revised {
-        revise(connection, sealer, erasures, id, expected, revision, &BTreeSet::new()).await?;
+        let row = revise(connection, sealer, erasures, id, expected, revision, Change::Save { closed: None }).await?;
+        versions.insert(id, row.version);
     }
-    Ok(())
+    Ok(versions)
 }
 
 /// Stores and shares what one decision asks for, all of it or nothing. A record that already exists with the same content was stored by
@@ -436,7 +466,7 @@ async fn create_and_share(
         }
     }
     for new in &shares {
-        share(connection, sealer, new).await?;
+        share(connection, sealer, erasures, new).await?;
     }
     // Last, because a rollback does not undo a line in the file.
     for new in &shares {
@@ -458,58 +488,26 @@ pub(crate) async fn insert(connection: &mut Connection, sealer: &Sealer, new: Ne
     Ok(rows::insert(connection, sealer, new, marking, position).await?)
 }
 
-async fn revise(
+async fn share(
     connection: &mut Connection,
     sealer: &Sealer,
     erasures: &Erasures,
-    id: RecordId,
-    expected: VersionId,
-    revision: Revision,
-    kept: &BTreeSet<MemberId>,
-) -> Result<StoredRecord, RecordError> {
-    let found = rows::require(connection, sealer, id).await?;
-    found.expect_revisable(expected)?;
-    if found.document.kind() != revision.document.kind() {
-        return Err(RecordError::Kind { id, kind: revision.document.kind() });
-    }
-    if let (Document::Evidence(new), Document::Evidence(old)) = (&revision.document, &found.document) {
-        new.continues(old).map_err(|reason| RecordError::NotAppended { id, reason })?;
-    }
-    if found.state == RecordState::Shared {
-        taken_back::note(connection, erasures, id, Some(expected)).await?;
-    }
-    let key = rows::key_of(connection, sealer, id).await?.ok_or(RecordError::NotFound { id })?;
-    rows::insert_version(connection, &key, id, found.ordinal + 1, &revision).await?;
-    let former = MarkedVersion { version: expected, marking: found.document.marking().clone(), since: found.written };
-    markings::keep(connection, id, &former).await?;
-    let marking = markings::intern(connection, revision.document.marking()).await?;
-    rows::set_version(connection, id, &revision, marking).await?;
-    queue::enqueue_record(connection, id).await?;
-    // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.
-    if found.shares.keys().any(|party| kept.contains(party)) {
-        for party in found.shares.keys().filter(|party| !kept.contains(party)) {
-            rows::delete_share(connection, id, *party).await?;
-        }
-        rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
-    } else {
-        rows::delete_shares(connection, id).await?;
-    }
-    rows::require(connection, sealer, id).await
-}
-
-async fn share(connection: &mut Connection, sealer: &Sealer, new: &NewShare) -> Result<(), RecordError> {
+    new: &NewShare,
+) -> Result<(), RecordError> {
     for (id, expected) in &new.records {
         let found = rows::require(connection, sealer, *id).await?;
         found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
         found.expect_version(*expected)?;
+        lost_version::expect_up_to_date(erasures, &found)?;
         let key = rows::key_of(connection, sealer, *id).await?.ok_or(RecordError::NotFound { id: *id })?;
         for party in &new.parties {
             rows::put_share(connection, &key, *id, *party, &new.terms, new.at).await?;
             refused::offer_again(connection, *party, *id).await?;
             queue::enqueue(connection, *party, *id).await?;
         }
-        if found.is_in_doubt {
-            query("UPDATE record SET in_doubt = 0 WHERE id = $1").bind(id.to_string()).execute(connection).await?;
+        // Two people have been told of the lost version now.
+        if found.lost_version.is_some() {
+            rows::set_doubt(connection, *id, Doubt::None).await?;
         }
         if found.state == RecordState::Draft {
             rows::set_state(connection, *id, RecordState::Shared, new.at).await?;

@@ -137,3 +137,32 @@ async fn without_room_for_the_copy_nothing_is_migrated_on_sqlite() {
     drop(store.writer);
     store.database.close().await;
 }
+
+/// 0.6.0 has heard that DE has an unknown version of the first record, and CA the present one of the second.
+#[tokio::test]
+async fn a_party_that_reported_a_lost_version_to_an_earlier_program_is_asked_again_on_sqlite() {
+    let mut store = OldStore::new().await;
+    apply(&mut store.writer, 21).await.unwrap();
+    for sql in [
+        "INSERT INTO marking (id, text) VALUES (1, '')",
+        "INSERT INTO record (id, kind, state, version, marking, author, seal_key, written_at, created_at, updated_at)
+         VALUES ('first', 'proposal', 'shared', 'v1', 1, '', x'01', 1, 1, 1),
+                ('second', 'proposal', 'shared', 'v1', 1, '', x'01', 1, 1, 1)",
+        "INSERT INTO record_version (record, version, ordinal, document, views, author, at)
+         SELECT id, version, 1, x'', x'', '', 1 FROM record",
+        "INSERT INTO outbox_party (party, last_number, last_ticket) VALUES ('DE', 9, 0), ('CA', 9, 0)",
+        "INSERT INTO outbox_taken_up (party, number, page_cursor, answered_at) SELECT party, 9, x'', 5 FROM outbox_party",
+        "INSERT INTO outbox_item (party, number, record, version, level, at)
+         VALUES ('DE', 1, 'first', 'v2', 'read', 1), ('CA', 1, 'second', 'v1', 'read', 1)",
+    ] {
+        store.run(sql).await;
+    }
+    store.migrates().await;
+    for (select, expected) in [
+        ("SELECT id FROM record WHERE in_doubt = 1", "first"),
+        ("SELECT party AS id FROM outbox_taken_up WHERE answered_at IS NULL", "DE"),
+    ] {
+        let rows = query(select).fetch_all(&mut store.writer).await.unwrap();
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| columns::text(row, "id").unwrap())), [expected]);
+    }
+}

@@ -9,8 +9,10 @@ use crate::columns;
 use crate::database::Connection;
 use crate::erasures::{Erasures, ShareChange, TakenBack};
 use crate::error::StoreError;
-use crate::outbox::{queue, withheld};
+use crate::outbox::{lost_copies, queue};
+use crate::records::lost_version;
 use crate::records::types::StoredShare;
+use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 
 /// The name of the note that says how many bytes of the file the database has taken into account.
@@ -38,7 +40,7 @@ pub(crate) async fn end_shares(
 ) -> Result<(), StoreError> {
     let length = erasures.add_shares(party, records, ShareChange::Ended).await?;
     set_known(connection, length).await?;
-    delete_shares(connection, party, records).await?;
+    delete_shares(connection, party, records, Some(comity_system::now())).await?;
     if may_hold_any {
         let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
         let update = "UPDATE share_taken_back SET blind = 1 WHERE party = $1 AND record IN ";
@@ -56,6 +58,7 @@ pub(crate) async fn end_shares_again(
     changes: &BTreeMap<RecordId, ShareChange>,
 ) -> Result<(), StoreError> {
     let mut ended = BTreeSet::new();
+    let mut renewed_otherwise = BTreeSet::new();
     for (record, change) in changes {
         let ShareChange::Renewed { grant, until } = change else {
             ended.insert(*record);
@@ -69,17 +72,20 @@ pub(crate) async fn end_shares_again(
         let keep = keep.bind(record.to_string()).bind(party.as_str());
         let keep = keep.bind(grant.map(|id| id.to_string()).unwrap_or_default()).bind(until.map(Timestamp::as_micros));
         if keep.execute(&mut *connection).await? == 0 {
-            ended.insert(*record);
+            renewed_otherwise.insert(*record);
         }
     }
-    delete_shares(connection, party, &ended).await
+    delete_shares(connection, party, &ended, Some(comity_system::now())).await?;
+    delete_shares(connection, party, &renewed_otherwise, None).await
 }
 
 /// [`end_shares`] without the lines in the file. Records that this store does not have are left out.
+/// `at` is `None` if people have shared them again since.
 async fn delete_shares(
     connection: &mut Connection,
     party: MemberId,
     records: &BTreeSet<RecordId>,
+    at: Option<Timestamp>,
 ) -> Result<(), StoreError> {
     let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
     for delete in [
@@ -90,8 +96,11 @@ async fn delete_shares(
     }
     let rows = select_in(connection, "SELECT id FROM record WHERE id IN ", None, &keys, "").await?;
     let known: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
-    let rows = known.iter().map(|record| [Value::from(party.as_str()), record.to_string().into()]).collect();
-    insert_rows(connection, "INSERT INTO share_taken_back (party, record)", " ON CONFLICT DO NOTHING", rows).await?;
+    lost_copies::forget(connection, party, &keys).await?;
+    let at = at.map_or(0, Timestamp::as_micros);
+    let rows = known.iter().map(|record| [Value::from(party.as_str()), record.to_string().into(), at.into()]).collect();
+    let insert = "INSERT INTO share_taken_back (party, record, at)";
+    insert_rows(connection, insert, " ON CONFLICT (party, record) DO UPDATE SET at = excluded.at", rows).await?;
     queue::enqueue_all(connection, party, known).await
 }
 
@@ -104,6 +113,7 @@ pub(crate) async fn note_shared(
     terms: &StoredShare,
 ) -> Result<(), StoreError> {
     let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+    lost_copies::forget(connection, party, &keys).await?;
     let delete = "DELETE FROM share_taken_back WHERE party = $1 AND record IN ";
     let mut renewed = BTreeSet::new();
     for row in select_in(connection, delete, Some(party.as_str().into()), &keys, " RETURNING record").await? {
@@ -139,6 +149,7 @@ async fn set_known(connection: &mut Connection, length: u64) -> Result<(), Store
 /// `since` are the lines that it has not taken into account, and `all` those of the whole file.
 pub(crate) async fn take_back_again(
     connection: &mut Connection,
+    sealer: &Sealer,
     since: &BTreeSet<TakenBack>,
     all: &BTreeSet<TakenBack>,
     length: u64,
@@ -156,17 +167,14 @@ pub(crate) async fn take_back_again(
         let (current, is_withdrawn) =
             ((record, Some(columns::parsed(&row, "version")?)), since.contains(&(record, None)));
         let is_taken_back = is_withdrawn || since.contains(&current);
-        if is_taken_back {
-            withheld::take_back(connection, record).await?;
-            count += 1;
-        }
+        count += usize::from(is_taken_back);
         if is_withdrawn {
             // The record does not count as withdrawn here, but a suspended party must get its retraction.
             let insert = query(
-                "INSERT INTO share_taken_back (party, record) SELECT DISTINCT party, record FROM outbox_item
-                 WHERE record = $1 ON CONFLICT DO NOTHING",
+                "INSERT INTO share_taken_back (party, record, at) SELECT DISTINCT party, record, $2 FROM outbox_item
+                 WHERE record = $1 ON CONFLICT (party, record) DO UPDATE SET at = excluded.at",
             );
-            insert.bind(record.to_string()).execute(&mut *connection).await?;
+            insert.bind(record.to_string()).bind(comity_system::now().as_micros()).execute(&mut *connection).await?;
         }
         if is_withdrawn && columns::text(&row, "state")? == "draft" {
             let withdraw = query("UPDATE record SET state = 'withdrawn' WHERE id = $1");
@@ -174,7 +182,7 @@ pub(crate) async fn take_back_again(
         }
         let lines = if columns::count(&row, "shares")? == 0 { all } else { since };
         if is_taken_back || lines.contains(&current) || has_later_version(connection, lines, record).await? {
-            query("UPDATE record SET in_doubt = 1 WHERE id = $1").bind(record.to_string()).execute(connection).await?;
+            lost_version::note_replaced(connection, sealer, record, comity_system::now()).await?;
         }
     }
     set_known(connection, length).await?;

@@ -243,6 +243,7 @@ pub struct Caution {
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
     /// For a share or a grant: REPLACES_TERMS (record, party, purpose, intended_use, until).
+    /// After a restore: LOST_VERSION (record, holders, is_saved_again) and LAST_COPY (record, party, is_ended).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     /// The same in English.
@@ -1078,6 +1079,7 @@ pub struct Record {
     pub marking: ::prost::alloc::vec::Vec<u8>,
     /// For a draft of an amendment whose entry was amended since: AMENDED_SINCE. Only from GetRecord.
     /// For an own proposal, also when it is stored: OTHER_SPELLING, NEEDS_RULES or OUTDATED_TRANSLATION.
+    /// For an own record after a restore, also when it is stored: LOST_VERSION and LAST_COPY.
     #[prost(message, repeated, tag = "24")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
     /// Own proposals: whether a filter has left it out for its marking, which is not lower since.
@@ -1204,6 +1206,9 @@ pub struct Holder {
     /// has answered the recall that a copy remains).
     #[prost(string, tag = "5")]
     pub state: ::prost::alloc::string::String,
+    /// The node's store has lost this version, and knows neither its text nor its marking. Since 0.7.0.
+    #[prost(bool, tag = "6")]
+    pub is_lost_version: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ViewDocument {
@@ -1463,6 +1468,9 @@ pub struct PreviewShareResponse {
     /// For each party and record.
     #[prost(message, repeated, tag = "1")]
     pub reached: ::prost::alloc::vec::Vec<Reached>,
+    /// REPLACES_TERMS, except for an earlier version with a higher marking; LOST_VERSION; LAST_COPY. Since 0.7.0.
+    #[prost(message, repeated, tag = "2")]
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Reached {
@@ -17778,8 +17786,8 @@ pub struct ExchangeNotice {
     /// There are recalls for the caller to fetch.
     #[prost(bool, tag = "2")]
     pub recalls: bool,
-    /// The sender's store was restored from a copy, and everything that the caller may have was sent anew. The caller now answers which other
-    /// copies it has with numbers up to this one. If absent, it is not asked.
+    /// The sender's store was restored from a copy. The caller now answers which copies it has with numbers up to this one.
+    /// Since 0.7.0 it gets only withdrawals until then, and this comes without `up_to_date`. If absent, it is not asked.
     #[prost(uint64, tag = "3")]
     pub held_up_to: u64,
     /// How many of the sender's records only the caller still has, because the sender's store lost them, and that are not recalled.
@@ -19025,9 +19033,10 @@ pub struct SimulatePolicyResponse {
     #[prost(uint64, tag = "6")]
     pub unnamed: u64,
     /// TAKES_EFFECT_LATER, for each time at which a rule ends and for a readmission. Those changes are counted and listed
-    /// above, except the losses of a suspended or expelled party, which keeps what it has. Since 0.7.0.
+    /// above, except the losses of a suspended or expelled party, which keeps what it has. LAST_COPY, for each copy of a
+    /// version that this node's store has lost, if the policy ends it. Since 0.7.0.
     #[prost(message, repeated, tag = "7")]
-    pub later: ::prost::alloc::vec::Vec<Caution>,
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SimulatedChange {
@@ -19071,7 +19080,7 @@ pub struct PreviewPoliciesResponse {
     pub previews: ::prost::alloc::vec::Vec<PolicyPreview>,
     /// As in SimulatePolicyResponse, for all partners together. Since 0.7.0.
     #[prost(message, repeated, tag = "2")]
-    pub later: ::prost::alloc::vec::Vec<Caution>,
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PolicyPreview {
@@ -21430,18 +21439,31 @@ pub struct ListLostRecordsResponse {
     /// In the order of their ids, as is `withheld`. A page has all records of both kinds up to its last id.
     #[prost(message, repeated, tag = "1")]
     pub records: ::prost::alloc::vec::Vec<LostRecord>,
-    /// Records that are shared with these parties but not sent to them: the node's store was restored from a copy, and the shares may have
-    /// been withdrawn since. To decide, share the records again or withdraw them.
+    /// Records that the node's store has, and on which people must decide because it was restored from a copy.
     #[prost(message, repeated, tag = "2")]
     pub withheld: ::prost::alloc::vec::Vec<WithheldShare>,
     /// Empty after the last page.
     #[prost(string, tag = "3")]
     pub next_page_token: ::prost::alloc::string::String,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WithheldShare {
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
+    /// The parties of all its situations. They get nothing new of it.
+    #[prost(string, repeated, tag = "2")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Since 0.7.0.
+    #[prost(message, repeated, tag = "3")]
+    pub situations: ::prost::alloc::vec::Vec<SituationAfterRestore>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SituationAfterRestore {
+    /// withdrawn or replaced: that happened after the backup, and the parties, if any, have lost their shares.
+    /// lost_version: the parties have a version that the store has lost.
+    /// held_otherwise or not_held: the share is paused, and the parties have something else or have shown nothing.
+    #[prost(string, tag = "1")]
+    pub situation: ::prost::alloc::string::String,
     #[prost(string, repeated, tag = "2")]
     pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }

@@ -6,7 +6,7 @@ use std::fs;
 use comity_core::{RecordId, Role, Tier};
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::audit_witnesses::cosigned_of;
 use crate::restored::{DE, FR, STOP, copied, data, member, names, put_back, shared, start, until_held, until_warned};
@@ -62,6 +62,7 @@ async fn a_retraction_shortly_before_the_loss_is_repeated_after_it() {
     // They wait for somebody's decision, also after a restart.
     until_withheld(&setup, &all[..3]).await;
     staff.withdraw(all[0]).await.unwrap();
+    correct(&staff, all[2], "Without the name of the source.").await;
     staff.share(&all[2..3], member("DE")).await.unwrap();
     setup.federation.stop(FR, STOP).await;
     setup.federation.spawn(FR).unwrap();
@@ -96,19 +97,24 @@ async fn both_sides_warn_if_the_list_of_retractions_is_lost() {
     until_held(&setup, &names(&[&all[1..]])).await;
 }
 
-/// The copy has the text of a record from before its correction.
+/// The copy has the texts of two records from before their corrections. It shares one, and has retracted the other.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
 async fn an_old_text_from_the_copy_does_not_replace_the_newer_one() {
     let (mut setup, staff) = start().await;
-    let first = shared(&staff, 1).await;
-    until_held(&setup, &names(&[&first])).await;
+    let both = shared(&staff, 2).await;
+    until_held(&setup, &names(&[&both])).await;
+    correct(&staff, both[1], "A first attempt.").await;
+    until_held(&setup, &names(&[&both[..1]])).await;
     let older = copied(&mut setup, FR, "older").await;
-    correct(&staff, first[0], "Without the name of the source.").await;
-    staff.share(&first, member("DE")).await.unwrap();
-    let (operator, id) = (setup.context("DE", Role::Operator), first[0].to_string());
+    let ids = Vec::from_iter(both.iter().map(RecordId::to_string));
+    let operator = setup.context("DE", Role::Operator);
     let is_corrected = |shown: &Value| shown.to_string().contains("Without the name of the source.");
-    setup.runner.until("the correction", &operator, &["incident", "show", &id], is_corrected).await;
+    for (record, id) in both.iter().zip(&ids) {
+        correct(&staff, *record, "Without the name of the source.").await;
+        staff.share(&[*record], member("DE")).await.unwrap();
+        setup.runner.until("the correction", &operator, &["incident", "show", id], is_corrected).await;
+    }
     until_seen(&setup).await;
 
     // With and without the list of what was taken back.
@@ -118,10 +124,21 @@ async fn an_old_text_from_the_copy_does_not_replace_the_newer_one() {
             fs::remove_file(data(&setup, FR).join("erasures")).unwrap();
         }
         put_back(&mut setup, &[(FR, &older)]).await;
-        until_withheld(&setup, &first).await;
+        until_withheld(&setup, &both).await;
+        // DE gets this one only after its report, and after all that was queued before.
         let later = shared(&staff, 1).await;
         setup.runner.until("a later one", &operator, &["incident", "show", &later[0].to_string()], |_| true).await;
-        let shown = setup.ok("DE", Role::Operator, &["incident", "show", &id]).await;
-        assert!(is_corrected(&shown), "{shown}");
+        for id in &ids {
+            let shown = setup.ok("DE", Role::Operator, &["incident", "show", id]).await;
+            assert!(is_corrected(&shown), "{shown}");
+        }
+        let listed = setup.ok("FR", Role::Operator, &["recall", "lost"]).await;
+        for record in listed["withheld"].as_array().unwrap() {
+            let expected = json!([
+                {"situation": "replaced", "parties": []},
+                {"situation": "lost_version", "parties": ["DE"]},
+            ]);
+            assert_eq!(record["situations"], expected);
+        }
     }
 }

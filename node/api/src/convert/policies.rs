@@ -97,6 +97,6 @@ pub(crate) fn simulation(simulation: Simulation) -> v1::SimulatePolicyResponse {
         lost: simulation.lost,
         changes: changes.collect(),
         unnamed: simulation.unnamed,
-        later: cautions(simulation.later.into_cautions()),
+        cautions: cautions(simulation.cautions.into_cautions()),
     }
 }

@@ -9,7 +9,7 @@ use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
 use comity_core::reached::Reached;
 use comity_core::release::Action;
-use comity_core::{Cause, MemberId, RecordId, RecordKind, Timestamp};
+use comity_core::{Cause, MemberId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;
 use comity_store::recalls::ReceivedRecall;
@@ -150,6 +150,7 @@ fn holder(holder: &Holder) -> v1::Holder {
         view: holder.view.as_str().to_owned(),
         send_time: time(holder.since),
         state: holder.state.to_string(),
+        is_lost_version: holder.is_lost_version,
     }
 }
 
@@ -254,8 +255,16 @@ pub(crate) fn lost_record(lost: LostRecord) -> v1::LostRecord {
     }
 }
 
-pub(crate) fn withheld_share((record, parties): (RecordId, Vec<MemberId>)) -> v1::WithheldShare {
-    v1::WithheldShare { record: record.to_string(), parties: parties.iter().map(ToString::to_string).collect() }
+pub(crate) fn withheld_share(undecided: comity_app::UndecidedRecord) -> v1::WithheldShare {
+    let mut parties = Vec::new();
+    let mut situations = Vec::new();
+    for (situation, of_situation) in undecided.situations {
+        let codes: Vec<String> = of_situation.iter().map(MemberId::to_string).collect();
+        parties.extend(codes.clone());
+        situations.push(v1::SituationAfterRestore { situation: situation.to_string(), parties: codes });
+    }
+    parties.sort_unstable();
+    v1::WithheldShare { record: undecided.record.to_string(), parties, situations }
 }
 
 pub(crate) fn received_recall(recall: ReceivedRecall) -> v1::ReceivedRecall {

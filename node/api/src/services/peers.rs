@@ -122,6 +122,8 @@ struct Sent {
     last_number: u64,
     /// More may be due once this node follows the roster.
     is_holding_back: bool,
+    /// More may be due once the partner has reported its copies.
+    awaits_report: bool,
     /// False if the round ended because too much was under way. The next receipt begins another one.
     had_room: bool,
 }
@@ -188,6 +190,7 @@ impl Sender {
         let mut beat = tokio::time::interval(HEARTBEAT);
         let mut idle = false;
         let mut has_held_back = false;
+        let mut has_asked_for_report = false;
         // The position of the last recall that the partner was told on this stream to fetch.
         let mut told = 0;
         loop {
@@ -196,8 +199,8 @@ impl Sender {
             let recalled = recalls.has_changed().unwrap_or(false);
             recalls.borrow_and_update();
             let is_left_out = !self.node.members.takes_part(self.partner);
-            let Sent { last_number, is_holding_back, had_room } = self.send_pages(sent).await?;
-            idle &= sent == last_number && !is_holding_back;
+            let Sent { last_number, is_holding_back, awaits_report, had_room } = self.send_pages(sent).await?;
+            idle &= sent == last_number && !is_holding_back && !awaits_report;
             sent = last_number;
             // INVARIANT: a partner gets a notice only for its own recalls, and learns nothing of others'.
             if recalled {
@@ -217,7 +220,12 @@ impl Sender {
                 // Usually it ends before a heartbeat is needed.
                 beat.reset();
             }
-            if quiet && !idle && !is_holding_back {
+            if quiet && awaits_report && !std::mem::replace(&mut has_asked_for_report, true) {
+                self.ask_for_report().await?;
+            }
+            // INVARIANT: a partner is not told that all was sent while anything waits, because a restored one relies on that.
+            let is_waiting = is_holding_back || awaits_report;
+            if quiet && !idle && !is_waiting {
                 idle = true;
                 self.up_to_date(false).await?;
             }
@@ -251,8 +259,7 @@ impl Sender {
                 Event::Beat => {
                     // Announce recalls until they are answered, because fetching them may have failed.
                     let recalls = self.node.recalls.awaits_answer(self.partner).await.map_err(status::of)?.is_some();
-                    match is_holding_back {
-                        // INVARIANT: it does not say that all was sent, on which a restored partner relies.
+                    match is_waiting {
                         true => self.notice(v1::ExchangeNotice { recalls, ..Default::default() }).await?,
                         false => self.up_to_date(recalls).await?,
                     }
@@ -273,7 +280,7 @@ impl Sender {
             let next = async {
                 match room {
                     true => self.node.exchange.next_page_of(self.partner, made, full_bytes).await.map_err(status::of),
-                    false => Ok(NextPage { page: None, is_holding_back: false }),
+                    false => Ok(NextPage::default()),
                 }
             };
             let record_and_send = async {
@@ -285,10 +292,10 @@ impl Sender {
             let (left, next) = tokio::join!(record_and_send, next);
             left?;
             sent = made;
-            let NextPage { page, is_holding_back } = next?;
+            let NextPage { page, is_holding_back, awaits_report } = next?;
             ready = page;
             if ready.is_none() {
-                return Ok(Sent { last_number: sent, is_holding_back, had_room: room });
+                return Ok(Sent { last_number: sent, is_holding_back, awaits_report, had_room: room });
             }
         }
     }
@@ -320,6 +327,12 @@ impl Sender {
             tracing::error!(%error, "a page's record could not be written: the page is not sent");
             status::access_log_unavailable(None)
         })
+    }
+
+    /// Asks the partner which copies it has from before a loss of this node's store.
+    async fn ask_for_report(&self) -> Result<(), Status> {
+        let LossNotice { held_up_to, .. } = self.node.exchange.loss_notice(self.partner).await.map_err(status::of)?;
+        self.notice(v1::ExchangeNotice { held_up_to, ..Default::default() }).await
     }
 
     /// Sends the notice that there is nothing new, with the information about a loss, if any.

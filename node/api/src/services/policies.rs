@@ -151,12 +151,12 @@ impl v1::policy_service_server::PolicyService for Policies {
         let (caller, scope) = context(&request)?;
         let request = request.into_inner();
         let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
-        let (previews, later) =
+        let (previews, cautions) =
             self.node.policies.preview_policies(&caller.peer.id, &named, request.text).await.map_err(status::of)?;
         scope.touch_all(previews.iter().map(|preview| Touched::resource(format!("policy/{}", preview.party))));
         Ok(Response::new(v1::PreviewPoliciesResponse {
             previews: previews.into_iter().map(convert::policy_preview).collect(),
-            later: convert::cautions(later),
+            cautions: convert::cautions(cautions),
         }))
     }
 

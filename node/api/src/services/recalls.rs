@@ -221,13 +221,13 @@ impl v1::recall_service_server::RecallService for Recalls {
             (token, _) => Some(token.parse().map_err(|_| unknown_token())?),
         };
         let mut lost = self.node.recalls.lost_records(&caller.peer.id, after, size).await.map_err(status::of)?;
-        let withheld = self.node.recalls.withheld_shares(&caller.peer.id, after, size).await;
+        let withheld = self.node.recalls.undecided_records(&caller.peer.id, after, size).await;
         let mut withheld = withheld.map_err(status::of)?;
         // One order for both kinds: a page ends at one id, and the next one goes on after it.
         let mut ids: Vec<String> = lost
             .iter()
             .map(|lost| &lost.record)
-            .chain(withheld.iter().map(|w| &w.0))
+            .chain(withheld.iter().map(|undecided| &undecided.record))
             .map(ToString::to_string)
             .collect();
         ids.sort_unstable();
@@ -235,9 +235,9 @@ impl v1::recall_service_server::RecallService for Recalls {
         let next_page_token = ids.pop().filter(|_| ids.len() + 1 >= size).unwrap_or_default();
         if !next_page_token.is_empty() {
             lost.retain(|lost| lost.record.to_string() <= next_page_token);
-            withheld.retain(|(record, _)| record.to_string() <= next_page_token);
+            withheld.retain(|undecided| undecided.record.to_string() <= next_page_token);
         }
-        let records = lost.iter().map(|lost| lost.record).chain(withheld.iter().map(|(record, _)| *record));
+        let records = lost.iter().map(|lost| lost.record).chain(withheld.iter().map(|it| it.record));
         scope.touch_all(records.map(|record| Touched::record(record, None)));
         let records = lost.into_iter().map(convert::lost_record).collect();
         let withheld = withheld.into_iter().map(convert::withheld_share).collect();

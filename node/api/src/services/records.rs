@@ -128,6 +128,7 @@ impl v1::record_service_server::RecordService for Records {
         let id = record_id("id", &request.id, &scope)?;
         let expected: VersionId = parse("etag", &request.etag)?;
         drafts::ensure_may_edit(&self.node, &caller, vec![id]).await?;
+        let last_copies = self.node.records.last_copies(&[id]).await.map_err(status::of)?;
         // Receives the new version, unless this call is a repetition.
         let (made, mut revised) = oneshot::channel();
         let revise = move |node: Arc<Node>, author| async move {
@@ -141,7 +142,10 @@ impl v1::record_service_server::RecordService for Records {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
         scope.touch(Touched::record(id, Some(own.version)));
-        self.stored(&caller.peer.id, own).await.map(Response::new)
+        let mut stored = self.stored(&caller.peer.id, own).await?;
+        let ended = self.node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)?;
+        stored.cautions.extend(convert::cautions(ended));
+        Ok(Response::new(stored))
     }
 
     async fn add_custody_event(
@@ -294,7 +298,8 @@ impl v1::record_service_server::RecordService for Records {
         let (records, parties, until) = sharing(request.into_inner(), &scope)?;
         let found =
             self.node.records.preview_share(&caller.peer.id, records, parties, until).await.map_err(status::of)?;
-        Ok(Response::new(v1::PreviewShareResponse { reached: found.into_iter().map(convert::reached).collect() }))
+        let reached = found.reached.into_iter().map(convert::reached).collect();
+        Ok(Response::new(v1::PreviewShareResponse { reached, cautions: convert::cautions(found.cautions) }))
     }
 
     async fn share_records(&self, request: Request<v1::ShareRecordsRequest>) -> Result<Response<v1::Approval>, Status> {

@@ -33,7 +33,9 @@ impl ApprovalView {
     /// The version of what its reader sees. Released clients refuse further fields in the details.
     pub(super) fn etag(&self, details: &Details) -> String {
         let binds = |it: &&Attention| {
-            it.condition_of().is_some() || matches!(it, Attention::ReplacesTerms { .. } | Attention::Granted { .. })
+            it.condition_of().is_some()
+                || it.is_of_lost_version()
+                || matches!(it, Attention::ReplacesTerms { .. } | Attention::Granted { .. })
         };
         match Vec::from_iter(self.warnings.cautions.iter().filter(binds).map(ToString::to_string)) {
             terms if terms.is_empty() => details.etag(),

@@ -8,6 +8,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 
+use crate::approvals::lost_versions::gives_records;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
@@ -198,7 +199,10 @@ impl Approvals {
         let versions = action.versions();
         for ids in action.records().chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
-                let is_taken_back = !is_refusal(action) && ensure_not_taken_back(&row).is_err();
+                let is_taken_back = match gives_records(action) {
+                    true => self.records.ensure_may_leave(&row).is_err(),
+                    false => !is_refusal(action) && ensure_not_taken_back(&row).is_err(),
+                };
                 let is_changed = match action {
                     Action::Record(RecordAction::Custody { parties, .. }) => {
                         is_taken_back || is_shared_beyond(&row, parties)

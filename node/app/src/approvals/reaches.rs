@@ -10,7 +10,7 @@ use comity_policy::When;
 
 use crate::approvals::Approvals;
 use crate::error::AppError;
-use crate::policies::later::Later;
+use crate::policies::change_cautions::ChangeCautions;
 use crate::policies::releases::{Inactive, Proposed};
 
 /// Which records an action gives to whom.
@@ -62,14 +62,15 @@ impl Approvals {
         self.policies.reached(reader, &giving.parties, &giving.records, giving.proposed, inactive).await
     }
 
-    /// What an action changes only when a rule ends, or when a party is readmitted.
+    /// What an action changes only when a rule ends, or when a party is readmitted. For a policy, also the last
+    /// copies that it ends.
     pub(super) async fn later_changes(&self, reader: &SpiffeId, action: &Action) -> Result<Vec<Attention>, AppError> {
         if let Action::Policy(action) = action {
-            return self.policies.later_changes(reader, action).await;
+            return self.policies.cautions_of_policy(reader, action).await;
         }
         let Some(Giving { mut parties, records, proposed }) = Giving::of(action, None) else { return Ok(Vec::new()) };
         parties.retain(|party| !self.members.exchanges_with(*party));
-        let mut later = Later::default();
+        let mut later = ChangeCautions::default();
         for reached in self.policies.reached(reader, &parties, &records, proposed, Inactive::AsIfActive).await? {
             if reached.sees.is_some() {
                 later.note(When::OnReadmission, reached.party, reached.record, true);

@@ -78,6 +78,7 @@ impl Approvals {
             };
             warnings.cautions.extend(more);
             warnings.markings.extend(markings);
+            warnings.cautions.extend(self.cautions_of_lost_versions(&action).await?);
             warnings.cautions.extend(self.later_changes(person, &action).await?);
             if can_take_back(&action) {
                 warnings.cautions.extend(self.upkeep.caution_if_cut_off());

@@ -12,7 +12,6 @@ use futures::future::try_join_all;
 use crate::ballots::Ballots;
 use crate::ballots::tabling::{proposal_of, tabled_by};
 use crate::error::{AppError, InternalError};
-use crate::records::ensure_not_taken_back;
 
 impl Ballots {
     /// Submits a command, with the two people's signatures if they are required.
@@ -48,7 +47,7 @@ impl Ballots {
         }
         if let CommandAction::Table { proposal, amends, .. } = action {
             let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-            ensure_not_taken_back(&row.ok_or(AppError::NotFound("record"))?)?;
+            self.records.ensure_may_leave(&row.ok_or(AppError::NotFound("record"))?)?;
             if let Some(other) = self.records.ballot_of(*proposal).filter(|other| *other != ballot) {
                 return Err(Refusal::AlreadyTabled(other).into());
             }

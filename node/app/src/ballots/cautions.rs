@@ -129,6 +129,7 @@ impl Ballots {
         let supported = Vec::from_iter(commands.iter().map(|(action, part)| self.supported_by(action).zip(*part)));
         let mut found = self.undone_by(reader, &supported).await?;
         self.add_other_spellings(&supported, &mut found).await?;
+        self.add_lost_versions(commands, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
         if commands.iter().any(|(action, _)| matches!(action, CommandAction::AttachMeasure { .. })) {
             for (approval, item) in self.waiting_measures().await? {
@@ -159,6 +160,32 @@ impl Ballots {
             }
         }
         Ok(found)
+    }
+
+    /// Warns of tabling a proposal whose later version was lost, and of a withdrawal that ends the last copy of one.
+    async fn add_lost_versions(&self, commands: &[WithText<'_>], found: &mut [Vec<Attention>]) -> Result<(), AppError> {
+        let mut tabled = BTreeMap::new();
+        let mut withdrawn = BTreeMap::new();
+        for ((action, _), found) in commands.iter().zip(found) {
+            if let CommandAction::Table { proposal, .. } = action {
+                tabled.insert(*proposal, found);
+            } else if let CommandAction::Withdraw { proposal: Some(proposal), .. } = action {
+                withdrawn.insert(*proposal, found);
+            }
+        }
+        for caution in self.records.lost_versions(&Vec::from_iter(tabled.keys().copied())).await? {
+            if let Attention::LostVersion { record, .. } = caution
+                && let Some(found) = tabled.get_mut(&record)
+            {
+                found.push(caution);
+            }
+        }
+        for caution in self.records.last_copies_ended(&Vec::from_iter(withdrawn.keys().copied()), None).await? {
+            if let Some(found) = caution.last_copy().and_then(|(record, _)| withdrawn.get_mut(&record)) {
+                found.push(caution);
+            }
+        }
+        Ok(())
     }
 
     /// Warns of the attacks that a text may spell in another way than the list, or than another of these texts.

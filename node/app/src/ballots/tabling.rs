@@ -14,7 +14,6 @@ use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
-use crate::records::ensure_not_taken_back;
 use crate::records::notes::Base;
 
 /// In a summary, this comes before the names of other entries and ballots.
@@ -127,18 +126,10 @@ impl Ballots {
 
     /// Checks that a proposal can be tabled now.
     pub(super) fn check_tabling(&self, row: &StoredRecord, amends: Option<EntryId>) -> Result<(), AppError> {
-        ensure_not_taken_back(row)?;
+        self.records.ensure_may_leave(row)?;
         let proposal = proposal_of(row)?;
         if let Some(ballot) = self.records.ballot_of(row.id) {
             return Err(Refusal::AlreadyTabled(ballot).into());
-        }
-        if row.is_in_doubt {
-            let problem = format!(
-                "{} was withdrawn, recalled or corrected after the restored backup was made: check it, and share it \
-                 again or make a new draft",
-                row.id
-            );
-            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
         }
         let part = proposal.public_part();
         part.check_case()?;

@@ -16,9 +16,9 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
+use crate::records::Position;
 use crate::records::related::Related;
 use crate::records::view::RecordView;
-use crate::records::{Position, ensure_not_taken_back};
 
 #[derive(Debug, Clone)]
 pub struct NewDossier {
@@ -221,11 +221,12 @@ impl Dossiers {
 
     /// INVARIANT: a restore brings nothing back into a dossier.
     pub(super) fn ensure_may_be_exhibit(&self, row: &StoredRecord) -> Result<(), AppError> {
-        ensure_not_taken_back(row)?;
-        if !self.store.records().may_be_taken_back(row) {
+        self.records.ensure_may_leave(row)?;
+        // Earlier programs let two people share such a record again.
+        if !self.store.records().was_withdrawn(row.id) {
             return Ok(());
         }
-        let problem = format!("{} was withdrawn, recalled or corrected after the restored backup was made", row.id);
+        let problem = format!("{} was withdrawn or recalled after the restored backup was made", row.id);
         Err(AppError::Precondition { reason: Reason::RecordState, problem })
     }
 }

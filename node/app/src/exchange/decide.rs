@@ -7,7 +7,7 @@ use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
 use comity_core::release::{Action as View, Party};
 use comity_core::{MemberId, RecordId};
-use comity_policy::{Delivery, Level, Situation};
+use comity_policy::{Delivery, Holding, Level, Situation};
 use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
@@ -61,17 +61,25 @@ impl Exchange {
         let mut decided = Vec::with_capacity(rows.len());
         let mut unpaused = BTreeSet::new();
         let mut kept = BTreeMap::new();
+        let mut ends = Vec::new();
         for ((row, situation), decision) in rows.into_iter().zip(situations).zip(decisions) {
             if self.policies.ends_pause(party, &row, &situation) {
                 unpaused.insert(row.record);
             } else if matches!(decision.delivery, Delivery::Keep(_)) {
                 kept.insert(row.record, row.ticket);
+                // A lost version is kept only while the policy allows it, and a rule may end.
+                if let (Holding::Lost(_), Some(until)) = (situation.holds, decision.until) {
+                    ends.push((row.record, until));
+                }
             } else {
                 decided.push((row, decision));
             }
         }
         if !unpaused.is_empty() {
             self.store.outbox().end_withholding(party.member, unpaused).await.map_err(InternalError::Store)?;
+        }
+        if !ends.is_empty() {
+            self.store.outbox().decide_again_at(party.member, ends).await.map_err(InternalError::Store)?;
         }
         if !kept.is_empty() {
             self.store.outbox().dismiss(party.member, kept).await.map_err(InternalError::Store)?;

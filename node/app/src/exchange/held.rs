@@ -31,14 +31,8 @@ pub struct LossNotice {
     pub restored: Option<Timestamp>,
 }
 
-/// What a partner has proved to hold of one record.
-struct ProvenCopy {
-    record: HeldRecord,
-    purpose: Option<String>,
-}
-
 impl Exchange {
-    /// The notice to send to a partner after all pages.
+    /// The notice to send to a partner when no page is due.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -88,7 +82,7 @@ impl Exchange {
             let _guard = state.paging.lock().await;
             let _policy_guard = self.policies.lock_pages(partner).await;
             let decisions = self.decide_held(partner, &records).await?;
-            let records = records.into_values().map(|copy| copy.record).collect();
+            let records = records.into_values().collect();
             let noted = self.store.outbox().note_held(partner, records, decisions, comity_system::now());
             noted.await.map_err(InternalError::Store)?;
         }
@@ -100,11 +94,12 @@ impl Exchange {
         Ok(())
     }
 
-    /// Decides on the copies that a partner holds, so that those that are up to date leave the queue.
+    /// Decides on the copies that a partner holds, so that those that are up to date leave the queue. The store
+    /// queues those of lost versions, whatever is decided here.
     async fn decide_held(
         &self,
         partner: MemberId,
-        held: &BTreeMap<RecordId, ProvenCopy>,
+        held: &BTreeMap<RecordId, HeldRecord>,
     ) -> Result<HeldDecisions, AppError> {
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
         let records: Vec<RecordId> = held.keys().copied().collect();
@@ -116,7 +111,7 @@ impl Exchange {
         let decided = self.decide_all(&party, &candidates, &situations, Reading::NEW_ITEMS).await?;
         let mut decisions = HeldDecisions::default();
         for ((candidate, situation), decision) in candidates.iter().zip(situations).zip(decided) {
-            let Some(ProvenCopy { record: held, .. }) = held.get(&candidate.record) else { continue };
+            let Some(held) = held.get(&candidate.record) else { continue };
             let ends_pause = self.policies.ends_pause(&party, candidate, &situation);
             if ends_pause {
                 decisions.no_longer_withheld.insert(candidate.record);
@@ -125,13 +120,7 @@ impl Exchange {
                 Delivery::Send { .. } => candidate.version == held.version && decision.access() == Some(held.access),
                 // The report alone takes no paused copy away. It stays listed until a person decides.
                 Delivery::Keep(NoAccess::Withheld) | Delivery::Nothing(NoAccess::Withheld) => true,
-                // The share ended after the backup, or a newer version was shared. In that case the partner may have
-                // the only copy of it.
-                Delivery::Keep(_) | Delivery::Nothing(_) => {
-                    situation.pauses.by_restore
-                        && candidate.share.is_none()
-                        && !self.store.records().was_taken_back(held.record, held.version)
-                }
+                Delivery::Keep(_) | Delivery::Nothing(_) => false,
             };
             if is_settled {
                 decisions.settled.insert(candidate.record);
@@ -143,7 +132,7 @@ impl Exchange {
     /// The reported copies that have a valid proof.
     ///
     /// INVARIANT: a partner's report has an effect only for items that this member's node released to that partner.
-    fn proven(&self, partner: MemberId, held: &[ProvenItem], keys: &[VerifyingKey]) -> BTreeMap<RecordId, ProvenCopy> {
+    fn proven(&self, partner: MemberId, held: &[ProvenItem], keys: &[VerifyingKey]) -> BTreeMap<RecordId, HeldRecord> {
         let expected = (self.members.genesis.federation(), self.members.member(), partner);
         let mut records = BTreeMap::new();
         // Items of one page are adjacent, so each page is verified once.
@@ -155,7 +144,7 @@ impl Exchange {
             match read {
                 Ok((read, statement)) => {
                     if (statement.federation, statement.from, statement.to) == expected {
-                        records.extend(held_copy(&read).map(|copy| (read.record, copy)));
+                        records.extend(held_copy(&read, statement.released_at).map(|copy| (read.record, copy)));
                     } else {
                         tracing::warn!(%partner, "skipped a reported copy that was released to another party");
                     }
@@ -170,23 +159,23 @@ impl Exchange {
     }
 }
 
-fn holding(candidate: &Candidate, copy: &ProvenCopy) -> Holding {
+fn holding(candidate: &Candidate, copy: &HeldRecord) -> Holding {
     Holding::Copy(HeldCopy {
-        view: copy.record.access.level,
-        is_present_version: candidate.version == copy.record.version,
+        view: copy.access.level,
+        is_present_version: candidate.version == copy.version,
         has_terms_of_share: candidate.share.as_ref().is_some_and(|share| keeps_terms(share, copy)),
         is_refused: false,
     })
 }
 
 /// Whether a share ends no later than a copy, and has its purpose.
-fn keeps_terms(share: &StoredShare, copy: &ProvenCopy) -> bool {
-    let is_as_short = copy.record.access.until.is_none_or(|held| share.until.is_some_and(|until| until <= held));
+fn keeps_terms(share: &StoredShare, copy: &HeldRecord) -> bool {
+    let is_as_short = copy.access.until.is_none_or(|held| share.until.is_some_and(|until| until <= held));
     is_as_short && share.onward.as_ref().map(|onward| &onward.purpose) == copy.purpose.as_ref()
 }
 
 /// The version and access that an item gave to a party; `None` for a retraction.
-fn held_copy(item: &PageItem) -> Option<ProvenCopy> {
+fn held_copy(item: &PageItem, released_at: Timestamp) -> Option<HeldRecord> {
     let Change::Upsert(documents) = &item.change else { return None };
     let (mut discover, mut links, mut level): (Option<DiscoverView>, _, _) = (None, Vec::new(), View::Discover);
     for document in documents {
@@ -201,6 +190,6 @@ fn held_copy(item: &PageItem) -> Option<ProvenCopy> {
     let DiscoverView { version, terms, .. } = discover?;
     let until = terms.as_ref().and_then(|terms| terms.until);
     let access = PartyAccess { level, shown: shown(terms.as_ref(), &links), until };
-    let record = HeldRecord { record: item.record, number: item.number, version, access };
-    Some(ProvenCopy { record, purpose: terms.and_then(|terms| terms.purpose) })
+    let purpose = terms.and_then(|terms| terms.purpose);
+    Some(HeldRecord { record: item.record, number: item.number, version, access, purpose, released_at })
 }

@@ -44,11 +44,13 @@ pub struct Page {
 }
 
 /// What there is to send to a partner.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct NextPage {
     pub page: Option<Page>,
     /// The node does not follow the roster, so more may be due once it does.
     pub is_holding_back: bool,
+    /// The partner must first report what it has from a lost store, so more may be due once it has.
+    pub awaits_report: bool,
 }
 
 /// Which rows of the queue get their turn.
@@ -58,6 +60,9 @@ enum Turn {
     /// Those that the partner once got and may not have any more. It got them under no newer roster than this node's,
     /// so the reason is not one that a missed entry would undo.
     Retractions,
+    /// Those of withdrawn and recalled records. Any other item could replace or retract a version that this store has
+    /// lost, and of which the partner has not yet told it.
+    Withdrawals,
 }
 
 impl Page {
@@ -105,7 +110,13 @@ impl Exchange {
         let is_holding_back = !self.consensus.settled_roster_standing().await.allows_releases();
         let steady = self.policies.lock_pages(partner).await;
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
-        let turn = if is_holding_back { Turn::Retractions } else { Turn::All };
+        let resume_point = self.store.outbox().resume_point(partner).await.map_err(InternalError::Store)?;
+        let awaits_report = party.status == PartyStatus::Active && resume_point.is_some_and(|it| it.awaits_report());
+        let turn = match (awaits_report, is_holding_back) {
+            (true, _) => Turn::Withdrawals,
+            (false, true) => Turn::Retractions,
+            (false, false) => Turn::All,
+        };
         let released = match party.status {
             PartyStatus::Active => self.release_after(&party, sent, &state, &mut paging, turn).await?,
             PartyStatus::Suspended | PartyStatus::Expelled => self.retractions_after(&party, sent, paging.fits).await?,
@@ -124,7 +135,7 @@ impl Exchange {
         if !full {
             self.ticks.wait(began).await;
         }
-        Ok(NextPage { page, is_holding_back })
+        Ok(NextPage { page, is_holding_back, awaits_report })
     }
 
     /// The items after number `sent`: those that have a number already, or else new ones from the queue.
@@ -138,7 +149,7 @@ impl Exchange {
     ) -> Result<Vec<Released>, AppError> {
         if sent < self.store.outbox().last_number(party.member).await.map_err(InternalError::Store)? {
             // Numbers have no gaps, so a withdrawal waits behind those that are held back.
-            if turn == Turn::Retractions {
+            if turn != Turn::All {
                 return Ok(Vec::new());
             }
             let released = self.release_again(party, sent, paging.fits).await?;
@@ -151,7 +162,7 @@ impl Exchange {
         if released.first().is_some_and(|first| first.row.number != sent + 1) {
             return match turn {
                 Turn::All => self.release_again(party, sent, paging.fits).await,
-                Turn::Retractions => Ok(Vec::new()),
+                Turn::Retractions | Turn::Withdrawals => Ok(Vec::new()),
             };
         }
         Ok(released)
@@ -200,7 +211,8 @@ impl Exchange {
         rows: Vec<Candidate>,
         turn: Turn,
     ) -> Result<Vec<(Candidate, Decision)>, AppError> {
-        let rows = state.refusals.without(rows);
+        let mut rows = state.refusals.without(rows);
+        rows.retain(|row| turn != Turn::Withdrawals || row.taken_back);
         if rows.is_empty() {
             return Ok(Vec::new());
         }
@@ -209,7 +221,7 @@ impl Exchange {
         let refused: Vec<RecordId> = refused.map(|(row, _)| row.record).collect();
         let once_sent =
             self.store.outbox().ever_released(party.member, &refused).await.map_err(InternalError::Store)?;
-        if turn == Turn::Retractions {
+        if turn != Turn::All {
             return Ok(decided.into_iter().filter(|(row, _)| once_sent.contains(&row.record)).collect());
         }
         let (visible, hidden): (Vec<_>, Vec<_>) = decided

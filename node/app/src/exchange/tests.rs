@@ -139,7 +139,7 @@ async fn what_a_partner_cannot_read_gets_no_number_until_its_upgrade() {
     let (node, de) = (TestNode::new().await, member("DE"));
     allow(&node, "DE", &["discover"]).await;
     let (newer, readable) = (shared_refusal(&node).await, shared(&node).await);
-    let preview = node.records.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap();
+    let preview = node.records.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap().reached;
     let (needed, supported) = (DocumentVersion::SECOND, DocumentVersion::FIRST);
     assert_eq!(preview, [Reached::new(de, newer, None, &[Obstacle::DocumentVersion { party: de, needed, supported }])]);
     assert_eq!(first_page(&node, "DE").await, [(1, readable, vec![ViewName::Discover])]);
@@ -163,7 +163,7 @@ async fn a_policy_for_opinions_decides_a_refusal_to_delist() {
         let text =
             format!(r#"permit(principal, action, resource) when {{ resource.kind {operator_in_cedar} "opinion" }};"#);
         node.approve(node.policies.ask_policy(&policy_officer(), de, text, None).await.unwrap()).await;
-        let preview = node.records.preview_share(&operator(), vec![(id, None)], vec![de], None).await.unwrap();
+        let preview = node.records.preview_share(&operator(), vec![(id, None)], vec![de], None).await.unwrap().reached;
         assert_eq!(preview[0].sees.is_some(), is_allowed);
     }
 }

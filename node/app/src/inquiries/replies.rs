@@ -16,8 +16,8 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
 use crate::policies::releases::{Inactive, Proposed};
+use crate::records::changed;
 use crate::records::sharing::ensure_use_allowed;
-use crate::records::{changed, ensure_not_taken_back};
 
 const RECORDS_MAX: usize = 500;
 
@@ -96,7 +96,7 @@ impl Inquiries {
         let asker = planned.reply.about.originator();
         for shared in planned.all_records() {
             let row = self.records.current(author, shared.record, Some(shared.version)).await?;
-            ensure_not_taken_back(&row)?;
+            self.records.ensure_may_leave(&row)?;
             if !planned.shared_before.contains(shared) {
                 ensure_no_terms(&row, asker)?;
             } else if !self.records.own(author, row).await?.is_seen_by(asker) {

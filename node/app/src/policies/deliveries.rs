@@ -3,11 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::document::DocumentVersion;
 use comity_core::release::{Party, RecordHeader};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
-    Comparison, Delivery, Explanation, Level, Permission, Policies as PolicySet, Situation, Step, compare, deliver,
-    ends_pause_of_restore,
+    Comparison, Delivery, Explanation, Holding, Level, Permission, Policies as PolicySet, Situation, Step, compare,
+    deliver, ends_pause_of_restore,
 };
 use comity_store::outbox::Candidate;
 
@@ -72,8 +73,12 @@ impl Policies {
         situation: &Situation,
         at: Timestamp,
     ) -> (Permission, Level) {
-        let header = self.candidate_header(candidate);
-        policies.permission(self.members.member(), party, &header, situation.terms().as_ref(), at)
+        let mut header = self.candidate_header(candidate);
+        // A party keeps a lost version even if its node could not read the present one.
+        if matches!(situation.holds, Holding::Lost(_)) {
+            header.document_version = DocumentVersion::FIRST;
+        }
+        policies.permission(self.members.member(), party, &header, situation.terms_to_permit().as_ref(), at)
     }
 
     /// How each hard rule and each rule of the policy in force applies. It knows of no pause.

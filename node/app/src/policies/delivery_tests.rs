@@ -97,7 +97,7 @@ async fn a_suspended_party_loses_what_it_holds_only_on_its_readmission() {
     let narrower = policy("DE", &["discover"]);
     let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &narrower).await.unwrap().unwrap();
     assert_eq!(simulation.lost, 0);
-    assert_eq!(simulation.later.into_cautions(), [later(None, 0, 1)]);
+    assert_eq!(simulation.cautions.into_cautions(), [later(None, 0, 1)]);
     let view = node.approvals.ask(ask_policy(&node, "DE", &["discover"]).await).await.unwrap();
     assert_eq!(view.warnings.cautions, [later(None, 0, 1)]);
 }

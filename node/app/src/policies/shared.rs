@@ -67,7 +67,7 @@ impl Policies {
     ) -> Result<(Vec<PolicyPreview>, Vec<Attention>), AppError> {
         let shared = self.shared_policy(self.expand(named).await?, text).await?;
         let (previews, _) = self.preview_of(officer, &shared).await?;
-        Ok((previews, self.later_changes(officer, &PolicyAction::Policies(shared)).await?))
+        Ok((previews, self.cautions_of_policy(officer, &PolicyAction::Policies(shared)).await?))
     }
 
     /// Compares the text with each partner's policy in force.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::release::{Party, PartyStatus};
 use comity_core::{MemberId, RecordId};
-use comity_policy::{HeldCopy, Holding, Pauses, ShareState, Situation};
+use comity_policy::{HeldCopy, Holding, LostCopy, Pauses, ShareState, Situation};
 use comity_store::outbox::{Candidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
@@ -16,7 +16,7 @@ use crate::restored;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reading {
     ForPeople,
-    /// For the sender of pages. What an active party holds is read only where a pause makes that matter.
+    /// For the sender of pages. What an active party holds is read only where a pause or a lost version makes that matter.
     ForPage {
         /// The party asks again for the items after this number, so it does not hold those.
         asked_after: Option<u64>,
@@ -51,7 +51,8 @@ impl Policies {
         if !is_active {
             taken_back = outbox.taken_back_among(party.member, &all).await.map_err(InternalError::Store)?;
         }
-        let wanted = if is_active && reading != Reading::ForPeople { &annulled | &restored } else { all };
+        let mut wanted = if is_active && reading != Reading::ForPeople { &annulled | &restored } else { all };
+        wanted.extend(candidates.iter().filter(|it| it.reported.is_some()).map(|it| it.record));
         let mut last_items = outbox.last_items(party.member, &wanted).await.map_err(InternalError::Store)?;
         if let Reading::ForPage { asked_after: Some(number) } = reading {
             last_items.retain(|_, item| item.number <= number);
@@ -73,7 +74,11 @@ impl Policies {
                 None => ShareState::NotShared,
             };
             let may_have_newer_terms = pauses.by_restore && has_lost_pages;
-            let holds = holding(candidate, last_items.get(record), pauses.by_annulment, may_have_newer_terms);
+            let last_item = last_items.get(record);
+            let holds = match self.lost_copy(candidate, last_item) {
+                Some(copy) => Holding::Lost(copy),
+                None => holding(candidate, last_item, pauses.by_annulment, may_have_newer_terms),
+            };
             Situation { is_withdrawn: candidate.taken_back, share, pauses, status: party.status, holds }
         });
         Ok(situations.collect())
@@ -88,6 +93,14 @@ impl Policies {
         let candidates = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
         let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
         Ok(candidates.into_iter().zip(situations).collect())
+    }
+
+    /// The lost version that the party has reported, unless a later item has replaced or retracted it.
+    fn lost_copy(&self, candidate: &Candidate, last_item: Option<&LastItem>) -> Option<LostCopy> {
+        let reported = candidate.reported?;
+        let item = last_item.filter(|item| item.version == reported.version)?;
+        let is_taken_back = self.store.records().was_taken_back(candidate.record, reported.version);
+        Some(LostCopy { view: item.level, terms: reported.terms, is_taken_back })
     }
 
     /// Those of the records whose shares a restore has paused.

@@ -9,15 +9,15 @@ use comity_core::reached::Reached;
 use comity_core::release::{Action as View, Party, PartyStatus};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
-    Cap, CaseOutcome, Cases, Change, InvalidPolicy, PartnerPolicy, Policies as PolicySet, Situation, When,
+    Cap, CaseOutcome, Cases, Change, Comparison, InvalidPolicy, PartnerPolicy, Policies as PolicySet, Situation, When,
 };
 use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
+use crate::policies::change_cautions::ChangeCautions;
 use crate::policies::deliveries::times_of_change;
-use crate::policies::later::Later;
 
 /// How many records are decided in one step.
 const STEP_RECORDS: usize = 1_000;
@@ -37,8 +37,7 @@ pub struct Simulation {
     pub changes: Vec<Simulated>,
     /// How many further changes there are.
     pub unnamed: u64,
-    /// What does not change at once.
-    pub later: Later,
+    pub cautions: ChangeCautions,
 }
 
 /// A record whose decision would change.
@@ -135,23 +134,24 @@ impl Policies {
         Ok((reached.collect(), simulation.unnamed))
     }
 
-    /// What a new policy changes only when a rule ends, or when its party is readmitted.
-    pub(crate) async fn later_changes(
+    /// What a new policy changes only when a rule ends or its party is readmitted, and the last copies that it ends.
+    pub(crate) async fn cautions_of_policy(
         &self,
         reader: &SpiffeId,
         action: &PolicyAction,
     ) -> Result<Vec<Attention>, AppError> {
-        let mut later = Later::default();
+        let mut cautions = ChangeCautions::default();
         for (party, new) in self.new_policies(action) {
             let has_ends = times_of_change(&party, &[&self.in_force.load(), &new]).len() > 1;
+            let has_lost_version = self.store.outbox().has_reported_lost_version(party.member).await;
             let text = new.get(party.member).map(PartnerPolicy::text).unwrap_or_default();
-            if (has_ends || party.status != PartyStatus::Active)
+            if (has_ends || party.status != PartyStatus::Active || has_lost_version.map_err(InternalError::Store)?)
                 && let Ok(simulation) = self.simulate_policy(reader, party.member, text).await?
             {
-                later.add(simulation.later);
+                cautions.add(simulation.cautions);
             }
         }
-        Ok(later.into_cautions())
+        Ok(cautions.into_cautions())
     }
 
     /// Those of these records of which a party would at some time see more under a new policy, whoever may know of
@@ -197,9 +197,12 @@ impl Policies {
         situation: &Situation,
         simulation: &mut Simulation,
     ) {
-        let mut changes = self.comparison(new, party, candidate, situation).changes;
+        let Comparison { mut changes, ends_last_copy, .. } = self.comparison(new, party, candidate, situation);
+        if ends_last_copy {
+            simulation.cautions.note_last_copy(party.member, candidate.record);
+        }
         for change in &changes {
-            simulation.later.note(change.when, party.member, candidate.record, change.is_gain());
+            simulation.cautions.note(change.when, party.member, candidate.record, change.is_gain());
         }
         // Released clients say of every loss that it comes with the approval.
         changes.retain(|change| change.is_gain() || change.when != When::OnReadmission);

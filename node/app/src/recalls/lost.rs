@@ -1,9 +1,12 @@
 //! Records that this node's store has lost and partners hold: seeing which they are, and recalling them, one by one or all at once.
 
+use std::collections::BTreeMap;
+
 use comity_core::action::RecallAction;
 use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_core::document::{Document, Recall};
+use comity_core::holder::AfterRestore;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, sha256};
@@ -15,11 +18,21 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::recalls::Recalls;
+use crate::records::ensure_not_taken_back;
 
 /// The most lost records that one approval recalls.
 const RECALL_MAX: usize = 10_000;
-/// How many are recalled in one transaction.
+/// How many are read at once, or recalled in one transaction.
 const STEP: usize = 200;
+
+/// A record that this node's store has, and on which a restore has left a decision.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UndecidedRecord {
+    /// Its id.
+    pub record: RecordId,
+    /// Each with its parties.
+    pub situations: BTreeMap<AfterRestore, Vec<MemberId>>,
+}
 
 impl Recalls {
     /// Lost records, by the order of their ids, continuing after `after`.
@@ -39,31 +52,68 @@ impl Recalls {
         Ok(self.store.lost_records().list(after, limit).await.map_err(InternalError::Store)?)
     }
 
-    /// The shares that are withheld after a restore because they may have been withdrawn, ordered by record id, after
-    /// `after`. Only for people who are cleared for them.
+    /// The records on which a restore has left a decision, ordered by id, after `after`. Only for people who are cleared
+    /// for them.
     ///
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn withheld_shares(
+    pub async fn undecided_records(
         &self,
         person: &SpiffeId,
         mut after: Option<RecordId>,
         limit: usize,
-    ) -> Result<Vec<(RecordId, Vec<MemberId>)>, AppError> {
-        let mut shares = Vec::new();
+    ) -> Result<Vec<UndecidedRecord>, AppError> {
+        let mut undecided = Vec::new();
         // Hidden records do not count towards `limit`.
-        while shares.len() < limit {
+        while undecided.len() < limit {
             let found = self.store.outbox().withheld(after, limit).await.map_err(InternalError::Store)?;
             let Some((last, _)) = found.last() else { break };
             after = Some(*last);
-            for (record, parties) in found {
-                if shares.len() < limit && self.records.may_know(person, record).await? {
-                    shares.push((record, parties));
+            for record in self.with_situations(found).await? {
+                if undecided.len() < limit && self.records.may_know(person, record.record).await? {
+                    undecided.push(record);
                 }
             }
         }
-        Ok(shares)
+        Ok(undecided)
+    }
+
+    /// Leaves out the records of which nothing is open any more.
+    async fn with_situations(&self, found: Vec<(RecordId, Vec<MemberId>)>) -> Result<Vec<UndecidedRecord>, AppError> {
+        let pairs = found.iter().flat_map(|(record, parties)| parties.iter().map(|party| (*record, *party)));
+        let of_parties = self.policies.after_restore(pairs.collect()).await?;
+        let ids: Vec<RecordId> = found.iter().map(|(record, _)| *record).collect();
+        let of_records = self.out_of_date(&ids).await?;
+        let mut undecided = Vec::new();
+        for (record, parties) in found {
+            let of_record = of_records.get(&record).copied();
+            let mut situations: BTreeMap<_, Vec<MemberId>> = of_record.into_iter().map(|it| (it, Vec::new())).collect();
+            for party in parties {
+                if let Some(situation) = of_parties.get(&(record, party)).copied().or(of_record) {
+                    situations.entry(situation).or_default().push(party);
+                }
+            }
+            if !situations.is_empty() {
+                undecided.push(UndecidedRecord { record, situations });
+            }
+        }
+        Ok(undecided)
+    }
+
+    /// Those of the records that go nowhere because of what happened to them after the backup.
+    async fn out_of_date(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, AfterRestore>, AppError> {
+        let records = self.store.records();
+        let mut found = BTreeMap::new();
+        for step in ids.chunks(STEP) {
+            for row in records.with_lost_versions(step).await.map_err(InternalError::Store)? {
+                if ensure_not_taken_back(&row).is_ok() && records.expect_up_to_date(&row).is_err() {
+                    let is_withdrawn = records.was_withdrawn(row.id);
+                    found.insert(row.id, if is_withdrawn { AfterRestore::Withdrawn } else { AfterRestore::Replaced });
+                }
+            }
+        }
+        Ok(found)
     }
 
     /// Asks that a lost record be recalled from everybody who holds it. Without `record`, all that are known to be

@@ -27,7 +27,7 @@ use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
 pub(crate) const COPY: bool = true;
-const RETRACTION: bool = false;
+pub(crate) const RETRACTION: bool = false;
 
 /// A node whose policies give DE and CA the texts. The person `low` is cleared for RESTRICTED alone.
 pub(crate) async fn node() -> TestNode {
@@ -62,7 +62,7 @@ pub(crate) async fn shared(node: &TestNode, tier: &str) -> RecordId {
 pub(crate) struct Partner<'a> {
     node: &'a TestNode,
     code: &'static str,
-    acknowledged: u64,
+    pub(crate) acknowledged: u64,
 }
 
 impl<'a> Partner<'a> {
@@ -104,7 +104,7 @@ pub(crate) async fn decide_on_germany(node: &TestNode, verb: &str) {
     adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
 }
 
-async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<Asked, AppError> {
+pub(crate) async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<Asked, AppError> {
     node.recalls.ask_take_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect())).await
 }
 
@@ -350,7 +350,14 @@ async fn taking_all_back_names_the_lost_records_that_stay() {
     let party = member("DE");
     let access = PartyAccess { level: View::Read, shown: None, until: None };
     let version = comity_core::VersionId::new([9; 16]);
-    let lost = HeldRecord { record: proposal_id(member("FR"), 9), number: 1, version, access };
+    let lost = HeldRecord {
+        record: proposal_id(member("FR"), 9),
+        number: 1,
+        version,
+        access,
+        purpose: None,
+        released_at: comity_system::now(),
+    };
     node.store.outbox().note_held(party, vec![lost], HeldDecisions::default(), comity_system::now()).await.unwrap();
     let ask = async || node.recalls.ask_take_back(&operator(), party, Chosen::All).await;
     assert!(ask().await.is_err_and(|refusal| refusal.to_string().contains("has lost")));

@@ -13,8 +13,8 @@ use crate::records::shown::ShownRecord;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Records {
-    /// The cautions from comparing an own record with the list. A partner's record has none, nor has a node without
-    /// the list.
+    /// The cautions from comparing an own record with the list, and those of its lost versions. A partner's record
+    /// has none.
     ///
     /// # Errors
     /// A store cannot be read.
@@ -23,6 +23,9 @@ impl Records {
         let Some(document) = record.own_document() else { return Ok(Vec::new()) };
         let mut found = self.unknown_entries(document);
         found.extend(self.cautions_of_text(record.id, document).await?);
+        found.extend(self.lost_versions(&[record.id]).await?);
+        let last_copies = self.policies.last_copies(&[record.id]).await?.into_iter();
+        found.extend(last_copies.map(|(record, party)| Attention::LastCopy { record, party, is_ended: false }));
         if let Document::Proposal(proposal) = document
             && !proposal.incidents.is_empty()
             && self.agreed_list.ensure_holds_list().is_ok()

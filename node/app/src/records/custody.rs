@@ -1,5 +1,7 @@
 //! Handovers of the material of an evidence reference. Unlike other changes, they keep the reference's shares.
 
+use std::collections::BTreeSet;
+
 use comity_core::action::RecordAction;
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::{CustodyEvent, Document};
@@ -32,11 +34,12 @@ impl Records {
         let event: CustodyEvent = canonical::from_slice(event)
             .map_err(|error| Violations::one("event", FieldProblem::invalid(error.to_string())))?;
         let document = with_event(&row, &event)?;
+        self.ensure_may_leave(&row)?;
         let (version, salts) = (fresh::version()?, [fresh::salt()?, fresh::salt()?]);
         let parties = holders(&row);
         if parties.is_empty() {
             let revision = Revision { version, document, author: author.clone(), at: comity_system::now(), salts };
-            self.store.records().revise(id, row.version, revision).await?;
+            self.store.records().revise_for(id, row.version, revision, BTreeSet::new()).await?;
             return Ok(None);
         }
         self.policies.ensure_change_arrives(id, &parties).await?;

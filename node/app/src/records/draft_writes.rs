@@ -122,7 +122,13 @@ impl Records {
             let amended = bases.iter().map(|(id, base)| (*id, Amends { entry: base.entry.clone() })).collect();
             self.add_notes(author, amended).await?;
             self.add_notes(author, bases).await?;
-            self.store.records().save_all(new, revised).await?;
+            let versions = self.store.records().save_all(new, revised).await?;
+            // An unchanged draft keeps its version.
+            for result in &mut results {
+                if let DraftWritten::Stored { id, version } = result {
+                    *version = versions.get(id).copied().unwrap_or(*version);
+                }
+            }
         }
         Ok((results, is_stored))
     }
@@ -209,6 +215,7 @@ impl Records {
         }
         let whole = comity_core::canonical::to_vec(&proposal);
         let document = self.check_document(author, RecordKind::Proposal, &whole).await?;
+        let document = self.stored_if_unchanged(&before.document, document).await;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
         Ok(Checked::Revised(Box::new((id, expected, Revision { version, document, author, at, salts }))))
     }

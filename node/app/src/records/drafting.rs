@@ -68,7 +68,7 @@ impl Records {
         Ok(visible.any(|row| !row.shares.is_empty() || row.state == RecordState::Tabled))
     }
 
-    /// Replaces the document of an own record.
+    /// Replaces the document of an own record. The same document changes nothing, unless a later version was lost.
     ///
     /// # Errors
     /// There is none, it has changed meanwhile, it is withdrawn or recalled, or its ballot is open or adopted it.
@@ -88,10 +88,9 @@ impl Records {
         let mut document = self.read_document(author, before.document.kind(), document).await?;
         self.keep_hidden_links(author, &before.document, &mut document).await?;
         self.note_dropped_links(author, &before, &document).await?;
-        self.note_last_terms(author, &before).await?;
         let revision = Revision {
             version: fresh::version()?,
-            document,
+            document: self.stored_if_unchanged(&before.document, document).await,
             author: author.clone(),
             at: comity_system::now(),
             salts: [fresh::salt()?, fresh::salt()?],

@@ -1,5 +1,7 @@
 //! Gives a draft's links the numbers of their entries, so that no name stays in the proof if that entry is annulled.
 
+use std::collections::BTreeSet;
+
 use comity_core::SpiffeId;
 use comity_core::document::Document;
 use comity_store::records::{NewRecord, Revision, StoredRecord};
@@ -20,6 +22,22 @@ impl Records {
         Ok(true)
     }
 
+    /// The stored document in place of a new one that differs only by the numbers that its links got since, or by the
+    /// order of its links, which hiding some changes. So the store sees that nothing has changed.
+    pub(super) async fn stored_if_unchanged(&self, stored: &Document, new: Document) -> Document {
+        let mut same = stored.clone();
+        // The numbers may make the stored document too large, and then it is not the new one.
+        if self.number_links(&mut same).await.is_err() {
+            return new;
+        }
+        if let (Document::Evidence(same), Document::Evidence(new)) = (&mut same, &new)
+            && BTreeSet::from_iter(&same.links) == BTreeSet::from_iter(&new.links)
+        {
+            same.links.clone_from(&new.links);
+        }
+        if same == new { stored.clone() } else { new }
+    }
+
     /// Stores a new version of a proposal if the end of a link has been listed since it was saved.
     ///
     /// Partners keep a shared one: nobody has written anything, and a number of the list takes the place of a name.
@@ -32,7 +50,6 @@ impl Records {
         if !self.number_links(&mut document).await? {
             return Ok(row);
         }
-        self.note_last_terms(author, &row).await?;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
         let (revision, records) = (Revision { version, document, author, at, salts }, self.store.records());
         Ok(match self.unsuccessful_ballot(&row) {

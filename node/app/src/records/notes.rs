@@ -176,7 +176,7 @@ fn read<T: Note>(note: &Judgement) -> Result<T, AppError> {
 }
 
 /// Whether a marking has no higher tier than another, and no caveat or compartment that the other lacks.
-fn is_within(marking: &Marking, other: &Marking) -> bool {
+pub(super) fn is_within(marking: &Marking, other: &Marking) -> bool {
     marking.tier <= other.tier
         && marking.caveats.is_subset(&other.caveats)
         && marking.compartments.is_subset(&other.compartments)

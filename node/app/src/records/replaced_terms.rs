@@ -1,62 +1,26 @@
 //! A party has a record on one set of terms, so a new grant or share replaces the earlier ones.
 
-use std::collections::BTreeMap;
-
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
-use comity_core::document::{IntendedUse, Purpose};
-use comity_core::{Marking, MemberId, SpiffeId, Timestamp, VersionId};
-use comity_store::records::{StoredRecord, StoredShare};
-use serde::{Deserialize, Serialize};
+use comity_core::document::Purpose;
+use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
+use comity_store::records::{EndedTerms, StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
-use crate::records::notes::Note;
+use crate::records::notes::is_within;
 use crate::records::shared_by::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
 
-/// INVARIANT: it lacks the text of the purpose, which must go when its grant is erased.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Terms {
-    /// The one that was shared. The terms keep its marking.
-    version: VersionId,
-    intended_use: Option<IntendedUse>,
-    until: Option<Timestamp>,
-}
-
-/// The terms of each party's latest share, if it had any. Its key is the id of the record.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct LastTerms(BTreeMap<MemberId, Terms>);
-
-impl Note for LastTerms {
-    const KIND: &'static str = "last_terms";
-}
-
-impl LastTerms {
-    fn with_shares_of(mut self, row: &StoredRecord) -> Self {
-        for (party, share) in &row.shares {
-            if *share == StoredShare::PLAIN {
-                self.0.remove(party);
-                continue;
-            }
-            let intended_use = purpose_of(share).intended_use;
-            self.0.insert(*party, Terms { version: row.version, intended_use, until: share.until });
-        }
-        self
-    }
+/// The terms on which a party has a record, or had it until an edit.
+struct Replaced {
+    caution: Attention,
+    /// That of the earlier version, if its share has ended.
+    marking: Option<Marking>,
+    /// Whether that is higher than the marking of the present version.
+    is_higher: bool,
 }
 
 impl Records {
-    /// An edit ends all shares, so this comes before it is stored.
-    pub(super) async fn note_last_terms(&self, author: &SpiffeId, row: &StoredRecord) -> Result<(), AppError> {
-        let noted = self.note::<LastTerms>(row.id).await?.unwrap_or_default();
-        let terms = noted.clone().with_shares_of(row);
-        if terms == noted {
-            return Ok(());
-        }
-        self.add_notes(author, vec![(row.id, terms)]).await
-    }
-
     /// The terms that an action replaces: those in force, and those that an edit has ended, with the markings of the
     /// latter.
     pub(crate) async fn replaced_terms(
@@ -65,42 +29,56 @@ impl Records {
         action: &RecordAction,
     ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
         let (records, parties) = shared_by(action);
+        let found = self.terms_of(reader, &records, &parties).await?;
+        let markings = found.iter().filter_map(|it| it.marking.clone()).collect();
+        Ok((found.into_iter().map(|it| it.caution).collect(), markings))
+    }
+
+    /// The same for a preview, which has only the markings of the present versions.
+    pub(super) async fn replaced_terms_in_preview(
+        &self,
+        reader: &SpiffeId,
+        records: &[RecordId],
+        parties: &[MemberId],
+    ) -> Result<Vec<Attention>, AppError> {
+        let found = self.terms_of(reader, records, parties).await?;
+        Ok(found.into_iter().filter(|it| !it.is_higher).map(|it| it.caution).collect())
+    }
+
+    async fn terms_of(
+        &self,
+        reader: &SpiffeId,
+        records: &[RecordId],
+        parties: &[MemberId],
+    ) -> Result<Vec<Replaced>, AppError> {
         let now = comity_system::now();
         let counts =
             |party, until: Option<Timestamp>| parties.contains(&party) && until.is_none_or(|until| until > now);
-        let mut replaced = Vec::new();
-        let mut markings = Vec::new();
+        let mut found = Vec::new();
         for step in records.chunks(ROWS_PER_PAGE) {
-            let keys = Vec::from_iter(step.iter().map(ToString::to_string));
-            let mut noted = self.note_of_each::<LastTerms>(&keys).await?;
+            let mut ended = self.store.records().ended_terms(step).await.map_err(InternalError::Store)?;
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
-                let mut add = |party, Purpose { intended_use, text }, until| {
-                    replaced.push(Attention::ReplacesTerms {
-                        record: row.id,
-                        party,
-                        purpose: text,
-                        intended_use,
-                        until,
-                    });
-                };
                 for (&party, share) in &row.shares {
                     if counts(party, share.until) && *share != StoredShare::PLAIN {
-                        add(party, purpose_of(share), share.until);
+                        let caution = caution(row.id, party, purpose_of(share), share.until);
+                        found.push(Replaced { caution, marking: None, is_higher: false });
                     }
                 }
-                let LastTerms(ended) = noted.remove(&row.id.to_string()).unwrap_or_default();
-                for (party, Terms { version, intended_use, until }) in ended {
+                for (party, EndedTerms { version, intended_use, until }) in ended.remove(&row.id).unwrap_or_default() {
+                    // A share that the party's lost version has paused does not say on what terms it has that.
+                    let is_superseded = row.shares.contains_key(&party) && !has_lost_version(&row, party);
                     if counts(party, until)
-                        && !row.shares.contains_key(&party)
+                        && !is_superseded
                         && let Some(marking) = self.marking_if_cleared(reader, &row, version).await?
                     {
-                        add(party, Purpose { intended_use, text: String::new() }, until);
-                        markings.push(marking);
+                        let caution = caution(row.id, party, Purpose { intended_use, text: String::new() }, until);
+                        let is_higher = !is_within(&marking, row.document.marking());
+                        found.push(Replaced { caution, marking: Some(marking), is_higher });
                     }
                 }
             }
         }
-        Ok((replaced, markings))
+        Ok(found)
     }
 
     /// INVARIANT: an edit that lowers a marking does not show who got the earlier version.
@@ -114,6 +92,14 @@ impl Records {
         let cleared = marked.filter(|it| self.policies.is_cleared(reader, row.id.originator(), &it.marking, it.since));
         Ok(cleared.map(|marked| marked.marking))
     }
+}
+
+fn caution(record: RecordId, party: MemberId, purpose: Purpose, until: Option<Timestamp>) -> Attention {
+    Attention::ReplacesTerms { record, party, purpose: purpose.text, intended_use: purpose.intended_use, until }
+}
+
+fn has_lost_version(row: &StoredRecord, party: MemberId) -> bool {
+    row.lost_version.as_ref().is_some_and(|lost| lost.holders.contains(&party))
 }
 
 fn purpose_of(share: &StoredShare) -> Purpose {

@@ -5,7 +5,7 @@ use comity_core::document::GrantDecision;
 use comity_core::{MemberId, RecordId};
 
 /// The existing records that an action shares, and with whom.
-pub(super) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
+pub(crate) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
     match action {
         RecordAction::Share { records, parties, .. } => (records.iter().map(|it| it.record).collect(), parties.clone()),
         RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => {

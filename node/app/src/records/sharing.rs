@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{RecordAction, SharedVersion};
+use comity_core::approval::Attention;
 use comity_core::document::{Document, IntendedUse};
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
+use comity_core::obstacle::Obstacle;
 use comity_core::outcome::{Outcome, PartlyHidden};
 use comity_core::reached::Reached;
 use comity_core::reason::Reason;
@@ -24,11 +26,20 @@ use crate::records::{Records, ensure_not_taken_back};
 /// The most records that one decision shares.
 const SHARE_MAX_RECORDS: usize = 1_000;
 
+/// What a share would do.
+#[derive(Debug, Clone)]
+pub struct SharePreview {
+    /// For each party and record.
+    pub reached: Vec<Reached>,
+    /// The terms and the lost versions that it would replace.
+    pub cautions: Vec<Attention>,
+}
+
 impl Records {
     /// Asks that records be shared, all of them or none.
     ///
     /// # Errors
-    /// A record is missing, belongs to a partner, is withdrawn or has changed; or its marking does not allow the share.
+    /// A record is missing, belongs to a partner, is withdrawn, out of date or has changed; or its marking does not allow the share.
     #[boxed]
     pub async fn ask_share(
         &self,
@@ -38,6 +49,7 @@ impl Records {
         until: Option<Timestamp>,
     ) -> Result<Asked, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
+        seen.iter().try_for_each(|row| self.ensure_may_leave(row))?;
         let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
         let end = until.map(|until| format!(", until {until}")).unwrap_or_default();
         let (summary, version) = match seen.as_slice() {
@@ -58,10 +70,10 @@ impl Records {
         self.ask_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await
     }
 
-    /// What each partner would see if these records were shared. Changes nothing.
+    /// What each partner would see if these records were shared, and what that would replace. Changes nothing.
     ///
     /// # Errors
-    /// As [`Self::ask_share`].
+    /// As [`Self::ask_share`], except that partners would see nothing of a record that is out of date.
     #[boxed]
     pub async fn preview_share(
         &self,
@@ -69,11 +81,24 @@ impl Records {
         records: Vec<(RecordId, Option<VersionId>)>,
         parties: Vec<MemberId>,
         until: Option<Timestamp>,
-    ) -> Result<Vec<Reached>, AppError> {
+    ) -> Result<SharePreview, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let records: Vec<RecordId> = seen.iter().map(|row| row.id).collect();
         let proposed = Proposed::Share(Share { until, granted: false });
-        self.policies.reached(author, &parties, &records, proposed, Inactive::GetsNothing).await
+        let mut reached = self.policies.reached(author, &parties, &records, proposed, Inactive::GetsNothing).await?;
+        for record in seen.iter().filter(|row| self.ensure_may_leave(row).is_err()).map(|row| row.id) {
+            let missing = match self.store.records().was_withdrawn(record) {
+                true => [Obstacle::Withdrawn { record }],
+                false => [Obstacle::VersionLost { record }],
+            };
+            for reached in reached.iter_mut().filter(|reached| reached.record == record) {
+                *reached = Reached::new(reached.party, record, None, &missing);
+            }
+        }
+        let mut cautions = self.replaced_terms_in_preview(author, &records, &parties).await?;
+        cautions.extend(self.lost_versions(&records).await?);
+        cautions.extend(self.last_copies_ended(&records, Some(&parties)).await?);
+        Ok(SharePreview { reached, cautions })
     }
 
     /// Returns the current records if all of them can be shared with these parties.

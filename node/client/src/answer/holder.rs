@@ -17,6 +17,9 @@ use crate::wire::{instant, parse};
 pub struct Holder {
     pub party: MemberId,
     pub version: VersionId,
+    /// The node's store has lost that version.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_lost_version: bool,
     pub view: AccessLevel,
     /// When it was sent.
     pub since: Option<Timestamp>,
@@ -33,6 +36,7 @@ impl Holder {
         Ok(Self {
             party: parse("holders.party", &holder.party)?,
             version: parse("holders.version", &holder.version)?,
+            is_lost_version: holder.is_lost_version,
             view: AccessLevel::from_word(&holder.view),
             since: instant(holder.send_time.as_ref()),
             state: holder.state.parse().unwrap_or(HolderState::Unknown),

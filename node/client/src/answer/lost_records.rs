@@ -1,9 +1,13 @@
 //! What partners hold of this member's records that its node's store has lost.
 
+use comity_core::document::Title;
+use comity_core::holder::AfterRestore;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;
 
+use super::titles::{RecordTitle, Titles};
+use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{parse, parse_all, parse_optional};
@@ -28,16 +32,21 @@ impl LostRecords {
                 });
             }
             for share in page.withheld {
-                lost.withheld.push(WithheldShare {
-                    record: parse("record", &share.record)?,
-                    parties: parse_all("parties", &share.parties)?,
-                });
+                lost.withheld.push(WithheldShare::read(&share)?);
             }
             page_token = page.next_page_token;
             if page_token.is_empty() {
-                return Ok(lost);
+                break;
             }
         }
+        let titles = Titles::get(node, lost.withheld.iter().map(|share| share.record)).await?;
+        for share in &mut lost.withheld {
+            if let Some(RecordTitle { title, banner }) = titles.of(share.record) {
+                share.title = Some(title.clone());
+                share.banner = Some(banner.clone());
+            }
+        }
+        Ok(lost)
     }
 }
 
@@ -49,9 +58,38 @@ pub struct LostRecord {
     pub recall: Option<RecordId>,
 }
 
-/// A share from before the restore. The parties get nothing of it until it is shared again.
+/// A record that the node's store has, and on which a restore has left a decision.
 #[derive(Debug, Clone, Serialize)]
 pub struct WithheldShare {
     pub record: RecordId,
+    /// Those of all its situations. They get nothing new of it.
     pub parties: Vec<MemberId>,
+    /// Nodes before 0.7.0 name none, and then it has the situation `unknown`.
+    pub situations: Vec<SituationAfterRestore>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<Coded<Title>>,
+    /// The marking, in one line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub banner: Option<String>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct SituationAfterRestore {
+    pub situation: AfterRestore,
+    pub parties: Vec<MemberId>,
+}
+
+impl WithheldShare {
+    fn read(share: &v1::WithheldShare) -> Result<Self, CallError> {
+        let parties: Vec<MemberId> = parse_all("parties", &share.parties)?;
+        let mut situations = Vec::new();
+        for v1::SituationAfterRestore { situation, parties } in &share.situations {
+            let situation = situation.parse().unwrap_or(AfterRestore::Unknown);
+            situations.push(SituationAfterRestore { situation, parties: parse_all("situations.parties", parties)? });
+        }
+        if situations.is_empty() {
+            situations.push(SituationAfterRestore { situation: AfterRestore::Unknown, parties: parties.clone() });
+        }
+        Ok(Self { record: parse("record", &share.record)?, parties, situations, title: None, banner: None })
+    }
 }

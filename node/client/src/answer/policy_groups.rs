@@ -82,7 +82,7 @@ impl PoliciesRequest {
         let request = v1::PreviewPoliciesRequest { parties: texts(&self.parties), text: self.text.clone() };
         let answer = node.policies().preview_policies(request).await?.into_inner();
         let previews = answer.previews.iter().map(read_preview).collect::<Result<_, _>>()?;
-        Ok((previews, read_cautions(answer.later)))
+        Ok((previews, read_cautions(answer.cautions)))
     }
 
     /// Requests approval.

@@ -170,8 +170,8 @@ pub struct Simulation {
     pub lost: u64,
     pub unnamed: u64,
     pub changes: Vec<SimulatedChange>,
-    /// What does not change at once.
-    pub later: Vec<Coded<Attention>>,
+    /// What does not change at once, and the last copies that it ends.
+    pub cautions: Vec<Coded<Attention>>,
     /// Why the policy is not valid. If there are any, nothing was simulated.
     #[serde(skip)]
     pub problems: Vec<String>,
@@ -181,10 +181,10 @@ impl Simulation {
     /// Has the node try a text on all records. Nothing is applied.
     pub async fn get(node: &Node, party: MemberId, text: String) -> Result<Self, CallError> {
         let request = v1::SimulatePolicyRequest { party: party.to_string(), text };
-        let v1::SimulatePolicyResponse { problems, considered, gained, lost, changes, unnamed, later } =
+        let v1::SimulatePolicyResponse { problems, considered, gained, lost, changes, unnamed, cautions } =
             node.policies().simulate_policy(request).await?.into_inner();
         let changes = changes.into_iter().map(SimulatedChange::read).collect::<Result<_, _>>()?;
-        Ok(Self { party, considered, gained, lost, unnamed, changes, later: read_cautions(later), problems })
+        Ok(Self { party, considered, gained, lost, unnamed, changes, cautions: read_cautions(cautions), problems })
     }
 }
 

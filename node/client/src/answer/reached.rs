@@ -1,12 +1,13 @@
 //! Sharing records, and what each partner would see of them.
 
+use comity_core::approval::Attention;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
 use jiff::Timestamp;
 
 use super::access_level::AccessLevel;
-use super::approval::Approval;
+use super::approval::{Approval, read_cautions};
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -29,8 +30,14 @@ impl ShareRequest {
 
     /// What each party would see of each record. Nothing is shared.
     pub async fn preview(&self, node: &Node) -> Result<Vec<Reached>, CallError> {
+        Ok(self.preview_with_cautions(node).await?.0)
+    }
+
+    /// The same, with the terms and the lost versions that the share would replace.
+    pub async fn preview_with_cautions(&self, node: &Node) -> Result<(Vec<Reached>, Vec<Coded<Attention>>), CallError> {
         let answer = node.records().preview_share(self.to_wire(String::new())).await?.into_inner();
-        answer.reached.into_iter().map(Reached::read).collect()
+        let reached = answer.reached.into_iter().map(Reached::read).collect::<Result<_, _>>()?;
+        Ok((reached, read_cautions(answer.cautions)))
     }
 
     /// Requests approval of the share.

@@ -140,6 +140,25 @@ impl Record {
         shares.map(|share| share.party).collect()
     }
 
+    /// Those of its cautions that are about a version which the node's store has lost.
+    pub fn cautions_of_lost_version(&self) -> Vec<Coded<Attention>> {
+        let is_of_lost = |caution: &&Coded<Attention>| caution.code.as_ref().is_some_and(Attention::is_of_lost_version);
+        self.cautions.iter().filter(is_of_lost).cloned().collect()
+    }
+
+    /// Whether a later version was lost, so that it must be saved again even if nothing is changed. False in lists.
+    pub fn must_be_saved_again(&self) -> bool {
+        let mut cautions = self.cautions.iter();
+        cautions.any(|caution| matches!(caution.code, Some(Attention::LostVersion { is_saved_again: false, .. })))
+    }
+
+    /// The cautions for whoever is about to withdraw or recall it: the last copies which that ends. Not in lists.
+    pub fn last_copies_ended(&self) -> Vec<Coded<Attention>> {
+        let copies = self.cautions.iter().filter_map(|caution| caution.code.as_ref()?.last_copy());
+        let ended = copies.map(|(record, party)| Attention::LastCopy { record, party, is_ended: true });
+        ended.map(|caution| Coded { english: caution.to_string(), code: Some(caution) }).collect()
+    }
+
     /// When it was created or, if the node does not say that, when it was last changed.
     pub fn write_time(&self) -> Option<Timestamp> {
         self.create_time.or(self.update_time)

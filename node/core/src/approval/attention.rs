@@ -128,6 +128,27 @@ crate::code::codes! {
             intended_use: Option<IntendedUse>,
             until: Option<Timestamp>,
         },
+        /// `holders` have such a version.
+        #[error(
+            "a later text and marking of {record} were lost when this node's store was restored. {}{}",
+            if *is_saved_again {
+                "It was saved again since: check that it has their changes"
+            } else {
+                "It goes nowhere until somebody has checked both and saved it again"
+            },
+            if holders.is_empty() { String::new() } else { format!(". Ask {} for them", listed(holders)) }
+        )]
+        LostVersion = "LOST_VERSION" { record: RecordId, holders: Vec<MemberId>, is_saved_again: bool },
+        /// With `is_ended`, the action in question ends that copy.
+        #[error(
+            "{party} has a version of {record} that this node's store has lost, and that may be its last copy. {}",
+            if *is_ended {
+                "This deletes it there"
+            } else {
+                "A new share, a withdrawal, a recall, a taking back, or a stricter marking or policy deletes it there"
+            }
+        )]
+        LastCopy = "LAST_COPY" { record: RecordId, party: MemberId, is_ended: bool },
         /// A consent or an onward grant, in force or not, for a record that is taken back.
         #[error(
             "{party} was granted {record} for: {}. {}",
@@ -272,6 +293,16 @@ impl Attention {
     /// The grant whose purpose it shows, if it is about one.
     pub const fn grant(&self) -> Option<RecordId> {
         if let Self::Granted { grant, .. } = self { Some(*grant) } else { None }
+    }
+
+    /// The record and the party, if it is about the copy of a version that this node's store has lost.
+    pub const fn last_copy(&self) -> Option<(RecordId, MemberId)> {
+        if let Self::LastCopy { record, party, .. } = self { Some((*record, *party)) } else { None }
+    }
+
+    /// Whether it is about a version that this node's store has lost.
+    pub const fn is_of_lost_version(&self) -> bool {
+        matches!(self, Self::LostVersion { .. } | Self::LastCopy { .. })
     }
 
     /// Whether the item fails even if it is approved. It then has no command to sign.

@@ -202,8 +202,8 @@ impl fmt::Display for Warning {
                 counted(*count, "record of this member")
             ),
             Self::SharesWithheld { partner, count } => format!(
-                "paused since this node's store was restored: {} with {partner}, which has not shown that it still has as \
-                 much. People may have ended them after the backup. An operator can share again or withdraw",
+                "paused since this node's store was restored: {} with {partner}. People may have changed or ended them \
+                 after the backup, so an operator has to decide on each",
                 counted(*count, "share")
             ),
             Self::StoreRestored { at } => format!(

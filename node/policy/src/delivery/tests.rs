@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 use comity_core::Timestamp;
 
 use self::events::Event;
-use self::world::{Line, Policy, Sharing, Terms, View, World, now, rule_end};
+use self::world::{Line, Policy, Sharing, Terms, Version, View, World, now, rule_end};
 use super::Situation;
 use crate::comparison::{Comparison, When, compare};
 
@@ -31,6 +31,8 @@ enum Rule {
     SharedWithMeansItArrives,
     /// “`simulate` says what the partner would newly see and what it would lose.”
     ThePreviewIsTheOutcome,
+    /// “A partner keeps a version that your node has lost”, and whoever ends that “is told that it may be the last copy”.
+    NoNewestVersionGoesUntold,
 }
 
 /// An error in what people are told. The sender has none of them.
@@ -39,6 +41,7 @@ enum Fault {
     RestoreIgnored,
     LossAtOnce,
     OnlyNow,
+    PolicyNamesNoLastCopy,
 }
 
 /// The answers to people.
@@ -52,6 +55,20 @@ impl Answers {
         situation
     }
 
+    /// Whether this event comes with a warning that it ends the party's lost version.
+    fn tells_of_last_copy(self, world: &World, event: Event, preview: &Comparison) -> bool {
+        let situation = self.situation(world);
+        match event {
+            Event::Share | Event::Grant | Event::TakeBack | Event::Withdraw => {
+                situation.keeps_last_copy(world.delivery(&situation))
+            }
+            Event::Policy { is_hidden: false, .. } => {
+                preview.ends_last_copy && self.0 != Some(Fault::PolicyNamesNoLastCopy)
+            }
+            _ => false,
+        }
+    }
+
     fn says_shared_with(self, world: &World) -> bool {
         let situation = self.situation(world);
         situation.cause_of(world.delivery(&situation)).is_none()
@@ -63,7 +80,7 @@ impl Answers {
         match self.0 {
             Some(Fault::LossAtOnce) => compare(&situation.as_if_active(), &steps),
             Some(Fault::OnlyNow) => compare(&situation, &steps[..1]),
-            Some(Fault::RestoreIgnored) | None => compare(&situation, &steps),
+            Some(Fault::RestoreIgnored | Fault::PolicyNamesNoLastCopy) | None => compare(&situation, &steps),
         }
     }
 }
@@ -109,6 +126,11 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
     };
     let changed = event.happen(world, &preview);
     let mut next = event.exchange(changed);
+    next.is_told |= answers.tells_of_last_copy(&world, event, &preview) || nobody_can_be_told(&changed, event);
+    if changed.version() == Some(Version::Lost) {
+        ensure(next.copy == changed.copy || next.is_told, Rule::NoNewestVersionGoesUntold)?;
+    }
+    next.is_told &= next.version() == Some(Version::Lost);
     check_what_arrives(&changed, &next)?;
     check_what_is_left(&changed, &next)?;
     if next.line == Line::Open && answers.says_shared_with(&next) {
@@ -126,6 +148,19 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
     Ok(next)
 }
 
+/// The node cannot name a copy that the party has not reported, so the declaration of the loss warns of all that ends
+/// one. And a policy must take effect on a record that is hidden from its approver.
+fn nobody_can_be_told(changed: &World, event: Event) -> bool {
+    let is_unreported = matches!(changed.line, Line::AwaySinceRestore(_));
+    let allows_less = changed.policy.now.min(changed.policy.later) < changed.view();
+    match event {
+        Event::TakeBack | Event::Withdraw => is_unreported,
+        Event::BackupAndRestore { .. } => allows_less,
+        Event::Policy { is_hidden, .. } => allows_less && (is_hidden || is_unreported),
+        _ => false,
+    }
+}
+
 fn ensure(holds: bool, rule: Rule) -> Result<(), Rule> {
     if holds { Ok(()) } else { Err(rule) }
 }
@@ -135,7 +170,7 @@ fn check_what_arrives(before: &World, after: &World) -> Result<(), Rule> {
     let Some(new) = after.copy else { return Ok(()) };
     let is_new = before.copy.is_none_or(|old| {
         let is_looser = old.terms == Terms::Strict && new.terms == Terms::Plain;
-        new.view > old.view || new.is_present_version != old.is_present_version || is_looser
+        new.view > old.view || new.version != old.version || is_looser
     });
     if !is_new {
         return Ok(());
@@ -152,6 +187,10 @@ fn check_what_is_left(before: &World, after: &World) -> Result<(), Rule> {
         Line::AwaySinceRestore(_) => Ok(()),
         Line::Open | Line::Suspended if is_taken_back => ensure(after.copy.is_none(), Rule::WhatWasTakenBackStaysSo),
         Line::Suspended => ensure(after.copy == before.copy, Rule::ASuspendedPartyKeepsTheRest),
+        Line::Open if after.has_lost_version() => {
+            let is_allowed = after.version() == Some(Version::Lost) && after.view() <= after.policy.now;
+            ensure(is_allowed, Rule::NoCopyOutlastsItsShareOrPolicy)
+        }
         // What the party got after a backup, it got under a policy that is lost.
         Line::Open if after.decided.is_in_doubt => Ok(()),
         Line::Open => {
@@ -210,6 +249,13 @@ fn every_rule_of_the_manual_holds_after_every_event_in_every_state() {
 fn the_search_finds_a_paused_record_that_is_called_shared() {
     let broken = search(Answers(Some(Fault::RestoreIgnored))).unwrap_err();
     assert!(matches!(broken.rule, Rule::SharedWithMeansItArrives | Rule::ThePreviewIsTheOutcome), "{broken:?}");
+    assert!(broken.events.contains(&Event::Report), "{:?}", broken.events);
+}
+
+#[test]
+fn the_search_finds_the_end_of_a_last_copy_of_which_nobody_is_told() {
+    let broken = search(Answers(Some(Fault::PolicyNamesNoLastCopy))).unwrap_err();
+    assert_eq!(broken.rule, Rule::NoNewestVersionGoesUntold);
     assert!(broken.events.contains(&Event::Report), "{:?}", broken.events);
 }
 

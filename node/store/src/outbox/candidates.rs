@@ -1,13 +1,14 @@
 //! Reads the data for decisions, for many records at a time.
 
 use comity_core::document::LinkTarget;
+use comity_core::release::Share;
 use comity_core::{MemberId, RecordId};
 
 use crate::columns::{self, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::markings::Markings;
-use crate::outbox::types::{Candidate, SealedDocuments};
+use crate::outbox::types::{Candidate, ReportedVersion, SealedDocuments};
 use crate::records::rows::{VIEWS, share_of};
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
@@ -21,6 +22,7 @@ macro_rules! select {
             $ticket,
             " AS ticket, r.id, r.version, r.written_at, r.marking, r.about, r.state, r.recalled_at, r.seal_key,
                  r.document_version, s.party AS shared, s.ends_at, s.onward, s.purpose,
+                 c.version AS lost_version, c.ends_at AS lost_ends_at, c.granted AS lost_granted,
                  (SELECT COUNT(*) FROM record_link l WHERE l.record = r.id) AS links, ",
             $views,
             " AS views FROM ",
@@ -44,6 +46,7 @@ pub(super) async fn pending(
         "outbox_queue q JOIN record r ON r.id = q.record
          LEFT JOIN record_version v ON v.record = r.id AND v.version = r.version
          LEFT JOIN record_share s ON s.record = q.record AND s.party = q.party
+         LEFT JOIN lost_copy c ON c.record = q.record AND c.party = q.party
          WHERE q.party = $1 AND q.record > $2 ORDER BY q.record LIMIT $3"
     ))
     .bind(party.as_str())
@@ -69,12 +72,14 @@ pub(super) async fn of(
             "CAST(0 AS BIGINT)",
             "CASE WHEN LENGTH(v.views) <= 16384 THEN v.views END",
             "record r LEFT JOIN record_version v ON v.record = r.id AND v.version = r.version
-             LEFT JOIN record_share s ON s.record = r.id AND s.party = $1 WHERE r.id IN "
+             LEFT JOIN record_share s ON s.record = r.id AND s.party = $1
+             LEFT JOIN lost_copy c ON c.record = r.id AND c.party = $1 WHERE r.id IN "
         ),
         false => select!(
             "CAST(0 AS BIGINT)",
             "NULLIF(r.seal_key, r.seal_key)",
-            "record r LEFT JOIN record_share s ON s.record = r.id AND s.party = $1 WHERE r.id IN "
+            "record r LEFT JOIN record_share s ON s.record = r.id AND s.party = $1
+             LEFT JOIN lost_copy c ON c.record = r.id AND c.party = $1 WHERE r.id IN "
         ),
     };
     let rows = select_in(connection, select, Some(party.as_str().into()), &keys, "").await?;
@@ -118,11 +123,19 @@ async fn read_all(
             document_version: columns::document_version(row)?,
             taken_back: recalled || columns::text(row, "state")? == "withdrawn",
             share,
+            reported: reported_version(row)?,
             links,
             sealed,
         });
     }
     Ok(found)
+}
+
+fn reported_version(row: &Row) -> Result<Option<ReportedVersion>, StoreError> {
+    let Some(version) = columns::parsed_if_any(row, "lost_version")? else { return Ok(None) };
+    let until = columns::instant_if_any(row, "lost_ends_at")?;
+    let granted = columns::count(row, "lost_granted")? > 0;
+    Ok(Some(ReportedVersion { version, terms: Share { until, granted } }))
 }
 
 async fn links(connection: &mut Connection, record: RecordId) -> Result<Vec<LinkTarget>, StoreError> {

@@ -2,24 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::{MemberId, RecordId, Timestamp, VersionId};
+use comity_core::{MemberId, RecordId, Timestamp};
 
-use super::types::PartyAccess;
+use super::types::{HeldRecord, PartyAccess};
 use super::{queue, release, withheld};
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
+use crate::records::lost_version;
+use crate::seal::Sealer;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
-
-/// A record that a party proved to have, as it was released. This store may not know the number.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HeldRecord {
-    pub record: RecordId,
-    pub number: u64,
-    pub version: VersionId,
-    /// How much of the record the party has, and on what terms.
-    pub access: PartyAccess,
-}
 
 /// Decisions about the records that a party proved to have.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -30,9 +22,10 @@ pub struct HeldDecisions {
     pub settled: BTreeSet<RecordId>,
 }
 
-/// Notes which records a party proved to have. It uses only a few statements, however many records there are.
+/// Notes which records a party proved to have. It uses only a few statements, except for lost versions.
 pub(crate) async fn note_held(
     connection: &mut Connection,
+    sealer: &Sealer,
     party: MemberId,
     held: &[HeldRecord],
     decisions: &HeldDecisions,
@@ -50,8 +43,9 @@ pub(crate) async fn note_held(
     let (known, lost): (Vec<&HeldRecord>, Vec<&HeldRecord>) =
         not_released.into_iter().partition(|h| known.contains(&h.record));
     let renumbered = note_earlier_release(connection, party, &known, asked_up_to, at).await?;
+    let of_lost_versions = lost_version::note_reported(connection, sealer, party, held, at).await?;
     let open = known.iter().map(|held| held.record).chain(released.into_keys());
-    let open = open.filter(|record| !decisions.settled.contains(record)).chain(renumbered);
+    let open = open.filter(|record| !decisions.settled.contains(record)).chain(renumbered).chain(of_lost_versions);
     queue::enqueue_all(connection, party, open).await?;
     let lost = lost
         .iter()

@@ -42,6 +42,7 @@ struct Item {
     copy: Option<(VersionId, Action)>,
     /// Whether it is sent as a retraction now. It may have been sent as a copy before.
     is_retraction: bool,
+    is_lost_version: bool,
     at: Timestamp,
 }
 
@@ -49,12 +50,13 @@ struct Item {
 const ITEMS: &str = "SELECT i.record, i.party, i.number, i.at, i.unsure, i.refused, i.level AS sent_level,
         COALESCE(i.version, i.replaced_version) AS version, COALESCE(i.level, i.replaced_level) AS level,
         p.acknowledged, r.state, r.recalled_at, q.record AS queued, b.record AS taken_back,
-        COALESCE(t.number, 0) AS reported_up_to,
+        COALESCE(t.number, 0) AS reported_up_to, CAST(LENGTH(r.seal_key) AS BIGINT) AS key_length, v.version AS stored_version,
         CASE WHEN r.recalled_at IS NOT NULL THEN
             (SELECT MAX(a.answer) FROM recall_party a WHERE a.record = i.record AND a.party || '' = i.party)
         END AS answer
     FROM outbox_item i JOIN record r ON r.id = i.record JOIN outbox_party p ON p.party = i.party
     LEFT JOIN outbox_taken_up t ON t.party = i.party AND t.answered_at IS NOT NULL
+    LEFT JOIN record_version v ON v.record = i.record AND v.version = COALESCE(i.version, i.replaced_version)
     LEFT JOIN outbox_queue q ON q.party = i.party AND q.record = i.record
     LEFT JOIN share_taken_back b ON b.party = i.party AND b.record = i.record
     WHERE $1 IN ('', i.party || '') AND i.record IN ";
@@ -126,14 +128,18 @@ impl History {
             _ => None,
         };
         let is_retraction = columns::text_if_any(row, "sent_level")?.is_none();
-        self.items.push(Item { number, copy, is_retraction, at: columns::instant(row, "at")? });
+        // An erased record has no key and no versions.
+        let is_lost_version =
+            columns::count(row, "key_length")? > 0 && columns::text_if_any(row, "stored_version")?.is_none();
+        self.items.push(Item { number, copy, is_retraction, is_lost_version, at: columns::instant(row, "at")? });
         Ok(())
     }
 
     fn holders(&self, party: MemberId) -> Vec<Holder> {
         let holder = |index: usize, state| {
-            let (version, view) = self.items.get(index)?.copy?;
-            Some(Holder { party, version, view, since: self.first_sent(index)?, state })
+            let Item { copy, is_lost_version, .. } = *self.items.get(index)?;
+            let (version, view) = copy?;
+            Some(Holder { party, version, is_lost_version, view, since: self.first_sent(index)?, state })
         };
         match self.answer {
             Some(Answer::Destroyed) => return Vec::new(),
@@ -197,7 +203,13 @@ mod tests {
         let acknowledged = items.find('!').unwrap_or(0) as u64;
         let item = |(letter, number): (char, u8)| {
             let copy = letter.to_digit(10).map(|digit| (version(digit as u8), Action::Read));
-            Item { number: number.into(), copy, is_retraction: copy.is_none(), at: at(number.into()) }
+            Item {
+                number: number.into(),
+                copy,
+                is_retraction: copy.is_none(),
+                is_lost_version: false,
+                at: at(number.into()),
+            }
         };
         History {
             items: items.replace('!', "").chars().zip(1..).map(item).collect(),

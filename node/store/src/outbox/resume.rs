@@ -8,7 +8,8 @@ use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::handle::Outbox;
-use crate::outbox::held::{self, HeldDecisions, HeldRecord};
+use crate::outbox::held::{self, HeldDecisions};
+use crate::outbox::types::HeldRecord;
 use crate::outbox::withheld::{self, Restored};
 use crate::outbox::{holders, queue};
 use crate::sql::query;
@@ -26,6 +27,13 @@ pub struct ResumePoint {
     pub cannot_say: bool,
     /// The incarnation of the access log for which it was decided what to withhold from the party. 0 if there is none.
     pub incarnation: u64,
+}
+
+impl ResumePoint {
+    /// Whether the party can be asked which records it has, and has not answered.
+    pub fn awaits_report(&self) -> bool {
+        self.number > 0 && !self.is_answered && !self.cannot_say
+    }
 }
 
 /// What a party sends when it connects to a restored store.
@@ -131,9 +139,10 @@ impl Outbox {
         decisions: HeldDecisions,
         at: Timestamp,
     ) -> Result<(), StoreError> {
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
-                Box::pin(async move { held::note_held(connection, party, &records, &decisions, at).await })
+                Box::pin(async move { held::note_held(connection, &sealer, party, &records, &decisions, at).await })
             })
             .await?;
         self.database.notify_queued();
@@ -154,7 +163,10 @@ impl Outbox {
                     Ok::<_, StoreError>(())
                 })
             })
-            .await
+            .await?;
+        // Its queue has waited for this.
+        self.database.notify_queued();
+        Ok(())
     }
 }
 

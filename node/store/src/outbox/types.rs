@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{DocumentVersion, LinkTarget};
-use comity_core::release::Action;
+use comity_core::release::{Action, Share};
 use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;
@@ -30,10 +30,33 @@ pub struct Candidate {
     pub taken_back: bool,
     /// The terms on which two people decided to share it with the party, if they did.
     pub share: Option<StoredShare>,
+    /// The lost version that the party has proved to hold, unless two people have decided on the party since.
+    pub reported: Option<ReportedVersion>,
     /// What it points to.
     pub links: Vec<LinkTarget>,
     /// For [`super::Outbox::documents`].
     pub(crate) sealed: Option<SealedDocuments>,
+}
+
+/// A version that this store has lost, and the terms on which a party has it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ReportedVersion {
+    pub version: VersionId,
+    pub terms: Share,
+}
+
+/// A record that a party proved to have, as it was released. This store may not know the number.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HeldRecord {
+    pub record: RecordId,
+    pub number: u64,
+    pub version: VersionId,
+    /// How much of the record the party has, and on what terms.
+    pub access: PartyAccess,
+    /// That of an onward release.
+    pub purpose: Option<String>,
+    /// When its page was signed.
+    pub released_at: Timestamp,
 }
 
 /// The encrypted documents of a version. They are read together with the data for the decision, and decrypted only if the party may have

@@ -91,8 +91,9 @@ impl Outbox {
         Ok(())
     }
 
-    /// Withheld records in the order of ids, from the one after `after` on, each with its parties. Lists only parties that have said which
-    /// records they have, and those whose node cannot say it.
+    /// The records on which a restore has left a decision, in the order of ids, from the one after `after` on. Each has the
+    /// parties from which it is withheld, and those that have reported a lost version. A party counts once it has said
+    /// which records it has, or if its node cannot say that.
     #[boxed]
     pub async fn withheld(
         &self,
@@ -100,11 +101,13 @@ impl Outbox {
         limit: usize,
     ) -> Result<Vec<(RecordId, Vec<MemberId>)>, StoreError> {
         let rows = query(
-            "SELECT w.record, w.party FROM outbox_withheld w JOIN outbox_taken_up t ON t.party = w.party
-             WHERE (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND w.record IN
-                 (SELECT DISTINCT f.record FROM outbox_withheld f JOIN outbox_taken_up u ON u.party = f.party
-                  WHERE (u.answered_at IS NOT NULL OR u.cannot_say = 1) AND f.record > $1 ORDER BY f.record LIMIT $2)
-             ORDER BY w.record, w.party",
+            "WITH undecided AS (
+                 SELECT w.record, w.party FROM outbox_withheld w JOIN outbox_taken_up t ON t.party = w.party
+                 WHERE (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND w.record > $1
+                 UNION SELECT record, party FROM lost_copy WHERE record > $1
+                 UNION SELECT id, NULL FROM record WHERE in_doubt > 0 AND id > $1)
+             SELECT record, party FROM undecided
+             WHERE record IN (SELECT DISTINCT record FROM undecided ORDER BY record LIMIT $2) ORDER BY record, party",
         )
         .bind(after.map(|id| id.to_string()).unwrap_or_default())
         .bind(sql_limit(limit))
@@ -112,16 +115,17 @@ impl Outbox {
         .await?;
         let mut withheld: Vec<(RecordId, Vec<MemberId>)> = Vec::new();
         for row in &rows {
-            let (record, party) = (columns::parsed(row, "record")?, columns::parsed(row, "party")?);
+            let record = columns::parsed(row, "record")?;
+            let party: Option<MemberId> = columns::parsed_if_any(row, "party")?;
             match withheld.last_mut().filter(|(last, _)| *last == record) {
-                Some((_, parties)) => parties.push(party),
-                None => withheld.push((record, vec![party])),
+                Some((_, parties)) => parties.extend(party),
+                None => withheld.push((record, party.into_iter().collect())),
             }
         }
         Ok(withheld)
     }
 
-    /// How many records are withheld from each party, of those that [`Self::withheld`] lists.
+    /// How many records are withheld from each party, if it has said which records it has or cannot say that.
     #[boxed]
     pub async fn withheld_counts(&self, hidden: &HiddenMarkings) -> Result<BTreeMap<MemberId, u64>, StoreError> {
         let rows = query(

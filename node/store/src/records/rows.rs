@@ -8,11 +8,13 @@ use comity_core::document::Document;
 use comity_core::view::Views;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
-use super::types::{NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare, VersionInfo};
+use super::types::{
+    LostVersion, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare, VersionInfo,
+};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::withheld;
+use crate::outbox::{lost_copies, withheld};
 use crate::request_id::{RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, Value, insert_rows, query, select_in};
@@ -245,7 +247,8 @@ pub(super) async fn load_all(
         let id: RecordId = columns::parsed(row, "id")?;
         let record = async {
             let key = sealer.key(&id.to_string(), &columns::bytes(row, "seal_key")?)?;
-            read(row, id, &key, shares(connection, &key, id).await?)
+            let shares = shares(connection, &key, id).await?;
+            read(row, id, &key, shares, lost_version(connection, row, id).await?)
         };
         found.extend(sealer.unless_damaged(id, record.await)?.map(|record| (id, record)));
     }
@@ -257,6 +260,7 @@ fn read(
     id: RecordId,
     key: &RecordKey,
     shares: BTreeMap<MemberId, StoredShare>,
+    lost_version: Option<LostVersion>,
 ) -> Result<StoredRecord, StoreError> {
     Ok(StoredRecord {
         id,
@@ -272,8 +276,32 @@ fn read(
         shares,
         ballot: columns::digest_if_any(row, "ballot")?,
         recalled: columns::instant_if_any(row, "recalled_at")?,
-        is_in_doubt: columns::count(row, "in_doubt")? > 0,
+        lost_version,
     })
+}
+
+async fn lost_version(connection: &mut Connection, row: &Row, id: RecordId) -> Result<Option<LostVersion>, StoreError> {
+    let doubt: i64 = row.get("in_doubt")?;
+    if doubt == Doubt::None as i64 {
+        return Ok(None);
+    }
+    let holders = lost_copies::among(connection, &[id]).await?.into_iter().map(|(_, party)| party).collect();
+    Ok(Some(LostVersion { holders, is_saved_again: doubt == Doubt::SavedAgain as i64 }))
+}
+
+/// The values of the column `in_doubt`.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Doubt {
+    None = 0,
+    /// The present version was replaced or withdrawn after the backup.
+    Replaced = 1,
+    /// The present version was saved after one that is lost.
+    SavedAgain = 2,
+}
+
+pub(crate) async fn set_doubt(connection: &mut Connection, id: RecordId, doubt: Doubt) -> Result<(), StoreError> {
+    let update = query("UPDATE record SET in_doubt = $2 WHERE id = $1");
+    update.bind(id.to_string()).bind(doubt as i64).execute(connection).await.map(drop)
 }
 
 fn document_of(row: &Row, id: RecordId, key: &RecordKey) -> Result<Document, StoreError> {

@@ -131,8 +131,17 @@ pub struct StoredRecord {
     pub ballot: Option<Hex32>,
     /// When it was recalled.
     pub recalled: Option<Timestamp>,
-    /// A restore has lost what happened to it: it was corrected, withdrawn or recalled. Sharing it ends the doubt.
-    pub is_in_doubt: bool,
+    /// Set from when a restore is known to have lost a change of it, until it is shared again.
+    pub lost_version: Option<LostVersion>,
+}
+
+/// A record was corrected, withdrawn or recalled after the backup from which this store comes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LostVersion {
+    /// The parties that have a version which this store lacks.
+    pub holders: Vec<MemberId>,
+    /// Whether a person has saved the record since.
+    pub is_saved_again: bool,
 }
 
 impl StoredRecord {
@@ -143,6 +152,11 @@ impl StoredRecord {
     pub fn expect_revisable(&self, expected: VersionId) -> Result<(), RecordError> {
         self.expect_state(&[RecordState::Draft, RecordState::Shared])?;
         self.expect_version(expected)
+    }
+
+    /// Whether saving this document changes nothing. A version that is known to be replaced is always saved anew.
+    pub(super) fn is_unchanged_by(&self, document: &Document) -> bool {
+        self.document == *document && self.lost_version.as_ref().is_none_or(|lost| lost.is_saved_again)
     }
 
     pub(super) fn expect_version(&self, expected: VersionId) -> Result<(), RecordError> {
@@ -186,6 +200,14 @@ pub enum RecordError {
     WrongState { id: RecordId, state: RecordState, wanted: &'static [RecordState] },
     #[error("{id} was recalled on {at}: what is to be shown again is drafted anew")]
     Recalled { id: RecordId, at: Timestamp },
+    #[error("{id} was withdrawn or recalled after the restored backup was made: make a new draft")]
+    WithdrawnAfterBackup { id: RecordId },
+    #[error(
+        "{id} was changed after the restored backup was made, so its text and marking may be out of date: {}, and \
+         save the record again, even if you change nothing",
+        whom_to_ask(holders)
+    )]
+    VersionLost { id: RecordId, holders: Vec<MemberId> },
     #[error("{id}: {reason}")]
     NotAppended { id: RecordId, reason: comity_core::document::NotAppended },
     #[error("{id} is a {}, and the document is a {}", id.kind(), kind)]
@@ -196,6 +218,13 @@ pub enum RecordError {
     NotOurs { id: RecordId, member: MemberId },
     #[error(transparent)]
     Store(#[from] StoreError),
+}
+
+fn whom_to_ask(holders: &[MemberId]) -> String {
+    if holders.is_empty() {
+        return "no partner has shown that it has the later version, so check both with whoever changed it".to_owned();
+    }
+    format!("ask {} for the later version", holders.iter().map(MemberId::as_str).collect::<Vec<_>>().join(" or "))
 }
 
 fn one_of(states: &[RecordState]) -> String {

@@ -88,13 +88,20 @@ pub(super) async fn save(
     let v1::SaveDraftsRequest { drafts, check_only, .. } = request.into_inner();
     check_count("drafts", drafts.len())?;
     let named: Vec<String> = drafts.iter().map(|draft| draft.id.clone()).collect();
-    ensure_may_edit(node, &caller, named.iter().filter_map(|id| id.parse().ok()).collect()).await?;
+    let edited: Vec<RecordId> = named.iter().filter_map(|id| id.parse().ok()).collect();
+    let last_copies = node.records.last_copies(&edited).await.map_err(status::of)?;
+    ensure_may_edit(node, &caller, edited).await?;
     let drafts = drafts.into_iter().enumerate().map(write).collect::<Result<Vec<_>, _>>()?;
     let save = move |node: Arc<Node>, author| async move {
         let (drafts, is_stored) = node.records.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
         let stored = |it: &DraftWritten| if let DraftWritten::Stored { id, .. } = it { Some(*id) } else { None };
         let ids = Vec::from_iter(drafts.iter().filter_map(stored));
         let mut cautions = node.records.cautions_of_texts(&ids).await.map_err(status::of)?;
+        for ended in node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)? {
+            if let Some((record, _)) = ended.last_copy() {
+                cautions.entry(record).or_default().push(ended);
+            }
+        }
         let drafts = drafts.into_iter().map(|draft| {
             let cautions = convert::cautions(stored(&draft).and_then(|id| cautions.remove(&id)).unwrap_or_default());
             v1::DraftWritten { cautions, ..written(draft) }

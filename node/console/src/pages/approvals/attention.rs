@@ -117,6 +117,21 @@ texts! { struct Words {
         which it sees more on its readmission: {}; less: {}.",
         "{} : un partenaire suspendu ou exclu conserve ce qu’il détient, sauf si vous le reprenez. Documents dont \
         l’accès s’élargit à sa réadmission : {} ; se réduit : {}.";
+    lost_version: "A later text and marking of this record were lost when your node was restored",
+        "Une version ultérieure de ce document, texte et marquage, a été perdue à la restauration de votre nœud";
+    save_again: "{} cannot be shared, tabled or put into a dossier until somebody has checked both and saved it again.",
+        "{} ne peut être partagé, déposé ou versé à un dossier avant que quelqu’un l’ait vérifié et enregistré de \
+        nouveau.";
+    saved_again: "{} was saved again since. Check that it has those changes.",
+        "{} a été enregistré de nouveau depuis. Vérifiez qu’il reprend ces modifications.";
+    ask_holders: "{} The later version is held by: {}.", "{} La version ultérieure est détenue par : {}.";
+    last_copy: "A partner has a version that your node has lost, and that may be its last copy",
+        "Un partenaire détient une version que votre nœud a perdue, peut-être son dernier exemplaire";
+    ends_last_copy: "{}: this deletes its copy of {}.", "{} : son exemplaire de {} sera supprimé.";
+    keeps_last_copy: "{}: a new share, a withdrawal, a recall, a taking back, or a stricter marking or policy deletes \
+        its copy of {}.",
+        "{} : un nouveau partage, un retrait, un rappel, une reprise, ou un marquage ou une politique plus stricts \
+        suppriment son exemplaire de {}.";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -216,6 +231,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::ReplacesTerms { .. }) => words.replaces_terms,
         Some(Attention::Granted { intended_use: Some(IntendedUse::Proceedings), .. }) => words.in_court,
         Some(Attention::Granted { .. }) => words.granted,
+        Some(Attention::LostVersion { .. }) => words.lost_version,
+        Some(Attention::LastCopy { .. }) => words.last_copy,
         Some(Attention::OtherSpelling { .. }) => words.other_spelling,
         Some(Attention::OutdatedTranslation { .. }) => words.outdated,
         Some(Attention::NeedsRules { .. }) => words.needs_rules,
@@ -249,7 +266,21 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
 
 /// The details of these, each as the sentence of a preview.
 pub(in crate::pages) fn sentences(language: Language, all: &[Coded<Attention>]) -> impl Iterator<Item = String> {
-    all.iter().filter_map(move |attention| Some(detail(language, attention)?.text))
+    all.iter().filter_map(move |attention| match attention.code {
+        // Its detail does not say what is special about the copy.
+        Some(Attention::LastCopy { .. }) => in_full(language, std::slice::from_ref(attention)).pop(),
+        _ => Some(detail(language, attention)?.text),
+    })
+}
+
+/// Each [`kind`] with its [`detail`], for a running text.
+pub(crate) fn in_full(language: Language, all: &[Coded<Attention>]) -> Vec<String> {
+    let sentence = |caution: Cell| match caution.note.as_str() {
+        "" => format!("{}.", caution.text),
+        note if note.ends_with('.') => format!("{}. {note}", caution.text),
+        note => format!("{} ({note}).", caution.text),
+    };
+    cautions(language, all).into_iter().map(sentence).collect()
 }
 
 /// What there is to say beyond the [`kind`].
@@ -314,6 +345,16 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
                 None => fill(words.on_readmission, &[&parties, &gained, &lost]),
             }
             .into()
+        }
+        Some(Attention::LostVersion { record, holders, is_saved_again }) => {
+            let words = Words::of(language);
+            let next = fill(if *is_saved_again { words.saved_again } else { words.save_again }, &[&record.to_string()]);
+            if holders.is_empty() { next } else { fill(words.ask_holders, &[&next, &named(holders)]) }.into()
+        }
+        Some(Attention::LastCopy { record, party, is_ended }) => {
+            let words = Words::of(language);
+            let text = if *is_ended { words.ends_last_copy } else { words.keeps_last_copy };
+            fill(text, &[language.member(party.as_str()), &record.to_string()]).into()
         }
         Some(Attention::ReadersMustUpgrade { program }) => format!("comity {program}").into(),
         Some(Attention::ErasesText { number, ballot, lost, .. }) => {

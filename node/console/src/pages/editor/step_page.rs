@@ -226,6 +226,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
         Ok(PageContent::new((self.step.title)(language), marking, &form)?
             .caption(fill(words.position, &[self.stored.name(), &number, &count]))
             .cautions(share_warning(language, record))
+            .warning_of(language, &record.cautions_of_lost_version())
             .breadcrumbs(above))
     }
 
@@ -250,8 +251,9 @@ impl<'a, T: Draft> StepPage<'a, T> {
         let (visit, record) = (self.context.visit, self.record);
         let (language, words) = (visit.language, Words::of(visit.language));
         let to = self.next_address();
-        // INVARIANT: a page without a change makes no new version, so partners keep the one they have.
-        if edited.draft == *self.stored {
+        // INVARIANT: a page without a change makes no new version, so partners keep the one they have. But after a
+        // restore, saving it says that a person has checked the record.
+        if edited.draft == *self.stored && !record.must_be_saved_again() {
             // After a double click, the browser shows only the second answer.
             let is_repeated = edited.is_edited && edited.has_other_changes;
             return Ok(Done::new(to, if is_repeated { words.already } else { words.unchanged }));

@@ -77,5 +77,6 @@ pub(crate) fn show<T: Draft>(
     Ok(PageContent::new(draft.name(), HighestMarking::of([record.banner.as_str()]), &page)?
         .caption(words.caption)
         .cautions(share_warning(language, record))
+        .warning_of(language, &record.cautions_of_lost_version())
         .breadcrumbs(above))
 }

@@ -132,6 +132,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let marking = HighestMarking::of(evidence.iter().chain([&record]).map(|it| it.banner.as_str()));
     let content = PageContent::new(title(language, &record), marking, &page)?;
+    let content = content.warning_of(language, &record.cautions_of_lost_version());
     content.caption(words.caption).status(status(language, &record)).with_undecided(visit, &record.id).await
 }
 

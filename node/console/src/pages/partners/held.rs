@@ -38,6 +38,7 @@ texts! { pub(super) struct Words {
     held_by: "Held by", "Détenu par";
     copy: "{}; since {}. {}.", "{} ; depuis le {}. {}.";
     earlier: "An earlier version: {}", "Une version antérieure : {}";
+    lost: "A version that your node has lost: {}", "Une version que votre nœud a perdue : {}";
     acknowledged: "Receipt acknowledged", "Réception confirmée";
     sent: "Sent, not yet acknowledged", "Envoyé, réception non confirmée";
     retracting: "Still held: the retraction is not acknowledged", "Toujours détenu : le retrait n’est pas confirmé";
@@ -72,7 +73,8 @@ impl Held {
                     .note(held.id.to_string()),
                 None => record(language, held.id),
             };
-            let version = fill(words.version, &[&format!("{:.8}", held.holder.version.to_string())]);
+            let version = if held.holder.is_lost_version { words.lost } else { words.version };
+            let version = fill(version, &[&format!("{:.8}", held.holder.version.to_string())]);
             let (status, tone) = status(language, held.holder.state);
             vec![
                 name,
@@ -132,7 +134,9 @@ pub(in crate::pages) fn fact(language: Language, record: &Record) -> Option<Fact
     let words = Words::of(language);
     let cell = |holder: &Holder| {
         let mut view = sees(language, record.id, holder.view);
-        if holder.version != record.etag {
+        if holder.is_lost_version {
+            view = fill(words.lost, &[&view]);
+        } else if holder.version != record.etag {
             view = fill(words.earlier, &[&view]);
         }
         let note = fill(words.copy, &[&view, &language.time(holder.since), status(language, holder.state).0]);

@@ -3,16 +3,20 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
+use comity_client::Coded;
 use comity_client::answer::{PartyGroups, Record, ShareRequest};
+use comity_core::approval::Attention;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::{Marking, MemberId};
+use jiff::Timestamp;
 
 use super::record::{form_etag, own_proposal};
 use super::shared_evidence;
-use super::would_see::would_see;
+use super::would_see::{would_replace, would_see};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::editor::marking;
+use crate::pages::last_day;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -81,17 +85,31 @@ pub(in crate::pages) async fn offer(
     }
     let groups = group_choices(visit, &parties).await;
     let evidence = Box::pin(shared_evidence::choices(visit, evidence, &parties)).await?;
-    let reached = ShareRequest::one(record.id, Some(record.etag), parties).preview(visit.node()).await?;
+    let request = ShareRequest::one(record.id, Some(record.etag), parties);
+    let (reached, cautions) = request.preview_with_cautions(visit.node()).await?;
     let has_assessment = record.own_proposal().is_ok_and(|proposal| proposal.assessment.is_some());
     let parties = reached.iter().map(|reached| {
         let choice = Choice::new(reached.party.as_str(), language.member(reached.party.as_str()));
         let is_chosen = visit.query.all("parties").any(|code| code == reached.party.as_str());
-        Choice { is_chosen, ..choice.note(would_see(language, reached, has_assessment)) }
+        let mut note = vec![would_see(language, reached, has_assessment)];
+        note.extend(would_replace(language, reached, &cautions));
+        Choice { is_chosen, ..choice.note(note.join(" ")) }
     });
     let parties = visit.choices("parties", words.parties, parties.chain(groups).collect()).hint(words.hint).many();
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let items = [parties.into()].into_iter().chain(evidence).collect();
-    Ok(Some(CompleteForm::new(visit.form(), items, confirm).hidden("etag", record.etag.to_string())))
+    let end = earliest_end(&cautions);
+    let items = [parties.into()].into_iter().chain(evidence).chain([last_day::field(visit, end).into()]).collect();
+    let form = CompleteForm::new(visit.form(), items, confirm).hidden("etag", record.etag.to_string());
+    Ok(Some(form.hidden(last_day::PRESENT_END, end.map(|end| end.to_string()).unwrap_or_default())))
+}
+
+/// The form has one end for all partners, so it offers the one that lengthens nobody's access.
+fn earliest_end(cautions: &[Coded<Attention>]) -> Option<Timestamp> {
+    let end = |caution: &Coded<Attention>| match caution.code {
+        Some(Attention::ReplacesTerms { until, .. }) => until.map(|until| until.to_jiff()),
+        _ => None,
+    };
+    cautions.iter().filter_map(end).min()
 }
 
 /// One choice for each group with several of these parties. Its value is their codes, so that what was shown is what is requested.
@@ -115,6 +133,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 pub(in crate::pages) async fn ask(visit: &Visit, to: String) -> Result<Done, Problem> {
     let parties = chosen_parties(visit, Words::of(visit.language).choose)?;
     let mut request = ShareRequest::one(visit.parsed_id("id")?, Some(form_etag(visit)?), parties);
+    request.until = last_day::typed_end(visit).map_err(|why| Problem::field(last_day::FIELD, why))?;
     request.records.extend(shared_evidence::chosen(visit)?);
     let approval = request.send(visit.node()).await?;
     // There is no signed command for sharing.

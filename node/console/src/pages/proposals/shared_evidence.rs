@@ -6,7 +6,7 @@ use comity_client::answer::{ProposalStatus, Record, ShareRequest};
 use comity_core::{MemberId, RecordId, RecordKind, VersionId};
 
 use super::record::names;
-use super::would_see::would_see;
+use super::would_see::{would_replace, would_see};
 use crate::case;
 use crate::pages::editor::marking;
 use crate::pages::editor::task_list::is_editable;
@@ -53,10 +53,13 @@ pub(super) async fn choices(visit: &Visit, evidence: &[Record], parties: &[Membe
     let mut alike = BTreeMap::<_, Vec<_>>::new();
     own.iter().for_each(|record| alike.entry(named_and_others(record).0).or_default().push((record.id, None)));
     let mut views = BTreeMap::<RecordId, BTreeMap<String, Vec<MemberId>>>::new();
+    let mut replaced = BTreeMap::<RecordId, Vec<String>>::new();
     for (parties, records) in alike.into_iter().filter(|(parties, _)| !parties.is_empty()) {
         for records in records.chunks(PREVIEWED_MAX) {
             let request = ShareRequest { records: records.to_vec(), parties: parties.clone(), until: None };
-            for it in request.preview(visit.node()).await? {
+            let (reached, cautions) = request.preview_with_cautions(visit.node()).await?;
+            for it in reached {
+                replaced.entry(it.record).or_default().extend(would_replace(language, &it, &cautions));
                 views.entry(it.record).or_default().entry(would_see(language, &it, false)).or_default().push(it.party);
             }
         }
@@ -66,6 +69,7 @@ pub(super) async fn choices(visit: &Visit, evidence: &[Record], parties: &[Membe
         let seen = views.get(&record.id).into_iter().flatten();
         let mut note = vec![format!("{}.", record.banner)];
         note.extend(seen.map(|(view, parties)| fill(labelled, &[&names(language, parties), view])));
+        note.extend(replaced.get(&record.id).into_iter().flatten().cloned());
         let mut choice = Choice::new(format!("{}.{}", record.id, record.etag), language.record_title(record));
         if !others.is_empty() {
             note.push(fill(words.not_named, &[&language.the_states(others.iter().map(MemberId::as_str))]));

@@ -99,6 +99,7 @@ pub(in crate::pages) async fn section(
     let title = language.record_title(record);
     let title = if title.is_empty() { words.no_title } else { &title };
     let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status));
+    let content = content.warning_of(language, &record.cautions_of_lost_version());
     let sections =
         [("questions", page.conversation.words.title, page.conversation.is_shown()), ("about", words.about, true)];
     let part = CasePart::new(content.with_undecided(visit, &record.id).await?, page.case.as_ref(), &sections);

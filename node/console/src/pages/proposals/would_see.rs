@@ -1,9 +1,12 @@
 //! What a partner would see of a record if it were shared, in one sentence.
 
+use comity_client::Coded;
 use comity_client::answer::{AccessLevel, Reached};
 use comity_core::RecordKind;
+use comity_core::approval::Attention;
 
 use crate::language::Language;
+use crate::pages::approvals::attention;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
@@ -42,4 +45,16 @@ pub(super) fn would_see(language: Language, reached: &Reached, has_assessment: b
         AccessLevel::ReadSources => words.read_sources.to_owned(),
         AccessLevel::Unknown => words.unknown.to_owned(),
     }
+}
+
+/// A sentence for the terms and for the last copy that a share would replace, of one record and one partner.
+pub(super) fn would_replace(language: Language, reached: &Reached, cautions: &[Coded<Attention>]) -> Vec<String> {
+    let is_about = |caution: &&Coded<Attention>| match caution.code {
+        Some(Attention::ReplacesTerms { record, party, .. } | Attention::LastCopy { record, party, .. }) => {
+            record == reached.record && party == reached.party
+        }
+        _ => false,
+    };
+    let found: Vec<_> = cautions.iter().filter(is_about).cloned().collect();
+    attention::in_full(language, &found)
 }

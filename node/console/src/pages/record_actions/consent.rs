@@ -2,18 +2,18 @@
 
 use comity_client::answer::{NewReleaseRequest, OnwardRelease};
 use comity_core::document::IntendedUse;
-use jiff::Timestamp;
 
-use super::release::{self, end_of, received};
+use super::release::{self, received};
 use crate::language::Language;
 use crate::page::{Done, PageContent};
+use crate::pages::last_day;
 use crate::pages::proposals::record::terms;
 use crate::pages::record_page::{self, RecordPage};
 use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-use crate::{signatures, time_zone};
 
 texts! { struct Words {
     title: "Ask for consent to use it in court", "Demander l’accord pour un usage en justice";
@@ -37,7 +37,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let record = received(visit).await?;
     let items = vec![
         visit.field("purpose", words.court).hint(words.court_hint).rows(2).into(),
-        visit.field("until", common.until).hint(words.until_hint).into(),
+        last_day::field(visit, None).hint(words.until_hint).into(),
     ];
     let sentence = fill(common.sentence, &[&language.to_state(record.originator.as_str())]);
     let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
@@ -51,13 +51,13 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     if visit.typed("purpose").is_empty() {
         return Err(Problem::field("purpose", Words::of(visit.language).no_court));
     }
-    let until = end_of(visit.language, visit.typed("until"), Timestamp::now(), time_zone::local());
+    let until = last_day::typed_end(visit);
     let new = NewReleaseRequest {
         record: visit.parsed_id("id")?,
         to: visit.person.member,
         purpose: visit.typed("purpose").to_owned(),
         intended_use: Some(IntendedUse::Proceedings),
-        until: until.map_err(|why| Problem::field("until", why))?,
+        until: until.map_err(|why| Problem::field(last_day::FIELD, why))?,
     };
     let approval = OnwardRelease::request(visit.node(), new).await?;
     Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await

@@ -3,16 +3,14 @@
 use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record};
 use comity_core::RecordId;
 use comity_core::document::IntendedUse;
-use jiff::Timestamp;
-use jiff::tz::TimeZone;
 
 use crate::language::{Language, capitalised};
 use crate::page::{Done, PageContent};
+use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
 use crate::texts::{fill, texts};
-use crate::time_zone;
 use crate::visit::Visit;
 use crate::{roster, signatures};
 
@@ -29,9 +27,6 @@ texts! { pub(super) struct Words {
     used: "Intended use", "Usage prévu";
     never: "The record’s marking prohibits its use in court.", "Le marquage du document interdit son utilisation en justice.";
     no_use: "Select the intended use.", "Sélectionnez l’usage prévu.";
-    until: "Last day of access (optional)", "Dernier jour d’accès (facultatif)";
-    until_hint: "For example, 31 March 2030. Leave it blank if access should not expire.", "Par exemple : 31 mars 2030. Laissez ce champ vide si l’accès ne doit pas expirer.";
-    past: "Enter today’s date or a later one.", "Saisissez la date du jour ou une date ultérieure.";
     sentence: "the request is sent {} once a second person in your ministry has approved it.", "la demande est transmise {} après l’approbation d’une seconde personne de votre ministère.";
 } }
 
@@ -77,7 +72,7 @@ pub(super) async fn terms_page(
         Item::Select(visit.choices("to", words.to, parties)),
         visit.field("purpose", words.purpose).hint(purpose_hint).rows(3).into(),
         visit.choices("intended_use", words.used, uses).hint(use_hint).into(),
-        visit.field("until", words.until).hint(words.until_hint).into(),
+        last_day::field(visit, None).into(),
     ];
     let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
     Ok(RecordPage { lead, form: Some(CompleteForm::new(visit.form(), items, confirm)), ..RecordPage::default() })
@@ -96,43 +91,16 @@ pub(super) fn typed_terms(visit: &Visit, record: RecordId) -> Result<NewReleaseR
     let to = visit.typed("to").parse().map_err(|_| words.no_to);
     let purpose = Some(visit.typed("purpose")).filter(|text| !text.is_empty()).ok_or(words.no_purpose);
     let intended_use = visit.typed("intended_use").parse().map_err(|_| words.no_use);
-    let until = end_of(visit.language, visit.typed("until"), Timestamp::now(), time_zone::local());
+    let until = last_day::typed_end(visit);
     let (Ok(to), Ok(purpose), Ok(intended_use), Ok(until)) = (to, purpose, intended_use, until) else {
         let errors = [
             ("to", to.err()),
             ("purpose", purpose.err()),
             ("intended_use", intended_use.err()),
-            ("until", until.err()),
+            (last_day::FIELD, until.err()),
         ];
         let errors = errors.into_iter().filter_map(|(field, error)| Some(invalid_field(field, error?)));
         return Err(Problem::Fields(errors.collect()));
     };
     Ok(NewReleaseRequest { record, to, purpose: purpose.to_owned(), intended_use: Some(intended_use), until })
-}
-
-/// The end of a typed last day. `None` if none was typed.
-pub(super) fn end_of(
-    language: Language,
-    text: &str,
-    now: Timestamp,
-    zone: TimeZone,
-) -> Result<Option<Timestamp>, &'static str> {
-    if text.is_empty() {
-        return Ok(None);
-    }
-    let next_day = language.read_day(text)?.tomorrow().and_then(|day| day.to_zoned_datetime(zone));
-    next_day.ok().map(|day| day.timestamp()).filter(|end| *end > now).map(Some).ok_or(Words::of(language).past)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_last_day_is_included_and_is_not_in_the_past() {
-        let end = |text| end_of(Language::English, text, "2027-03-04T23:00:00Z".parse().unwrap(), TimeZone::UTC);
-        assert_eq!(end("4 March 2027"), Ok(Some("2027-03-05T00:00:00Z".parse().unwrap())));
-        assert_eq!(end(""), Ok(None));
-        assert!(end("3 March 2027").is_err() && end("soon").is_err());
-    }
 }

@@ -64,7 +64,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             }
         }
     };
-    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &record.grants))
+    let cautions = [record.last_copies_ended(), record.grants.clone()].concat();
+    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &cautions))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -2,7 +2,7 @@
 
 use comity_core::release::Action;
 
-use super::world::{Decided, Line, PartyCopy, Policy, Sharing, Terms, VIEWS, World};
+use super::world::{Decided, Line, Noted, PartyCopy, Policy, Sharing, Terms, VIEWS, Version, World};
 use crate::comparison::Comparison;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,8 +59,14 @@ impl Event {
             }
         }
         for view in [Action::Read, Action::ReadSources] {
-            for (is_present_version, terms) in [(true, Terms::Plain), (true, Terms::Strict), (false, Terms::Plain)] {
-                all.push(Self::BackupAndRestore { copy: Some(PartyCopy { view, is_present_version, terms }) });
+            for (version, terms) in [
+                (Version::Present, Terms::Plain),
+                (Version::Present, Terms::Strict),
+                (Version::Earlier, Terms::Plain),
+                (Version::Lost, Terms::Plain),
+                (Version::LostAndTakenBack, Terms::Plain),
+            ] {
+                all.push(Self::BackupAndRestore { copy: Some(PartyCopy { view, version, terms }) });
             }
         }
         all
@@ -72,6 +78,8 @@ impl Event {
             Self::Readmit => world.line == Line::Suspended,
             Self::Report => matches!(world.line, Line::AwaySinceRestore(_)),
             _ if world.sharing == Sharing::Withdrawn => false,
+            // The store refuses to share a version that is known to be replaced.
+            Self::Share | Self::Grant if world.noted == Noted::Replaced => false,
             // A share that was requested before a suspension can be approved during it.
             Self::Share | Self::Grant | Self::Edit | Self::Annulment | Self::TakeBack | Self::Withdraw => true,
             // The node refuses a handover that a paused share would not carry.
@@ -80,25 +88,26 @@ impl Event {
             Self::Policy { new, .. } => new != world.policy,
             Self::RuleEnds => world.policy.now != world.policy.later,
             Self::Suspend => world.line == Line::Open,
-            Self::BackupAndRestore { .. } => world.line == Line::Open && is_shared,
+            Self::BackupAndRestore { copy } => {
+                world.line == Line::Open && (is_shared || copy.is_some_and(|copy| copy.version == Version::Lost))
+            }
             Self::AskAgain => world.line == Line::Open && world.copy.is_some(),
         }
     }
 
     /// The world after the event, before the node sends anything. `preview` is that of a new policy.
     pub(super) fn happen(self, world: World, preview: &Comparison) -> World {
-        let outdated = world.copy.map(|copy| PartyCopy { is_present_version: false, ..copy });
         match self {
             Self::Share => shared(world, Terms::Plain),
             Self::Grant => shared(world, Terms::Strict),
-            Self::Edit if world.sharing == Sharing::TakenBack => World { copy: outdated, ..world },
-            Self::Edit => ended(World { copy: outdated, ..world }, Sharing::NotShared),
-            Self::Handover => World { copy: outdated, ..world },
+            Self::Edit if world.sharing == Sharing::TakenBack => revised(world),
+            Self::Edit => ended(revised(world), Sharing::NotShared),
+            Self::Handover => revised(world),
             Self::Expiry => World { sharing: Sharing::Expired, ..world },
             Self::Policy { new, is_hidden } => with_policy(world, new, is_hidden, preview),
             Self::RuleEnds => World { policy: Policy { now: world.policy.later, ..world.policy }, ..world },
             Self::Annulment => World { is_annulled: matches!(world.sharing, Sharing::On(_)), ..world },
-            Self::TakeBack => ended(world, Sharing::TakenBack),
+            Self::TakeBack => ended(decided_on(world), Sharing::TakenBack),
             Self::Withdraw => ended(world, Sharing::Withdrawn),
             Self::Suspend => World { line: Line::Suspended, ..world },
             Self::Readmit => World { line: Line::Open, ..world },
@@ -106,7 +115,19 @@ impl Event {
                 // What the party has, it got by approvals that are lost now.
                 let most_seen = world.decided.most_seen.max(copy.map(|copy| copy.view));
                 let decided = Decided { most_seen, is_in_doubt: true };
-                World { line: Line::AwaySinceRestore(world.view()), is_withheld: true, copy, decided, ..world }
+                // A party has a later version only by a later share.
+                let sharing = if world.sharing == Sharing::TakenBack { Sharing::NotShared } else { world.sharing };
+                let line = Line::AwaySinceRestore(world.view());
+                World {
+                    sharing,
+                    line,
+                    is_withheld: true,
+                    copy,
+                    decided,
+                    noted: Noted::Nothing,
+                    is_told: false,
+                    ..world
+                }
             }
             Self::Report => world,
             Self::AskAgain => World { copy: None, ..world },
@@ -126,7 +147,31 @@ impl Event {
 
 fn shared(world: World, terms: Terms) -> World {
     let decided = Decided { most_seen: world.policy.now.max(world.policy.later), is_in_doubt: false };
-    World { sharing: Sharing::On(terms), is_annulled: false, cap: None, is_withheld: false, decided, ..world }
+    World {
+        sharing: Sharing::On(terms),
+        is_annulled: false,
+        cap: None,
+        is_withheld: false,
+        decided,
+        ..decided_on(world)
+    }
+}
+
+/// Two people's decision on the party ends the keeping of a lost version that it has reported.
+fn decided_on(world: World) -> World {
+    if world.noted == Noted::SavedUnaware { world } else { World { noted: Noted::Nothing, ..world } }
+}
+
+fn revised(mut world: World) -> World {
+    if let Some(copy) = world.copy.as_mut().filter(|copy| copy.version == Version::Present) {
+        copy.version = Version::Earlier;
+    }
+    world.noted = match (world.line, world.noted) {
+        (Line::AwaySinceRestore(_), _) if world.has_lost_version() => Noted::SavedUnaware,
+        (_, Noted::Replaced) => Noted::SavedAgain,
+        (_, noted) => noted,
+    };
+    world
 }
 
 /// Only a new share can follow, and that ends every pause. So these need not be remembered.

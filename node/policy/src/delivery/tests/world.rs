@@ -9,7 +9,8 @@ use comity_core::release::{Action, PartyStatus, Share};
 
 use crate::comparison::Step;
 use crate::delivery::{
-    Cap, Delivery, HeldCopy, Holding, Pauses, Permission, ShareState, Situation, deliver, ends_pause_of_restore,
+    Cap, Delivery, HeldCopy, Holding, LostCopy, Pauses, Permission, ShareState, Situation, deliver,
+    ends_pause_of_restore,
 };
 
 pub(super) type View = Option<Action>;
@@ -40,11 +41,33 @@ pub(super) struct Policy {
     pub(super) later: View,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Version {
+    Present,
+    Earlier,
+    /// It was the newest one when the store lost it.
+    Lost,
+    /// It is lost, and the file of erasures names it.
+    LostAndTakenBack,
+}
+
+/// What the store has noted since it lost a version that the party has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Noted {
+    Nothing,
+    /// The record was saved, and the party has not reported yet.
+    SavedUnaware,
+    /// The party has reported it, and nobody has saved the record again.
+    Replaced,
+    /// The party has reported it, the record was saved again, and it was not shared or taken back since.
+    SavedAgain,
+}
+
 /// What the party really has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct PartyCopy {
     pub(super) view: Action,
-    pub(super) is_present_version: bool,
+    pub(super) version: Version,
     pub(super) terms: Terms,
 }
 
@@ -75,6 +98,9 @@ pub(super) struct World {
     pub(super) line: Line,
     pub(super) copy: Option<PartyCopy>,
     pub(super) decided: Decided,
+    pub(super) noted: Noted,
+    /// A person was told that the party's lost version will go, or the manual says that nobody can be.
+    pub(super) is_told: bool,
 }
 
 pub(super) fn second(second: i64) -> Timestamp {
@@ -103,15 +129,25 @@ impl World {
         line: Line::Open,
         copy: None,
         decided: Decided { most_seen: None, is_in_doubt: false },
+        noted: Noted::Nothing,
+        is_told: false,
     };
 
     pub(super) fn view(&self) -> View {
         self.copy.map(|copy| copy.view)
     }
 
+    pub(super) fn version(&self) -> Option<Version> {
+        self.copy.map(|copy| copy.version)
+    }
+
+    pub(super) fn has_lost_version(&self) -> bool {
+        matches!(self.version(), Some(Version::Lost | Version::LostAndTakenBack))
+    }
+
     /// Whether the party has the present version, on terms that are no stricter than those of the share.
     pub(super) fn has_it_as_shared(&self) -> bool {
-        self.copy.is_some_and(|copy| copy.is_present_version && self.has_terms_of_share(copy))
+        self.copy.is_some_and(|copy| copy.version == Version::Present && self.has_terms_of_share(copy))
     }
 
     fn has_terms_of_share(&self, copy: PartyCopy) -> bool {
@@ -130,9 +166,14 @@ impl World {
         let holds = match (self.line, self.copy) {
             (Line::AwaySinceRestore(sent), _) => sent.map_or(Holding::Nothing, Holding::Unconfirmed),
             (_, None) => Holding::Nothing,
+            (_, Some(copy)) if self.has_lost_version() && self.noted != Noted::Nothing => Holding::Lost(LostCopy {
+                view: copy.view,
+                terms: Share::PLAIN,
+                is_taken_back: copy.version == Version::LostAndTakenBack,
+            }),
             (_, Some(copy)) => Holding::Copy(HeldCopy {
                 view: copy.view,
-                is_present_version: copy.is_present_version,
+                is_present_version: copy.version == Version::Present,
                 has_terms_of_share: self.has_terms_of_share(copy),
                 is_refused: false,
             }),
@@ -172,7 +213,7 @@ impl World {
         self.copy = match self.delivery(&self.situation()) {
             Delivery::Send { view, terms, .. } => {
                 let terms = if terms == Share::PLAIN { Terms::Plain } else { Terms::Strict };
-                Some(PartyCopy { view, is_present_version: true, terms })
+                Some(PartyCopy { view, version: Version::Present, terms })
             }
             Delivery::Keep(_) => self.copy,
             Delivery::Nothing(_) => None,
@@ -182,7 +223,17 @@ impl World {
 
     /// The party calls after a restore, and proves what it has. That alone takes no paused copy away.
     pub(super) fn report(self) -> Self {
-        let open = Self { line: Line::Open, ..self };
+        let mut open = Self { line: Line::Open, ..self };
+        if open.has_lost_version() && !matches!(open.sharing, Sharing::TakenBack | Sharing::Withdrawn) {
+            open.is_withheld = true;
+            open.decided.is_in_doubt = true;
+            if open.noted == Noted::SavedUnaware {
+                open.noted = Noted::SavedAgain;
+            } else {
+                open =
+                    Self { noted: Noted::Replaced, sharing: Sharing::NotShared, is_annulled: false, cap: None, ..open };
+            }
+        }
         if open.delivery(&open.situation()) == Delivery::Nothing(NoAccess::Withheld) { open } else { open.exchange() }
     }
 }

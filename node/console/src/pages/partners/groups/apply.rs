@@ -62,7 +62,7 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
     let (group, then) = (with_partners(visit).await?, form::chosen(visit)?);
     let in_force = Policy::in_force_with_texts(visit.node()).await?;
     let request = request(&group, &then);
-    let (previews, later) = request.preview(visit.node()).await?;
+    let (previews, cautions) = request.preview(visit.node()).await?;
     let current = |party: MemberId| InForce::of(in_force.iter().find(|policy| policy.party == party));
     let rows = previews.iter().map(|PolicyPreview { party, gained, lost, .. }| {
         let name = Cell::link(language.member(party.as_str()), format!("/partners/{party}"));
@@ -86,7 +86,7 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
         words: shared,
         both: vec![Fact::new(shared.then, then.in_words(language, None))],
         both_id: visit.field(preview::VERSION, shared.now).id,
-        warnings: warnings.chain(attention::sentences(language, &later)).collect(),
+        warnings: warnings.chain(attention::sentences(language, &cautions)).collect(),
         hand_written: None,
         changes: vec![visit.listing(table)],
         more: words.uncounted.to_owned(),

@@ -1,4 +1,5 @@
-//! Says which part of an action takes effect only when a rule ends, or when a party is readmitted.
+//! Says which part of an action takes effect only when a rule ends, or when a party is readmitted, and which last
+//! copies it ends.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,9 +7,13 @@ use comity_core::approval::Attention;
 use comity_core::{MemberId, RecordId, Timestamp};
 use comity_policy::When;
 
-/// The changes that do not come at once. Their key is the end of a rule, or `None` for a readmission.
+/// What the counts of gains and losses do not say.
 #[derive(Debug, Clone, Default)]
-pub struct Later(BTreeMap<Option<Timestamp>, Changes>);
+pub struct ChangeCautions {
+    /// The changes that do not come at once. Their key is the end of a rule, or `None` for a readmission.
+    later: BTreeMap<Option<Timestamp>, Changes>,
+    last_copies: BTreeSet<(RecordId, MemberId)>,
+}
 
 #[derive(Debug, Clone, Default)]
 struct Changes {
@@ -17,35 +22,41 @@ struct Changes {
     lost: BTreeSet<RecordId>,
 }
 
-impl Later {
+impl ChangeCautions {
     pub(crate) fn note(&mut self, when: When, party: MemberId, record: RecordId, is_gain: bool) {
         let at = match when {
             When::Now => return,
             When::At(at) => Some(at),
             When::OnReadmission => None,
         };
-        let changes = self.0.entry(at).or_default();
+        let changes = self.later.entry(at).or_default();
         changes.parties.insert(party);
         if is_gain { &mut changes.gained } else { &mut changes.lost }.insert(record);
     }
 
+    pub(crate) fn note_last_copy(&mut self, party: MemberId, record: RecordId) {
+        self.last_copies.insert((record, party));
+    }
+
     pub(crate) fn add(&mut self, other: Self) {
-        for (at, more) in other.0 {
-            let changes = self.0.entry(at).or_default();
+        self.last_copies.extend(other.last_copies);
+        for (at, more) in other.later {
+            let changes = self.later.entry(at).or_default();
             changes.parties.extend(more.parties);
             changes.gained.extend(more.gained);
             changes.lost.extend(more.lost);
         }
     }
 
-    /// One for each time.
+    /// One for each last copy, and one for each time.
     pub fn into_cautions(self) -> Vec<Attention> {
-        let cautions = self.0.into_iter().map(|(at, changes)| Attention::TakesEffectLater {
+        let cautions = self.later.into_iter().map(|(at, changes)| Attention::TakesEffectLater {
             parties: changes.parties.into_iter().collect(),
             at,
             gained: changes.gained.len(),
             lost: changes.lost.len(),
         });
-        cautions.collect()
+        let ended = |(record, party)| Attention::LastCopy { record, party, is_ended: true };
+        self.last_copies.into_iter().map(ended).chain(cautions).collect()
     }
 }

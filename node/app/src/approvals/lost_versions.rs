@@ -1,0 +1,48 @@
+//! What an approver is told of the versions that a restore has lost. The ballots' cautions cover the commands.
+
+use comity_core::RecordId;
+use comity_core::action::{Action, CommandAction, RecallAction, RecordAction};
+use comity_core::approval::Attention;
+use comity_core::document::GrantDecision;
+
+use crate::approvals::Approvals;
+use crate::error::AppError;
+use crate::records::shared_by::shared_by;
+
+impl Approvals {
+    /// The records of an action whose later versions were lost, and the last copies that it ends.
+    pub(super) async fn cautions_of_lost_versions(&self, action: &Action) -> Result<Vec<Attention>, AppError> {
+        match action {
+            Action::Record(RecordAction::Dossier(selection)) => {
+                let exhibits: Vec<RecordId> = selection.exhibits.iter().map(|it| it.record).collect();
+                self.records.lost_versions(&exhibits).await
+            }
+            Action::Record(RecordAction::Custody { record, .. }) => self.records.lost_versions(&[*record]).await,
+            Action::Record(
+                action @ (RecordAction::Share { .. } | RecordAction::Grant { .. } | RecordAction::Reply(_)),
+            ) => {
+                let (records, parties) = shared_by(action);
+                let mut found = self.records.lost_versions(&records).await?;
+                found.extend(self.records.last_copies_ended(&records, Some(&parties)).await?);
+                Ok(found)
+            }
+            Action::Recall(RecallAction::Recall { recall, .. }) => {
+                self.records.last_copies_ended(&[recall.about], None).await
+            }
+            Action::Recall(RecallAction::TakeBack(take_back)) => {
+                let records: Vec<RecordId> = take_back.records.iter().copied().collect();
+                self.records.last_copies_ended(&records, Some(&[take_back.party])).await
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+}
+
+/// Whether an action lets the present versions of its records leave this member.
+pub(super) fn gives_records(action: &Action) -> bool {
+    match action {
+        Action::Record(RecordAction::Grant { grant, .. }) => grant.decision == GrantDecision::Granted,
+        Action::Record(_) | Action::Command(CommandAction::Table { .. }) => true,
+        _ => false,
+    }
+}

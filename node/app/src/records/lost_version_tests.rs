@@ -1,0 +1,304 @@
+//! A node whose store has lost a version that DE still has.
+
+use std::collections::BTreeMap;
+
+use comity_core::approval::Attention;
+use comity_core::document::{GrantDecision, IntendedUse};
+use comity_core::holder::AfterRestore;
+use comity_core::obstacle::Obstacle;
+use comity_core::reason::Reason;
+use comity_core::release::Action as View;
+use comity_core::testing::member;
+use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
+use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};
+use serde_json::json;
+
+use crate::Decided;
+use crate::action::Asked;
+use crate::error::AppError;
+use crate::onward::NewGrant;
+use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_policy, ask_take_back, node, share, shared};
+use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
+use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
+
+/// The last number that DE has from the lost store.
+const LOST_UP_TO: u64 = 9;
+const END: &str = "2099-01-01T00:00:00Z";
+
+fn de() -> MemberId {
+    member("DE")
+}
+
+/// The document of a record from [`shared`].
+fn text() -> String {
+    proposal("A title").replace("confidential", "restricted")
+}
+
+/// A copy of an unknown version that is sent just now.
+fn later_copy(record: RecordId) -> HeldRecord {
+    let access = PartyAccess { level: View::Read, shown: None, until: None };
+    let version = VersionId::new([9; 16]);
+    HeldRecord { record, number: LOST_UP_TO, version, access, purpose: None, released_at: comity_system::now() }
+}
+
+/// DE calls for the first time after a restore.
+async fn first_call(node: &TestNode) -> Partner<'_> {
+    let position = PartyPosition { number: LOST_UP_TO, cursor: vec![1], cannot_say: false };
+    let restored = Restored { incarnation: 2, at: comity_system::now() };
+    node.store.outbox().resume_after_unknown(de(), position, Some(restored)).await.unwrap();
+    let mut germany = Partner::of(node, "DE");
+    germany.acknowledged = LOST_UP_TO;
+    germany
+}
+
+async fn report(node: &TestNode, copy: HeldRecord) {
+    let outbox = node.store.outbox();
+    outbox.note_held(de(), vec![copy], HeldDecisions::default(), comity_system::now()).await.unwrap();
+    outbox.note_answered(de(), comity_system::now()).await.unwrap();
+}
+
+/// DE reports a later version of a record, and keeps it.
+async fn restore(node: &TestNode, record: RecordId) -> Partner<'_> {
+    let copy = later_copy(record);
+    let mut germany = first_call(node).await;
+    report(node, copy).await;
+    assert_eq!(germany.fetch().await, [].into());
+    germany
+}
+
+async fn ask_share(node: &TestNode, record: RecordId, party: &str) -> Result<Asked, AppError> {
+    node.records.ask_share(&operator(), vec![(record, None)], vec![member(party)], None).await
+}
+
+async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked, AppError> {
+    let purpose = Some("an inquiry".to_owned());
+    let intended_use = Some(IntendedUse::Lead);
+    let until = END.parse().ok();
+    let new =
+        NewGrant { about: record, to: Some(de()), purpose, intended_use, until, decision: GrantDecision::Granted };
+    node.onward.ask_grant(&operator(), new).await
+}
+
+async fn cautions(node: &TestNode, asked: Asked) -> Vec<Attention> {
+    let id = node.approvals.ask(asked).await.unwrap().approval.id;
+    node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions
+}
+
+async fn situations(node: &TestNode) -> Vec<BTreeMap<AfterRestore, Vec<MemberId>>> {
+    let undecided = node.recalls.undecided_records(&operator(), None, 10).await.unwrap();
+    undecided.into_iter().map(|record| record.situations).collect()
+}
+
+fn ends_last_copy(record: RecordId) -> Attention {
+    Attention::LastCopy { record, party: de(), is_ended: true }
+}
+
+fn saved_again(record: RecordId) -> Attention {
+    Attention::LostVersion { record, holders: vec![de()], is_saved_again: true }
+}
+
+fn as_a_lead(record: RecordId) -> Attention {
+    let intended_use = Some(IntendedUse::Lead);
+    Attention::ReplacesTerms { record, party: de(), purpose: String::new(), intended_use, until: END.parse().ok() }
+}
+
+async fn save_in_bulk(node: &TestNode, id: RecordId, document: &str) -> VersionId {
+    let target = DraftTarget::After { id, version: node.stored(id).await.version, is_whole: true };
+    let write = DraftWrite { target, document: document.into() };
+    let (written, _) = node.records.save_drafts(&operator(), vec![write], false).await.unwrap();
+    let [DraftWritten::Stored { version, .. }] = written[..] else { panic!("{written:?}") };
+    version
+}
+
+#[tokio::test]
+async fn an_edit_in_bulk_keeps_the_terms_that_it_ends() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    node.approve(ask_grant(&node, record).await.unwrap()).await;
+    save_in_bulk(&node, record, &text().replace("A title", "Another title")).await;
+    assert_eq!(node.stored(record).await.shares, [].into());
+    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record)]);
+    let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
+    assert_eq!(preview.cautions, [as_a_lead(record)]);
+}
+
+#[tokio::test]
+async fn saving_an_unchanged_document_changes_nothing() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let before = node.stored(record).await;
+    node.edit(record, &text()).await;
+    assert_eq!(save_in_bulk(&node, record, &text()).await, before.version);
+    assert_eq!(node.stored(record).await, before);
+}
+
+#[tokio::test]
+async fn a_lost_version_outlasts_every_queueing_and_ends_only_with_a_warning() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let mut germany = restore(&node, record).await;
+    let holders = node.facts_of_draft(&operator(), record).await.holders;
+    assert!(holders[0].is_lost_version);
+
+    let wider = ["discover", "read", "read_sources"];
+    assert_eq!(cautions(&node, ask_policy(&node, "DE", &wider).await).await, []);
+    node.approve(ask_policy(&node, "DE", &wider).await).await;
+    node.edit(record, &text()).await;
+    node.approve(ask_share(&node, record, "CA").await.unwrap()).await;
+    assert_eq!(germany.fetch().await, [].into());
+    assert_eq!(situations(&node).await, [[(AfterRestore::LostVersion, vec![de()])].into()]);
+
+    for asked in [
+        ask_policy(&node, "DE", &["discover"]).await,
+        ask_take_back(&node, &[record]).await.unwrap(),
+        ask_share(&node, record, "DE").await.unwrap(),
+        ask_grant(&node, record).await.unwrap(),
+    ] {
+        assert_eq!(cautions(&node, asked).await, [ends_last_copy(record)]);
+    }
+    node.approve(ask_share(&node, record, "DE").await.unwrap()).await;
+    assert_eq!(germany.fetch().await, [(record, COPY)].into());
+    assert_eq!(situations(&node).await, []);
+}
+
+#[tokio::test]
+async fn a_narrower_policy_a_taking_back_a_withdrawal_and_a_stricter_marking_end_a_lost_version() {
+    for way in ["policy", "taking back", "withdrawal", "marking"] {
+        let node = node().await;
+        let record = shared(&node, "restricted").await;
+        let mut germany = restore(&node, record).await;
+        let before = node.records.last_copies(&[record]).await.unwrap();
+        match way {
+            "policy" => node.approve(ask_policy(&node, "DE", &["discover"]).await).await,
+            "taking back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
+            "withdrawal" => drop(node.records.withdraw_record(&operator(), record, None).await.unwrap()),
+            _ => node.edit(record, &text().replace(r#""DE","#, "")).await,
+        }
+        assert_eq!(node.records.last_copies_ended_since(&before).await.unwrap(), [ends_last_copy(record)], "{way}");
+        assert_eq!(germany.fetch().await, [(record, RETRACTION)].into(), "{way}");
+    }
+}
+
+#[tokio::test]
+async fn a_lost_version_is_decided_again_when_the_rule_that_allows_it_ends() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let mut germany = restore(&node, record).await;
+    let all = policy("DE", &["discover", "read"]);
+    let text = all.replacen("permit", &format!(r#"@until("{END}") permit"#), 1);
+    let asked = node.policies.ask_policy(&policy_officer(), de(), text, None).await.unwrap();
+    let view = node.approvals.ask(asked).await.unwrap();
+    assert_eq!(view.warnings.cautions[0], ends_last_copy(record));
+    node.approvals.decide(&approver(), &view.approval.id, Decided::Yes(None)).await.unwrap();
+    assert_eq!(germany.fetch().await, [].into());
+    assert_eq!(node.store.outbox().next_end().await.unwrap(), END.parse::<Timestamp>().ok());
+}
+
+#[tokio::test]
+async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let mut canada = Partner::of(&node, "CA");
+    canada.fetch().await;
+    let waiting = node.approvals.ask(ask_share(&node, record, "CA").await.unwrap()).await.unwrap().approval.id;
+    restore(&node, record).await;
+    assert_eq!(canada.fetch().await, [(record, RETRACTION)].into());
+
+    for refused in [
+        ask_share(&node, record, "CA").await,
+        ask_grant(&node, record).await,
+        node.ballots.ask_table(&operator(), record, None, None).await,
+    ] {
+        let refusal = refused.map(drop).unwrap_err();
+        assert_eq!(refusal.reason(), Reason::VersionLost);
+        assert!(refusal.to_string().contains("ask DE"), "{refusal}");
+    }
+    let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
+    assert_eq!(preview.reached[0].missing, [Obstacle::VersionLost { record }.to_string()]);
+    let view = node.approvals.approval(&approver(), &waiting).await.unwrap();
+    let details = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details;
+    assert_eq!(details.changed_since, [record.to_string()]);
+    node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.ok();
+    assert_eq!(canada.fetch().await, [].into());
+
+    let before = node.stored(record).await.version;
+    node.edit(record, &text()).await;
+    assert_ne!(node.stored(record).await.version, before);
+    let tabling = node.ballots.ask_table(&operator(), record, None, None).await.unwrap();
+    assert!(cautions(&node, tabling).await.contains(&saved_again(record)));
+    assert_eq!(cautions(&node, ask_share(&node, record, "CA").await.unwrap()).await, [saved_again(record)]);
+}
+
+#[tokio::test]
+async fn replaced_evidence_takes_no_handover() {
+    let node = node().await;
+    let marking = json!({"tier": "restricted", "releasable_to": ["DE", "CA"]});
+    let tape = json!({"title": "A tape", "marking": marking, "material": "audio"}).to_string();
+    let id = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    share(&node, id).await;
+    let mut germany = restore(&node, id).await;
+    let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A clerk", "to": "The archive", "hash_checked": false})
+        .to_string();
+    let hand_over = async || node.records.add_custody_event(&operator(), id, event.as_bytes()).await.map(drop);
+    assert_eq!(hand_over().await.unwrap_err().reason(), Reason::VersionLost);
+    node.edit(id, &tape).await;
+    hand_over().await.unwrap();
+    assert_eq!(germany.fetch().await, [].into());
+}
+
+#[tokio::test]
+async fn nothing_but_a_withdrawal_reaches_a_partner_before_its_report() {
+    let node = node().await;
+    let [edited, withdrawn] = [shared(&node, "restricted").await, shared(&node, "restricted").await];
+    Partner::of(&node, "DE").fetch().await;
+    node.edit(edited, &text().replace("A title", "Another title")).await;
+    let copy = later_copy(edited);
+    let mut germany = first_call(&node).await;
+    node.records.withdraw_record(&operator(), withdrawn, None).await.unwrap();
+    assert_eq!(germany.fetch().await, [(withdrawn, RETRACTION)].into());
+    report(&node, copy).await;
+    assert_eq!(germany.fetch().await, [].into());
+}
+
+#[tokio::test]
+async fn a_share_from_before_the_report_is_paused_and_does_not_replace_the_lost_version() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let purpose = Some("[Use: as a lead only, not in proceedings] an inquiry".to_owned());
+    let mut copy = HeldRecord { purpose, ..later_copy(record) };
+    copy.access.until = END.parse().ok();
+    let mut germany = first_call(&node).await;
+    node.edit(record, &text().replace("A title", "Another title")).await;
+    share(&node, record).await;
+    report(&node, copy).await;
+    assert_eq!(germany.fetch().await, [].into());
+    assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
+    let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
+    assert_eq!(told, [as_a_lead(record), saved_again(record), ends_last_copy(record)]);
+}
+
+#[tokio::test]
+async fn only_a_taking_back_after_the_lost_version_ends_it() {
+    for is_after in [false, true] {
+        let node = node().await;
+        let record = shared(&node, "restricted").await;
+        Partner::of(&node, "DE").fetch().await;
+        let earlier = later_copy(record);
+        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        let copy = if is_after { earlier } else { later_copy(record) };
+        let mut germany = first_call(&node).await;
+        report(&node, copy).await;
+        assert_eq!(germany.fetch().await.contains(&(record, RETRACTION)), is_after);
+    }
+}
+
+#[tokio::test]
+async fn each_record_and_partner_is_listed_in_its_own_situation() {
+    let node = node().await;
+    let [changed, unchanged] = [shared(&node, "restricted").await, shared(&node, "restricted").await];
+    restore(&node, changed).await;
+    let found = node.recalls.undecided_records(&operator(), None, 10).await.unwrap();
+    let found: BTreeMap<_, _> = found.into_iter().map(|it| (it.record, it.situations)).collect();
+    assert_eq!(found[&changed], [(AfterRestore::Replaced, vec![]), (AfterRestore::LostVersion, vec![de()])].into());
+    assert_eq!(found[&unchanged], [(AfterRestore::NotHeld, vec![de()])].into());
+}

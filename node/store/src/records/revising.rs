@@ -1,0 +1,96 @@
+//! Stores a new version of a record, and ends the shares of the one before.
+
+use std::collections::BTreeSet;
+
+use comity_core::canonical::Hex32;
+use comity_core::document::Document;
+use comity_core::{MemberId, RecordId, VersionId};
+
+use super::rows::{self, Doubt};
+use super::types::{RecordError, RecordState, Revision, StoredRecord};
+use super::{ended_terms, lost_version};
+use crate::database::Connection;
+use crate::erasures::Erasures;
+use crate::markings::{self, MarkedVersion};
+use crate::outbox::queue;
+use crate::seal::Sealer;
+use crate::taken_back;
+
+/// How a new version comes about.
+#[derive(Debug)]
+pub(super) enum Change {
+    /// A person has saved the whole document. `closed` is the record's ballot, if that has not adopted it.
+    Save { closed: Option<Hex32> },
+    /// Something is added, and nobody has looked at the rest. The shares of these parties stay.
+    Addition { kept: BTreeSet<MemberId> },
+}
+
+pub(super) async fn revise(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    erasures: &Erasures,
+    id: RecordId,
+    expected: VersionId,
+    revision: Revision,
+    change: Change,
+) -> Result<StoredRecord, RecordError> {
+    let found = rows::require(connection, sealer, id).await?;
+    check(erasures, &found, expected, &revision.document, &change)?;
+    if found.is_unchanged_by(&revision.document) {
+        return Ok(found);
+    }
+    // Others have had a version that was shared or tabled.
+    if found.state != RecordState::Draft {
+        taken_back::note(connection, erasures, id, Some(expected)).await?;
+    }
+    let key = rows::key_of(connection, sealer, id).await?.ok_or(RecordError::NotFound { id })?;
+    rows::insert_version(connection, &key, id, found.ordinal + 1, &revision).await?;
+    let former = MarkedVersion { version: expected, marking: found.document.marking().clone(), since: found.written };
+    markings::keep(connection, id, &former).await?;
+    let marking = markings::intern(connection, revision.document.marking()).await?;
+    rows::set_version(connection, id, &revision, marking).await?;
+    if found.lost_version.is_some() {
+        rows::set_doubt(connection, id, Doubt::SavedAgain).await?;
+    }
+    queue::enqueue_record(connection, id).await?;
+    // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.
+    let ends = |party: &MemberId| !matches!(&change, Change::Addition { kept } if kept.contains(party));
+    ended_terms::keep_shares(connection, sealer, &found, ends, revision.at).await?;
+    if found.shares.keys().all(ends) {
+        rows::delete_shares(connection, id).await?;
+    } else {
+        for party in found.shares.keys().filter(|party| ends(party)) {
+            rows::delete_share(connection, id, *party).await?;
+        }
+        rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
+    }
+    rows::require(connection, sealer, id).await
+}
+
+fn check(
+    erasures: &Erasures,
+    found: &StoredRecord,
+    expected: VersionId,
+    document: &Document,
+    change: &Change,
+) -> Result<(), RecordError> {
+    let id = found.id;
+    match change {
+        Change::Save { closed: Some(closed) } if found.ballot == Some(*closed) => {
+            found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
+            found.expect_version(expected)?;
+        }
+        Change::Save { .. } => found.expect_revisable(expected)?,
+        Change::Addition { .. } => {
+            found.expect_revisable(expected)?;
+            lost_version::expect_up_to_date(erasures, found)?;
+        }
+    }
+    if found.document.kind() != document.kind() {
+        return Err(RecordError::Kind { id, kind: document.kind() });
+    }
+    if let (Document::Evidence(new), Document::Evidence(old)) = (document, &found.document) {
+        new.continues(old).map_err(|reason| RecordError::NotAppended { id, reason })?;
+    }
+    Ok(())
+}
