@@ -26,15 +26,15 @@ const SITUATIONS: [Situation; 6] = [
         situation: AfterRestore::LostVersion,
         heading: "A partner has a version that this store has lost",
         parties: "HELD BY",
-        advice: "That may be its last copy. Ask the partner for its text, marking and terms, and put them into the \
-                 record. Only then share it again, which replaces that copy.",
+        advice: "That may be its last copy, so first ask the partner for its text, marking and terms: a stricter \
+                 marking deletes it, as does a new share. Then save the record with edit, and share it again.",
     },
     Situation {
         situation: AfterRestore::Replaced,
         heading: "Changed after the backup",
         parties: "WAS SHARED WITH",
-        advice: "Text and marking may be out of date, so the record goes nowhere. Correct both and save it with edit, \
-                 even if you change nothing. Then share it again, or else withdraw it.",
+        advice: "Text and marking may be out of date, so the record goes nowhere. If it is also listed above, \
+                 begin there. Correct both and save it with edit, even if you change nothing. Then share it again.",
     },
     Situation {
         situation: AfterRestore::Withdrawn,
@@ -78,7 +78,10 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
             let recall = lost.recall.map_or_else(|| "-".to_owned(), |recall| recall.to_string());
             vec![lost.record.to_string(), joined(&lost.parties), recall]
         });
-        let mut sections = vec![table(style, &["RECORD", "HELD BY", "RECALL"], rows.collect())];
+        let mut sections = Vec::new();
+        if !view.records.is_empty() || view.withheld.is_empty() {
+            sections.push(table(style, &["RECORD", "HELD BY", "RECALL"], rows.collect()));
+        }
         sections.extend(SITUATIONS.iter().filter_map(|situation| situation.section(style, &view.withheld)));
         sections.join("\n\n")
     })?;
@@ -98,6 +101,11 @@ impl Situation {
             let Some(found) = record.situations.iter().find(|found| found.situation == self.situation) else {
                 continue;
             };
+            // The advice for its lost version covers that it was replaced, and says what must come first.
+            let has_lost_version = record.situations.iter().any(|it| it.situation == AfterRestore::LostVersion);
+            if self.situation == AfterRestore::Replaced && has_lost_version && found.parties.is_empty() {
+                continue;
+            }
             let title = record.title.as_ref().map_or_else(|| "-".to_owned(), title);
             let banner = record.banner.as_deref().map_or_else(|| "-".to_owned(), one_line);
             rows.push(vec![record.record.to_string(), joined(&found.parties), banner, title]);

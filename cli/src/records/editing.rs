@@ -2,6 +2,7 @@
 
 use comity_client::Node;
 use comity_client::answer::{Record, Share};
+use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
@@ -82,6 +83,7 @@ pub(super) async fn replace(
     document: &Document,
 ) -> Result<(), Failure> {
     let id = before.id;
+    confirm_other_marking(session, before, document)?;
     let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
     if updated.etag == etag {
         return session.output.show(&updated, |_| format!("{id}  {}  unchanged: version {etag}", updated.banner));
@@ -96,6 +98,18 @@ pub(super) async fn replace(
         session.output.note(&note);
     }
     Ok(())
+}
+
+/// Another marking may end the last copy of a lost version at once. A program that cannot be asked is only warned.
+fn confirm_other_marking(session: &mut Session<'_>, before: &Record, document: &Document) -> Result<(), Failure> {
+    let mut last_copies = before.cautions.clone();
+    last_copies.retain(|caution| caution.code.as_ref().and_then(Attention::last_copy).is_some());
+    if last_copies.is_empty() || before.marking().as_ref() == Some(document.marking()) {
+        return Ok(());
+    }
+    crate::approve::warnings::caution(session, &last_copies);
+    let is_unattended = !session.output.can_ask();
+    session.confirm("this changes the marking: first get the lost version's text", "marking", is_unattended)
 }
 
 pub(super) fn show_changed(session: &mut Session<'_>, record: &Record) -> Result<(), Failure> {

@@ -160,6 +160,7 @@ async fn a_party_that_reported_a_lost_version_to_an_earlier_program_is_asked_aga
     store.migrates().await;
     for (select, expected) in [
         ("SELECT id FROM record WHERE in_doubt = 1", "first"),
+        ("SELECT record || party || version AS id FROM lost_copy", "firstDEv2"),
         ("SELECT party AS id FROM outbox_taken_up WHERE answered_at IS NULL", "DE"),
     ] {
         let rows = query(select).fetch_all(&mut store.writer).await.unwrap();

@@ -36,12 +36,26 @@ impl Records {
         Ok(found)
     }
 
-    /// For each of these own records, whether its text needs newer rules or has outdated translations.
+    /// For each of these drafts that were saved together, the cautions of its text and of its lost version.
     ///
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn cautions_of_texts(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
+    pub async fn cautions_of_saved(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
+        let mut found = self.cautions_of_texts(ids).await?;
+        for caution in self.lost_versions(ids).await? {
+            if let Attention::LostVersion { record, .. } = caution {
+                found.entry(record).or_default().push(caution);
+            }
+        }
+        Ok(found)
+    }
+
+    /// For each of these own records, whether its text needs newer rules or has outdated translations.
+    pub(crate) async fn cautions_of_texts(
+        &self,
+        ids: &[RecordId],
+    ) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
         let mut found = BTreeMap::new();
         for step in ids.chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {

@@ -302,3 +302,24 @@ async fn each_record_and_partner_is_listed_in_its_own_situation() {
     assert_eq!(found[&changed], [(AfterRestore::Replaced, vec![]), (AfterRestore::LostVersion, vec![de()])].into());
     assert_eq!(found[&unchanged], [(AfterRestore::NotHeld, vec![de()])].into());
 }
+
+#[tokio::test]
+async fn terms_that_a_partner_got_after_the_backup_are_shown_to_whoever_shares_the_record_again() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let purpose = Some("[Use: as a lead only, not in proceedings] an inquiry".to_owned());
+    let mut copy = HeldRecord { version: node.stored(record).await.version, purpose, ..later_copy(record) };
+    copy.access.until = END.parse().ok();
+    first_call(&node).await;
+    report(&node, copy).await;
+    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record)]);
+}
+
+#[tokio::test]
+async fn an_edit_in_bulk_warns_that_it_lets_a_replaced_record_go_again() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    restore(&node, record).await;
+    save_in_bulk(&node, record, &text()).await;
+    assert_eq!(node.records.cautions_of_saved(&[record]).await.unwrap()[&record], [saved_again(record)]);
+}

@@ -2,7 +2,8 @@
 
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
-use comity_core::document::Purpose;
+use comity_core::document::{IntendedUse, Purpose};
+use comity_core::holder::AfterRestore;
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 use comity_store::records::{EndedTerms, StoredRecord, StoredShare};
 
@@ -65,10 +66,8 @@ impl Records {
                     }
                 }
                 for (party, EndedTerms { version, intended_use, until }) in ended.remove(&row.id).unwrap_or_default() {
-                    // A share that the party's lost version has paused does not say on what terms it has that.
-                    let is_superseded = row.shares.contains_key(&party) && !has_lost_version(&row, party);
                     if counts(party, until)
-                        && !is_superseded
+                        && self.may_still_apply(&row, party, intended_use, until).await?
                         && let Some(marking) = self.marking_if_cleared(reader, &row, version).await?
                     {
                         let caution = caution(row.id, party, Purpose { intended_use, text: String::new() }, until);
@@ -79,6 +78,22 @@ impl Records {
             }
         }
         Ok(found)
+    }
+
+    /// Whether no share has replaced these terms. One that a restore has paused does not say what its party has.
+    async fn may_still_apply(
+        &self,
+        row: &StoredRecord,
+        party: MemberId,
+        intended_use: Option<IntendedUse>,
+        until: Option<Timestamp>,
+    ) -> Result<bool, AppError> {
+        let Some(share) = row.shares.get(&party) else { return Ok(true) };
+        if *share != StoredShare::PLAIN && (purpose_of(share).intended_use, share.until) == (intended_use, until) {
+            return Ok(false);
+        }
+        let situation = self.policies.after_restore(vec![(row.id, party)]).await?.into_values().next();
+        Ok(matches!(situation, Some(AfterRestore::LostVersion | AfterRestore::HeldOtherwise)))
     }
 
     /// INVARIANT: an edit that lowers a marking does not show who got the earlier version.
@@ -96,10 +111,6 @@ impl Records {
 
 fn caution(record: RecordId, party: MemberId, purpose: Purpose, until: Option<Timestamp>) -> Attention {
     Attention::ReplacesTerms { record, party, purpose: purpose.text, intended_use: purpose.intended_use, until }
-}
-
-fn has_lost_version(row: &StoredRecord, party: MemberId) -> bool {
-    row.lost_version.as_ref().is_some_and(|lost| lost.holders.contains(&party))
 }
 
 fn purpose_of(share: &StoredShare) -> Purpose {

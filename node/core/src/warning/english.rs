@@ -202,9 +202,9 @@ impl fmt::Display for Warning {
                 counted(*count, "record of this member")
             ),
             Self::SharesWithheld { partner, count } => format!(
-                "paused since this node's store was restored: {} with {partner}. People may have changed or ended them \
-                 after the backup, so an operator has to decide on each",
-                counted(*count, "share")
+                "since this node's store was restored, {partner} gets nothing new of {}. People may have changed them or \
+                 ended their shares after the backup, so an operator has to decide on each",
+                counted(*count, "record")
             ),
             Self::StoreRestored { at } => format!(
                 "this node's store was restored from a backup, and has been in use since {at}: what was withdrawn, recalled or restricted by \

@@ -43,7 +43,8 @@ pub(crate) async fn note_held(
     let (known, lost): (Vec<&HeldRecord>, Vec<&HeldRecord>) =
         not_released.into_iter().partition(|h| known.contains(&h.record));
     let renumbered = note_earlier_release(connection, party, &known, asked_up_to, at).await?;
-    let of_lost_versions = lost_version::note_reported(connection, sealer, party, held, at).await?;
+    let as_shared = &decisions.no_longer_withheld;
+    let of_lost_versions = lost_version::note_reported(connection, sealer, party, held, as_shared, at).await?;
     let open = known.iter().map(|held| held.record).chain(released.into_keys());
     let open = open.filter(|record| !decisions.settled.contains(record)).chain(renumbered).chain(of_lost_versions);
     queue::enqueue_all(connection, party, open).await?;

@@ -61,11 +61,13 @@ async fn keep_terms(
 }
 
 /// Notes those of the reported copies whose records this store has, but not in that version. Returns their records.
+/// The terms of the other copies are kept, too, unless the party has them `as_shared`.
 pub(crate) async fn note_reported(
     connection: &mut Connection,
     sealer: &Sealer,
     party: MemberId,
     held: &[HeldRecord],
+    as_shared: &BTreeSet<RecordId>,
     at: Timestamp,
 ) -> Result<Vec<RecordId>, StoreError> {
     let keys: Vec<String> = held.iter().map(|held| held.record.to_string()).collect();
@@ -83,9 +85,27 @@ pub(crate) async fn note_reported(
             note_record(connection, sealer, party, copy, at).await?;
             lost_copies::note(connection, party, copy).await?;
             lost.push(copy.record);
+        } else if records.contains(&copy.record) && !as_shared.contains(&copy.record) {
+            note_terms(connection, sealer, party, copy, at).await?;
         }
     }
     Ok(lost)
+}
+
+/// Keeps the terms of a copy, which people may have given it after the backup.
+async fn note_terms(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    party: MemberId,
+    copy: &HeldRecord,
+    at: Timestamp,
+) -> Result<(), StoreError> {
+    let Some(terms) = EndedTerms::new(copy.version, copy.purpose.as_deref(), copy.access.until) else { return Ok(()) };
+    let kept = async {
+        let Some(row) = rows::load(connection, sealer, copy.record).await? else { return Ok(()) };
+        ended_terms::keep(connection, sealer, &row, vec![(party, Some(terms))], at).await
+    };
+    sealer.unless_damaged(copy.record, kept.await).map(drop)
 }
 
 /// Notes what a lost version says about its record.

@@ -96,7 +96,7 @@ pub(super) async fn save(
         let (drafts, is_stored) = node.records.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
         let stored = |it: &DraftWritten| if let DraftWritten::Stored { id, .. } = it { Some(*id) } else { None };
         let ids = Vec::from_iter(drafts.iter().filter_map(stored));
-        let mut cautions = node.records.cautions_of_texts(&ids).await.map_err(status::of)?;
+        let mut cautions = node.records.cautions_of_saved(&ids).await.map_err(status::of)?;
         for ended in node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)? {
             if let Some((record, _)) = ended.last_copy() {
                 cautions.entry(record).or_default().push(ended);
