@@ -146,7 +146,9 @@ fn next_command(task: &Task) -> String {
         TaskKind::UnblockMessages { .. } | TaskKind::RenewPolicy { .. } => "comity policy list".to_owned(),
         TaskKind::TellAuthority { .. } => "comity dossier list".to_owned(),
         _ if task.count > 1 => each,
-        TaskKind::Approve | TaskKind::ContinueSet => format!("comity approve show {}", task.about),
+        TaskKind::Approve | TaskKind::ContinueSet | TaskKind::WithdrawRequest => {
+            format!("comity approve show {}", task.about)
+        }
         TaskKind::EndMeasure { entry, .. }
         | TaskKind::MeasureExpires { entry, .. }
         | TaskKind::ReviewEntry { entry }
@@ -171,6 +173,8 @@ fn next_command(task: &Task) -> String {
         | TaskKind::DelistingNotSent { request, .. } => {
             format!("comity delisting list --name {request}")
         }
+        // Both kinds of request are stored as opinions, and this is the one command that shares those.
+        TaskKind::SendDelisting { request, to, .. } => format!("comity inquiry share {request} --with {to}"),
         TaskKind::AnswerInquiry { inquiry, .. } => format!("comity inquiry show {inquiry}"),
         TaskKind::AnswerRelease { request, .. } => format!("comity release list --name {request}"),
         TaskKind::AnswerQuestion { proposal, .. } => format!("comity opinion list --on {proposal}"),

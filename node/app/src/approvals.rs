@@ -6,8 +6,10 @@ pub(crate) mod annulled;
 mod change;
 mod conditions;
 pub(crate) mod details;
+mod futility;
 mod lost_versions;
 mod node_key;
+mod plans;
 mod reaches;
 mod reading;
 mod repeated;
@@ -25,9 +27,8 @@ mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::action::{Action, CommandAction, PolicyAction};
 use comity_core::canonical::Hex32;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Refusal;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
@@ -38,7 +39,7 @@ use comity_store::request_id::RequestId;
 
 use crate::action::Asked;
 use crate::agreed_list::AgreedList;
-use crate::approvals::view::{ApprovalView, Decided, SetDecision};
+use crate::approvals::view::{ApprovalView, Decided, Depth, SetDecision};
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
@@ -52,7 +53,7 @@ use crate::onward::OnwardReleases;
 use crate::pins::{self, PinnedKeys};
 use crate::policies::Policies;
 use crate::recalls::Recalls;
-use crate::records::{Records, changed};
+use crate::records::Records;
 use crate::room::room;
 use crate::upkeep::Upkeep;
 
@@ -136,7 +137,7 @@ impl Approvals {
             expires: Timestamp::from_micros(expires).unwrap_or(now),
         };
         let approval = self.store.approvals().create_for(new, request).await?;
-        self.view_after_change(&approval.author.clone(), approval, true).await
+        self.view_after_change(&approval.author.clone(), approval, Depth::Whole).await
     }
 
     /// [`Self::decide_as_seen`] for tests in which neither the key nor the details matter.
@@ -171,12 +172,12 @@ impl Approvals {
                     .approvals()
                     .refuse(id, approver, Outcome::Refused { reason }, comity_system::now())
                     .await?;
-                return self.view_after_change(approver, refused, false).await;
+                return self.view_after_change(approver, refused, Depth::List).await;
             }
             Decided::Yes(signature) => (signature, None),
             Decided::YesToSet(decision) => (None, Some(decision)),
         };
-        let waiting = self.approval(approver, id).await?;
+        let waiting = self.to_decide(approver, id).await?;
         // INVARIANT: the author cannot approve. This is checked before a signature is stored.
         if waiting.approval.author.is_same_person(approver) {
             return Err(ApprovalError::SamePerson { id: id.to_owned() }.into());
@@ -189,11 +190,7 @@ impl Approvals {
             (ApprovalState::Pending, Action::Pins(action)) => pins::ensure_may_approve(action, approver, key)?,
             _ => {}
         }
-        // One with an outcome was submitted before, and may have taken effect.
-        if waiting.approval.state == ApprovalState::Pending && waiting.approval.outcome.is_none() {
-            self.pins.ensure_author_is_pinned(&waiting.approval)?;
-            self.ensure_node_key_is_free(&waiting.action).await?;
-        }
+        self.ensure_may_begin(&waiting.approval, &waiting.action).await?;
         waiting.ensure_conditions_are_readable()?;
         // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending
@@ -242,7 +239,7 @@ impl Approvals {
         match outcome {
             Ok(outcome) => {
                 let done = self.store.approvals().finish(&claimed.id, outcome).await?;
-                self.view_after_change(approver, done, false).await
+                self.view_after_change(approver, done, Depth::List).await
             }
             // The failure may be temporary. The approval stays pending, and approving it again submits the same
             // command.
@@ -276,71 +273,7 @@ impl Approvals {
         }
         self.keep_entry_text(&waiting).await?;
         let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, comity_system::now()).await?;
-        self.view_after_change(author, withdrawn, false).await
-    }
-
-    pub(crate) async fn carry_out_on_records(
-        &self,
-        action: &RecordAction,
-        author: &SpiffeId,
-    ) -> Result<Outcome, AppError> {
-        match action {
-            RecordAction::Share { records, parties, until } => {
-                self.records.share(author, records, parties, *until).await
-            }
-            RecordAction::Grant { grant, id, version, grant_version, salts } => {
-                self.onward.grant(author, grant, *id, *version, *grant_version, *salts).await
-            }
-            RecordAction::Reply(planned) => self.inquiries.reply(author, planned).await,
-            RecordAction::Dossier(selection) => {
-                self.dossiers.exhibit_rows(author, selection).await.map(|_| Outcome::DossierApproved)
-            }
-            RecordAction::Custody { record, event, parties, version, salts } => {
-                self.records.hand_over(author, (*record, *version), event, parties, *salts).await
-            }
-        }
-    }
-
-    async fn carry_out(
-        &self,
-        view: &ApprovalView,
-        approver: &SpiffeId,
-        people: Vec<EnvelopeSignature>,
-    ) -> Result<Outcome, AppError> {
-        let author = &view.approval.author;
-        match &view.action {
-            Action::Command(action) => self.ballots.carry_out(action, people).await,
-            Action::Record(action) => match self.onward.answered_otherwise(action, view.approval.created).await? {
-                Some(request) => Err(changed(request)),
-                None => self.carry_out_on_records(action, author).await,
-            },
-            Action::Recall(action) => {
-                let outcome = self.recalls.carry_out(action, author, approver).await?;
-                // From now on the approval shows what was taken back, which may be less than was requested.
-                if let RecallAction::TakeBack(_) = action {
-                    let done = comity_core::canonical::to_vec(&view.action);
-                    self.store
-                        .approvals()
-                        .replace_payload(&view.approval.id, done)
-                        .await
-                        .map_err(InternalError::Store)?;
-                }
-                Ok(outcome)
-            }
-            Action::Policy(action) => {
-                self.records.cap_hidden_evidence(approver, action).await?;
-                let applied = self.policies.carry_out(action, author, approver).await?;
-                self.confirm_applied(action).await.map(|()| applied)
-            }
-            Action::Pins(action) => self.pins.carry_out(action, author, approver).await,
-            Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                self.pins.note_restored().await?;
-                let declared =
-                    self.confirmation.declare_loss(&self.store, author, approver, lost.clone(), reason.clone()).await?;
-                self.warn_of_restored_policies().await.map(|()| declared)
-            }
-            Action::Set(_) => Err(is_a_set(&view.approval.id)),
-        }
+        self.view_after_change(author, withdrawn, Depth::List).await
     }
 }
 

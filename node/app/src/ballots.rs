@@ -13,6 +13,7 @@ mod duplicates;
 pub(crate) mod entry_attention;
 pub(crate) mod erased;
 mod keys;
+mod last_comparison;
 mod left_out;
 pub(crate) mod listed_already;
 pub(crate) mod measure_notes;
@@ -24,8 +25,12 @@ mod mergers_tests;
 mod motions;
 mod named;
 mod order;
+pub(crate) mod plans;
+mod preconditions;
+pub(crate) mod proposals;
 mod raising;
 mod set_attention;
+mod set_comparison;
 mod set_corrections;
 mod set_entries;
 #[cfg(test)]
@@ -42,7 +47,7 @@ pub(crate) mod wording;
 
 use comity_consensus::{Consensus, MissingSegment};
 use comity_core::access::Touched;
-use comity_core::list::{Ballot, PublicText, Refusal};
+use comity_core::list::{Ballot, BallotId, PublicText, Refusal};
 use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
 use comity_core::{Envelope, FieldProblem, KnownSync, MemberId, Timestamp};
@@ -50,7 +55,7 @@ use comity_store::NationalStore;
 
 use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
-use crate::ballots::duplicates::LastComparison;
+use crate::ballots::last_comparison::LastComparison;
 use crate::ballots::order::TablingOrder;
 use crate::boxed::boxed;
 use crate::delistings::Delistings;
@@ -165,6 +170,11 @@ impl Ballots {
         }
         let (ballot, state) = (ballot.id, ballot.state.to_string());
         Err(Refusal::BallotClosed { ballot, state }.into())
+    }
+
+    /// The same, by its whole id.
+    fn still_open(&self, id: BallotId) -> Result<Ballot, AppError> {
+        self.open_ballot(&id.to_string())
     }
 
     pub(crate) fn ensure_elector(&self, ballot: &Ballot) -> Result<(), AppError> {

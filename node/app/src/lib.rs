@@ -24,6 +24,7 @@ mod official_lists;
 mod onward;
 mod overload;
 mod pins;
+mod plan;
 mod policies;
 mod recalls;
 mod records;

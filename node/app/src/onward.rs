@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod granted;
+mod plans;
 mod status;
 
 use std::cmp::Reverse;
@@ -10,25 +11,24 @@ use std::cmp::Reverse;
 use comity_core::action::RecordAction;
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking};
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
 use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
 };
 use comity_store::NationalStore;
-use comity_store::records::{NewRecord, NewShare, Onward, StoredRecord, StoredShare};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
-use crate::error::{AppError, InternalError};
+use crate::error::AppError;
 use crate::fresh;
 use crate::members::Members;
+use crate::plan::Occasion;
 use crate::policies::Policies;
 use crate::policies::releases::{Inactive, Proposed};
 use crate::records::sharing::ensure_use_allowed;
 use crate::records::view::RecordView;
-use crate::records::{Records, changed, ensure_not_taken_back};
+use crate::records::{Records, ensure_not_taken_back};
 use crate::room::room;
 
 room! {
@@ -110,6 +110,14 @@ pub struct NewGrant {
     pub decision: GrantDecision,
 }
 
+/// The record in which a grant or a refusal is stored.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct GrantRecord {
+    pub(crate) id: RecordId,
+    pub(crate) version: VersionId,
+    pub(crate) salts: [Hex32; 2],
+}
+
 impl OnwardReleases {
     pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: Records) -> Self {
         Self(KnownSync::new(Fields { members, store, policies, records }))
@@ -172,18 +180,9 @@ impl OnwardReleases {
             return Err(Violations::one("until", FieldProblem::InPast).into());
         }
         self.members.ensure_in_roster(to, "to")?;
-        if new.decision == GrantDecision::Granted {
-            self.records.ensure_may_leave(&row)?;
+        let is_granted = new.decision == GrantDecision::Granted;
+        if is_granted {
             ensure_use_allowed(record, row.document.marking(), purpose.intended_use)?;
-            if to == new.about.originator() {
-                ensure_is_holder(&row, to)?;
-            }
-            self.ensure_releasable_onward(author, record, to, until).await?;
-        } else {
-            self.ensure_not_granted(new.about, &row).await?;
-            if row.shares.contains_key(&to) {
-                self.policies.ensure_terms_are_known(record, to).await?;
-            }
         }
         let asked = request.as_ref().map(|_| new.about);
         let marking = match asked {
@@ -194,47 +193,17 @@ impl OnwardReleases {
         let grant = Grant { marking, about: record, request: asked, to, decision, purpose: purpose.to_text(), until };
         Document::Grant(grant.clone()).check()?;
         let summary = summary_of(&grant, purpose.intended_use);
-        let action = RecordAction::Grant {
-            grant: Box::new(grant),
-            id: fresh::record(self.members.member(), RecordKind::Grant)?,
-            version: row.version,
-            grant_version: fresh::version()?,
-            salts: [fresh::salt()?, fresh::salt()?],
-        };
-        Ok(Asked::new(author, action, summary, Some(row.version)))
-    }
-
-    /// A refusal ends no grant, so it would be false while one for the same request is in force.
-    async fn ensure_not_granted(&self, request: RecordId, row: &StoredRecord) -> Result<(), AppError> {
-        let answers = self.store.records().about(request).await.map_err(InternalError::Store)?;
-        for (party, share) in &row.shares {
-            let is_its_grant = share.onward.as_ref().is_some_and(|it| answers.iter().any(|row| row.id == it.grant));
-            if is_its_grant && share.until.is_none_or(|until| comity_system::now() < until) {
-                let problem = format!(
-                    "{request} is granted, and a refusal would not end that: first take {} back from {party}, with \
-                     comity recall take-back",
-                    row.id
-                );
-                return Err(AppError::Precondition { reason: Reason::AlreadyAnswered, problem });
-            }
+        let id = fresh::record(self.members.member(), RecordKind::Grant)?;
+        let grant_version = fresh::version()?;
+        let salts = [fresh::salt()?, fresh::salt()?];
+        self.plan(Occasion::Request(author), &grant, row.version, GrantRecord { id, version: grant_version, salts })
+            .await?;
+        // Policies can change at any time, so this is only advice: the approval's page says what would be seen.
+        if is_granted {
+            self.ensure_releasable_onward(author, record, to, until).await?;
         }
-        Ok(())
-    }
-
-    /// The request that an action answers, if colleagues have given it the opposite answer since `asked`.
-    pub(crate) async fn answered_otherwise(
-        &self,
-        action: &RecordAction,
-        asked: Timestamp,
-    ) -> Result<Option<RecordId>, AppError> {
-        let RecordAction::Grant { grant, id, .. } = action else { return Ok(None) };
-        let Some(request) = grant.request else { return Ok(None) };
-        let answers = self.store.records().about(request).await.map_err(InternalError::Store)?;
-        let is_opposite = |row: &StoredRecord| {
-            row.created >= asked && matches!(&row.document, Document::Grant(other) if other.decision != grant.decision)
-        };
-        let is_carried_out = answers.iter().any(|row| row.id == *id);
-        Ok((!is_carried_out && answers.first().is_some_and(is_opposite)).then_some(request))
+        let action = RecordAction::Grant { grant: Box::new(grant), id, version: row.version, grant_version, salts };
+        Ok(Asked::new(author, action, summary, Some(row.version)))
     }
 
     /// A request that reached this node and is about a record of this member.
@@ -272,67 +241,6 @@ impl OnwardReleases {
             problem: format!("{record} would not go to {to}: {missing}"),
         })
     }
-
-    /// Carries out an approved grant or refusal: stores it as the record `id`, and shares what it releases. `version`
-    /// is that of the released record.
-    pub(crate) async fn grant(
-        &self,
-        author: &SpiffeId,
-        grant: &Grant,
-        id: RecordId,
-        version: VersionId,
-        grant_version: VersionId,
-        salts: [Hex32; 2],
-    ) -> Result<Outcome, AppError> {
-        // INVARIANT: a refusal, too, has the marking of one version, and a later one may be more secret. The answer
-        // exists if this is carried out again after a crash.
-        let found = self.store.records().get_many(&[id, grant.about]).await.map_err(InternalError::Store)?;
-        if matches!(&found[..], [only] if only.id == grant.about && only.version != version) {
-            return Err(changed(grant.about));
-        }
-        let now = comity_system::now();
-        let document = Document::Grant(grant.clone());
-        let new = NewRecord {
-            id,
-            version: grant_version,
-            document,
-            author: author.clone(),
-            at: now,
-            salts,
-            request_id: None,
-        };
-        let mut shares = Vec::new();
-        if grant.decision == GrantDecision::Granted {
-            let onward = Some(Onward { grant: id, purpose: grant.purpose.clone() });
-            shares.push(NewShare {
-                records: vec![(grant.about, version)],
-                parties: [grant.to].into(),
-                terms: StoredShare { until: grant.until, onward },
-                at: now,
-            });
-        }
-        if let Some(request) = grant.request {
-            shares.push(NewShare {
-                records: vec![(id, grant_version)],
-                parties: [request.originator()].into(),
-                terms: StoredShare::PLAIN,
-                at: now,
-            });
-        }
-        self.records.create_and_share(author, vec![new], shares).await?;
-        let requester = grant.request.map(|request| request.originator());
-        let mut cause = None;
-        if let Some(requester) = requester {
-            cause = self.policies.causes(author, requester, &[id]).await?.remove(&id);
-        }
-        let unseen_by = cause.and(requester);
-        let record = grant.about;
-        let to = grant.to;
-        Ok(match grant.decision {
-            GrantDecision::Granted => Outcome::Released { record, to, grant: id, unseen_by, cause },
-            GrantDecision::Refused => Outcome::ReleaseRefused { record, to, grant: id, unseen_by, cause },
-        })
-    }
 }
 
 /// The purpose of a grant, or the reason for a refusal.
@@ -351,16 +259,6 @@ fn purpose_of(new: &NewGrant, request: Option<&Request>) -> Option<Purpose> {
 
 fn missing(field: &str) -> AppError {
     Violations::one(field, FieldProblem::Required.explained("is missing: there is no request that says it")).into()
-}
-
-/// INVARIANT: a consent gives nobody access. A grant would, also beyond the marking.
-fn ensure_is_holder(row: &StoredRecord, party: MemberId) -> Result<(), AppError> {
-    let share = row.shares.get(&party);
-    if share.is_some_and(|share| share.until.is_none_or(|end| end > comity_system::now())) {
-        return Ok(());
-    }
-    let problem = format!("{party} asks for consent, but {} is not shared with it: refuse, or share it", row.id);
-    Err(AppError::Precondition { reason: Reason::NotReleasable, problem })
 }
 
 fn summary_of(grant: &Grant, intended_use: Option<IntendedUse>) -> String {

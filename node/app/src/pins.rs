@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use comity_core::access::AccessRecord;
-use comity_core::action::PinsAction;
+use comity_core::action::{Action, PinsAction};
 use comity_core::canonical::{self, Hex32};
 use comity_core::outcome::Outcome;
 use comity_core::pins::in_force::{PinsInForce, PinsVersion};
@@ -27,6 +27,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
+use crate::plan::{ActionObstacle, Planned};
 use crate::room::room;
 use crate::upkeep::Upkeep;
 
@@ -163,24 +164,26 @@ impl PinnedKeys {
         Err(AppError::Precondition { reason: Reason::AuthorNotPinned, problem: problem.to_owned() })
     }
 
-    /// Whether the action would undo a version that its author has not seen. The same document undoes nothing, so an
-    /// action can be carried out again after a crash.
-    pub(crate) fn is_outdated(&self, PinsAction::Pins { replaces, before, after }: &PinsAction) -> bool {
+    /// An action must not undo a version that its author has not seen. The same document undoes nothing, so an action
+    /// can be carried out again after a crash.
+    pub(crate) fn plan(&self, action: &PinsAction) -> Planned<()> {
+        let PinsAction::Pins { replaces, before, after } = action;
         let (version, pins) = self.version_and_pins();
-        (version, &pins) != (*replaces, before) && pins != *after
+        if (version, &pins) == (*replaces, before) || pins == *after {
+            return Ok(());
+        }
+        Err(ActionObstacle::of_changed(Action::Pins(action.clone()).resource(), outdated()))
     }
 
-    /// Carries out an approved action.
-    pub(crate) async fn carry_out(
+    /// Plans an approved action under the lock, and carries it out.
+    pub(crate) async fn commit(
         &self,
         action: &PinsAction,
         author: &SpiffeId,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {
         let (file, PinsAction::Pins { after, .. }) = (self.file.lock().await, action);
-        if self.is_outdated(action) {
-            return Err(outdated());
-        }
+        self.plan(action)?;
         let (last, now) = (self.in_force(), comity_system::now());
         let by = Some([author.clone(), approver.clone()]);
         let next = PinsVersion::after(last.as_ref().map(|last| &last.applied), after.clone(), by, now);

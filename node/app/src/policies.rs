@@ -39,6 +39,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
+use crate::plan::{ActionObstacle, Planned};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::room::room;
 
@@ -117,11 +118,17 @@ impl Policies {
     /// # Errors
     /// The party is not a partner. An invalid policy is an answer, not an error.
     pub fn check_policy(&self, party: MemberId, text: &str) -> Result<Result<PartnerPolicy, InvalidPolicy>, AppError> {
-        // The policy of an expelled party applies again if it is admitted anew, so it can be narrowed first.
-        if !self.members.recall_sources().contains(&party) {
-            self.members.ensure_partner(party, "party")?;
-        }
+        self.ensure_may_have_policy(party)?;
         Ok(PartnerPolicy::parse(party, text))
+    }
+
+    /// The policy of an expelled party applies again if it is admitted anew, so it can be narrowed first.
+    fn ensure_may_have_policy(&self, party: MemberId) -> Result<(), AppError> {
+        if self.members.recall_sources().contains(&party) {
+            Ok(())
+        } else {
+            self.members.ensure_partner(party, "party")
+        }
     }
 
     /// Asks that a policy be applied. It must be valid already. If `replaces` names a version, that must be in force now
@@ -140,12 +147,30 @@ impl Policies {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
         let summary = format!("apply the policy for {party}: {}", counted(policy.ids().len(), "policy"));
         let action = PolicyAction::Policy { party, text, replaces };
-        self.ensure_not_outdated(&action).await?;
+        self.plan(&action).await?;
         Ok(Asked::new(author, action, summary, None))
     }
 
+    /// An action says all that it writes, so its plan is only that nothing prevents it. Its text is checked at the request.
+    pub(crate) async fn plan(&self, action: &PolicyAction) -> Planned<()> {
+        let changed = self.replaced_unseen(action).await?;
+        if !changed.is_empty() {
+            let problem =
+                "another version is in force than the one that you changed: take the one in force, and change it again";
+            let error = AppError::Conflict { reason: Reason::VersionChanged, problem: problem.to_owned() };
+            return Err(ActionObstacle { error, changed: changed.into() });
+        }
+        Ok(match action {
+            PolicyAction::Policy { party, .. } => self.ensure_may_have_policy(*party),
+            PolicyAction::Policies(shared) => {
+                shared.replaces.keys().try_for_each(|party| self.members.ensure_partner(*party, "parties"))
+            }
+            PolicyAction::People { .. } => Ok(()),
+        }?)
+    }
+
     /// The policies of which an action would undo a version that its author has not seen.
-    pub(crate) async fn changed_since(&self, action: &PolicyAction) -> Result<Vec<String>, AppError> {
+    async fn replaced_unseen(&self, action: &PolicyAction) -> Result<Vec<String>, AppError> {
         let (text, replaces): (_, Vec<(MemberId, u64)>) = match action {
             PolicyAction::Policy { party, text, replaces } => (text, replaces.iter().map(|it| (*party, *it)).collect()),
             PolicyAction::Policies(shared) => (&shared.text, shared.replaces.clone().into_iter().collect()),
@@ -160,15 +185,6 @@ impl Policies {
         };
         let resources = action.resources().into_iter().zip(replaces);
         Ok(resources.filter_map(|(resource, replaced)| is_changed(replaced).then_some(resource)).collect())
-    }
-
-    async fn ensure_not_outdated(&self, action: &PolicyAction) -> Result<(), AppError> {
-        if self.changed_since(action).await?.is_empty() {
-            return Ok(());
-        }
-        let problem =
-            "another version is in force than the one that you changed: take the one in force, and change it again";
-        Err(AppError::Conflict { reason: Reason::VersionChanged, problem: problem.to_owned() })
     }
 
     async fn apply_policy(
@@ -272,7 +288,7 @@ impl Policies {
         // INVARIANT: what `to_vec` writes is UTF-8.
         let document = String::from_utf8_lossy(&comity_core::canonical::to_vec(&people)).into_owned();
         let action = PolicyAction::People { document, replaces };
-        self.ensure_not_outdated(&action).await?;
+        self.plan(&action).await?;
         Ok(Asked::new(author, action, summary, None))
     }
 
@@ -363,15 +379,15 @@ impl Policies {
         lock.lock_owned().await
     }
 
-    /// Carries out an approved action.
-    pub(crate) async fn carry_out(
+    /// Carries out an action. It is planned again under the lock, because another may have come first.
+    pub(crate) async fn commit(
         &self,
         action: &PolicyAction,
         author: &SpiffeId,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {
         let _guard = self.apply_lock.lock().await;
-        self.ensure_not_outdated(action).await?;
+        self.plan(action).await?;
         match action {
             PolicyAction::Policy { party, text, .. } => self.apply_policy(*party, text.clone(), author, approver).await,
             PolicyAction::Policies(shared) => self.apply_policies(shared, author, approver).await,

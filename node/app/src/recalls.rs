@@ -22,7 +22,7 @@ use comity_core::{
 };
 use comity_store::NationalStore;
 use comity_store::recalls::{RecallError, ReceivedRecall, StoredRecall};
-use comity_store::records::NewRecord;
+use comity_store::records::{NewRecord, RecordError};
 use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
@@ -33,8 +33,9 @@ use crate::dossiers::given::Addressees;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
+use crate::plan::{Occasion, Planned};
 use crate::policies::Policies;
-use crate::records::{Records, ensure_not_taken_back};
+use crate::records::Records;
 use crate::room::room;
 
 /// The most recalls of one answer to a party.
@@ -135,9 +136,6 @@ impl Recalls {
             }
             found => found?,
         };
-        if row.recalled.is_some() {
-            ensure_not_taken_back(&row)?;
-        }
         let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
         let dossiers = self.dossiers.addressees_of(Some(author), record).await?.named;
         if parties.is_empty() && dossiers.is_empty() {
@@ -155,6 +153,7 @@ impl Recalls {
             version: fresh::version()?,
             salts: [fresh::salt()?, fresh::salt()?],
         };
+        self.plan(Occasion::Request(author), &action).await?;
         Ok(Asked::new(author, action, summary, Some(row.version)))
     }
 
@@ -412,8 +411,34 @@ impl Recalls {
         self.recalled.send_modify(|n| *n = n.wrapping_add(1));
     }
 
-    /// Carries out an approved action.
-    pub(crate) async fn carry_out(
+    /// These actions say all that they write, so their plan is only that nothing prevents it.
+    ///
+    /// INVARIANT: no share and no edit prevents a recall or a taking back.
+    pub(crate) async fn plan(&self, occasion: Occasion<'_>, action: &RecallAction) -> Planned<()> {
+        match action {
+            RecallAction::Recall { recall, id, .. } => self.plan_recall(recall.about, *id).await,
+            RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(occasion, *record).await?),
+            RecallAction::HoldCopy { record, because: Some(_) } => Ok(self.ensure_has_copy(*record).await?),
+            RecallAction::Erase(erasure) => self.plan_erasure(occasion, erasure).await,
+            RecallAction::RecallLost { record: None, .. }
+            | RecallAction::HoldCopy { because: None, .. }
+            | RecallAction::TakeBack(_)
+            | RecallAction::CannotComply { .. } => Ok(()),
+        }
+    }
+
+    /// A record has one recall, which may be this one from before a crash.
+    async fn plan_recall(&self, record: RecordId, id: RecordId) -> Planned<()> {
+        match self.store.recalls().get(record).await.map_err(InternalError::Store)? {
+            Some(made) if made.record == record && made.recall != id => {
+                Err(RecordError::Recalled { id: record, at: made.started }.into())
+            }
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Carries out an action that has a plan.
+    pub(crate) async fn commit(
         &self,
         action: &RecallAction,
         author: &SpiffeId,

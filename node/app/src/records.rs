@@ -22,10 +22,11 @@ pub(crate) mod holders;
 mod links;
 mod lost_versions;
 mod mirror;
-mod new_shares;
 pub(crate) mod notes;
 mod opinions;
 mod overtaken;
+mod own;
+pub(crate) mod plans;
 pub(crate) mod questions;
 pub(crate) mod reading;
 pub(crate) mod related;
@@ -56,6 +57,7 @@ use crate::cursor::Tokens;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
+use crate::plan::changed;
 use crate::policies::Policies;
 use crate::records::view::{ReceivedCopy, RecordView};
 use crate::room::room;
@@ -294,13 +296,6 @@ pub(crate) fn ensure_not_taken_back(row: &StoredRecord) -> Result<(), AppError> 
     Err(AppError::Precondition { reason, problem: format!("{} is {what}: make a new draft", row.id) })
 }
 
-pub(crate) fn changed(id: RecordId) -> AppError {
-    AppError::Conflict {
-        reason: Reason::VersionChanged,
-        problem: format!("{id} has changed since you looked: see what it says now, then try again"),
-    }
-}
-
 /// The short form of a ballot's id.
 pub(crate) fn short(ballot: &str) -> &str {
     ballot.get(..10).unwrap_or(ballot)
@@ -317,6 +312,9 @@ impl From<RecordError> for AppError {
             }
             RecordError::Recalled { .. } => Self::Precondition { reason: Reason::RecordRecalled, problem },
             RecordError::VersionLost { .. } => Self::Precondition { reason: Reason::VersionLost, problem },
+            RecordError::TakenBackSince { .. } | RecordError::OtherTermsSince { .. } => {
+                Self::Conflict { reason: Reason::DecidedSince, problem }
+            }
             RecordError::NotAppended { .. } => Self::Precondition { reason: Reason::NotAppended, problem },
             RecordError::IdTaken { .. } => Self::Conflict { reason: Reason::IdTaken, problem },
             RecordError::Store(error) => Self::Internal(InternalError::Store(error)),

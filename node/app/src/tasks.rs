@@ -142,7 +142,7 @@ impl Tasks {
         use TaskSource as S;
         let has_list = self.agreed_list.ensure_holds_list().is_ok();
         let is_for_role = |source: &TaskSource| match source {
-            S::Approvals => role == Role::Approver,
+            S::Approvals => matches!(role, Role::Operator | Role::Approver | Role::Policy | Role::Admin),
             S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator,
             S::Imports | S::Dossiers | S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
@@ -200,7 +200,7 @@ impl Tasks {
     fn read<'a>(&'a self, source: TaskSource, of: &'a Asking) -> BoxFuture<'a, Result<Option<Vec<Item>>, AppError>> {
         Box::pin(async move {
             Ok(Some(match source {
-                TaskSource::Approvals => self.approvals_to_decide(of),
+                TaskSource::Approvals => self.waiting_approvals(of),
                 TaskSource::Ballots => self.open_ballots(of),
                 TaskSource::Entries => self.own_entries(of).await?,
                 TaskSource::Annulments => [self.annulled_records(of).await?, self.annulled_names().await?].concat(),

@@ -25,6 +25,7 @@ use tempfile::TempDir;
 
 use crate::action::Asked;
 use crate::approvals::view::{ApprovalView, Decided, SetDecision};
+use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::members::Keys;
 use crate::node::{Node, NodeParts};
@@ -97,12 +98,14 @@ impl TestNode {
     }
 
     /// Stores a request, and lets [`approver`] approve it.
+    #[boxed]
     pub(crate) async fn approve(&self, asked: Asked) {
         let id = self.approvals.ask(asked).await.unwrap().approval.id;
         self.approve_with(&id, SetDecision::default()).await.unwrap();
     }
 
     /// Lets [`approver`] approve, and waits until it is carried out.
+    #[boxed]
     pub(crate) async fn approve_with(&self, id: &str, decision: SetDecision) -> Result<ApprovalView, AppError> {
         let mut view = self.approvals.decide(&approver(), id, Decided::YesToSet(decision)).await?;
         while view.approval.state == ApprovalState::Running {
@@ -168,7 +171,9 @@ impl TestNode {
 }
 
 fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>) -> Change {
-    let document = Document::from_json(record.kind(), json.as_bytes()).unwrap();
+    // A request for assistance has the id of an opinion.
+    let document = Document::from_json(RecordKind::Inquiry, json.as_bytes());
+    let document = document.or_else(|_| Document::from_json(record.kind(), json.as_bytes())).unwrap();
     let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
     Change::Upsert(views.up_to(View::Read, document.marking(), terms, document.links().to_vec()))
 }

@@ -25,6 +25,12 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "The entry was amended after this was drafted. Compare the texts, and table it again with a confirmation.",
             "L’inscription a été modifiée depuis ce projet. Comparez les textes, puis confirmez le dépôt.",
         ],
+        Reason::DecidedSince => [
+            "Since this was requested, colleagues have taken the record back or given it on other terms. Their \
+             decision stands. To change it, make a new request.",
+            "Depuis cette demande, des collègues ont repris le document ou l’ont transmis à d’autres conditions. Leur \
+             décision est maintenue. Pour la modifier, faites une nouvelle demande.",
+        ],
         Reason::ShareWithheld => [
             "A share of this record is paused, because your node was restored. First take it back or share it again.",
             "Un partage de ce document est en pause, car votre nœud a été restauré. Reprenez-le d’abord, ou \

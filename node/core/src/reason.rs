@@ -198,6 +198,7 @@ crate::words! {
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
         /// It is unknown on what terms the partner has the record.
         ShareWithheld = "SHARE_WITHHELD",
+        DecidedSince = "DECIDED_SINCE",
         /// `comity recall lost` names the partners that have the later version.
         VersionLost = "VERSION_LOST",
         /// End another export or stream, or wait for it.

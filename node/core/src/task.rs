@@ -37,6 +37,9 @@ crate::code::codes! {
         ContinueSet = "CONTINUE_SET",
         #[error("approve or refuse a request")]
         Approve = "APPROVE",
+        /// It is the reader's own, and is no approver's task any more.
+        #[error("withdraw a request that can no longer be approved, and make it again if it is still needed")]
+        WithdrawRequest = "WITHDRAW_REQUEST",
         /// This member still has `measures` on an entry that has left the list.
         #[error("end this member's measure on {} entry", if *is_annulled { "an annulled" } else { "a delisted" })]
         EndMeasure = "END_MEASURE" { entry: EntryId, is_annulled: bool, measures: Vec<Measure> },
@@ -97,6 +100,9 @@ crate::code::codes! {
         /// If it `was_rejected` in a ballot, the applicant is still owed the reasons.
         #[error("answer a delisting request")]
         AnswerDelisting = "ANSWER_DELISTING" { request: RecordId, entry: EntryId, was_rejected: bool },
+        /// This member registered the request, and no approval that sends it waits or was given.
+        #[error("send a delisting request to {to}, or withdraw it")]
+        SendDelisting = "SEND_DELISTING" { request: RecordId, entry: EntryId, to: MemberId },
         /// This member registered the request, and so passes the refusal on.
         #[error("tell the applicant that the delisting request was refused")]
         TellApplicant = "TELL_APPLICANT" { request: RecordId, entry: EntryId },

@@ -1,6 +1,7 @@
 //! This member's own records with all their versions, and the parties that two people decided to share them with.
 
 mod ended_terms;
+mod later_decisions;
 pub(crate) mod lost_version;
 mod revising;
 pub(crate) mod rows;
@@ -14,6 +15,7 @@ use comity_core::document::{Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 pub use ended_terms::{EndedTerms, EndedTermsByParty};
+pub use later_decisions::LaterDecision;
 pub use types::{
     InvalidRecordState, LostVersion, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare,
     VersionInfo,
@@ -260,7 +262,13 @@ impl Records {
     /// the database failed.
     #[boxed]
     pub async fn share(&self, new: NewShare) -> Result<(), RecordError> {
-        self.create_and_share(Vec::new(), vec![new], Vec::new()).await
+        self.create_and_share(Vec::new(), vec![new], Vec::new(), None).await
+    }
+
+    /// What a share would undo, if the approval at this position asks for it.
+    #[boxed]
+    pub async fn later_decisions(&self, share: &NewShare, approval: u64) -> Result<Vec<LaterDecision>, StoreError> {
+        later_decisions(&mut self.database.read().await?, share, approval).await
     }
 
     /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not
@@ -280,16 +288,17 @@ impl Records {
     }
 
     /// Stores records and shares records, as one decision that is carried out completely or not at all. It can be carried out again
-    /// without further effect. `notes` are about the shares.
+    /// without further effect. `notes` are about the shares, and `approval` is the position of the one that asks for it.
     ///
     /// # Errors
-    /// As [`Records::create`] and [`Records::share`].
+    /// As [`Records::create`] and [`Records::share`], or it would undo a [`LaterDecision`].
     #[boxed]
     pub async fn create_and_share(
         &self,
         new: Vec<NewRecord>,
         shares: Vec<NewShare>,
         notes: Vec<Judgement>,
+        approval: Option<u64>,
     ) -> Result<(), RecordError> {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let sealer = self.sealer.clone();
@@ -298,6 +307,9 @@ impl Records {
             .database
             .write(move |c| {
                 Box::pin(async move {
+                    if let Some(approval) = approval {
+                        expect_no_later_decision(c, &shares, approval).await?;
+                    }
                     judgements::append(c, &sealer, notes).await?;
                     create_and_share(c, &sealer, &erasures, new, shares).await
                 })
@@ -365,36 +377,6 @@ impl Records {
         ended_terms::read(&mut self.database.read().await?, &self.sealer, ids).await
     }
 
-    /// Notes the ballot that decides on a record. Repeating the call with the same ballot changes nothing.
-    ///
-    /// # Errors
-    /// There is no such record, it has another version by now, it is withdrawn or recalled, or the database failed.
-    #[boxed]
-    pub async fn mark_tabled(
-        &self,
-        id: RecordId,
-        expected: VersionId,
-        ballot: Hex32,
-        at: Timestamp,
-    ) -> Result<StoredRecord, RecordError> {
-        let sealer = self.sealer.clone();
-        self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    let found = rows::require(connection, &sealer, id).await?;
-                    if found.state == RecordState::Tabled && found.ballot == Some(ballot) {
-                        return Ok(found);
-                    }
-                    // A proposal that was not adopted can be tabled again.
-                    found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
-                    found.expect_version(expected)?;
-                    rows::set_tabled(connection, id, ballot, at).await?;
-                    rows::require(connection, &sealer, id).await
-                })
-            })
-            .await
-    }
-
     /// The document of one version, unless it is damaged.
     #[boxed]
     pub async fn version(&self, id: RecordId, version: VersionId) -> Result<Option<Document>, StoreError> {
@@ -447,6 +429,32 @@ async fn save_all(
         versions.insert(id, row.version);
     }
     Ok(versions)
+}
+
+async fn later_decisions(
+    connection: &mut Connection,
+    share: &NewShare,
+    approval: u64,
+) -> Result<Vec<LaterDecision>, StoreError> {
+    let records: Vec<RecordId> = share.records.iter().map(|(record, _)| *record).collect();
+    let mut found = Vec::new();
+    for party in &share.parties {
+        found.extend(later_decisions::find(connection, &records, *party, &share.terms, approval).await?);
+    }
+    Ok(found)
+}
+
+async fn expect_no_later_decision(
+    connection: &mut Connection,
+    shares: &[NewShare],
+    approval: u64,
+) -> Result<(), RecordError> {
+    for share in shares {
+        if let Some(later) = later_decisions(connection, share, approval).await?.pop() {
+            return Err(later.into());
+        }
+    }
+    Ok(())
 }
 
 /// Stores and shares what one decision asks for, all of it or nothing. A record that already exists with the same content was stored by

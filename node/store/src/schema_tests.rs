@@ -103,6 +103,29 @@ async fn the_copy_stays_if_the_store_was_moved_away_on_sqlite() {
     assert!(copy.exists());
 }
 
+#[tokio::test]
+async fn an_upgrade_finds_the_waiting_approvals_that_are_older_than_a_decision_on_a_share_on_sqlite() {
+    let mut store = OldStore::new().await;
+    apply(&mut store.writer, 21).await.unwrap();
+    for sql in [
+        "PRAGMA foreign_keys = OFF",
+        "INSERT INTO approval (id, position, kind, state, author, seal_key, payload, summary, resource, created_at,
+             expires_at)
+         VALUES ('a', 1, 'share', 'pending', '', x'', x'', x'', '', 10, 99),
+                ('b', 2, 'share', 'pending', '', x'', x'', x'', '', 20, 99)",
+        "INSERT INTO record_share (record, party, at) VALUES ('1', 'DE', 5), ('2', 'DE', 15), ('3', 'DE', 25)",
+        "INSERT INTO share_taken_back (record, party) VALUES ('4', 'DE')",
+    ] {
+        store.run(sql).await;
+    }
+    apply(&mut store.writer, 23).await.unwrap();
+    let select = "SELECT record, newest_approval FROM record_share
+                  UNION SELECT record, newest_approval FROM share_taken_back ORDER BY record";
+    let rows = query(select).fetch_all(&mut store.writer).await.unwrap();
+    let found: Vec<i64> = rows.iter().map(|row| row.get("newest_approval").unwrap()).collect();
+    assert_eq!(found, [0, 1, 2, 2]);
+}
+
 /// Unmounts when it is dropped.
 struct SmallDisk(PathBuf);
 

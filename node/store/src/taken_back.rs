@@ -101,6 +101,9 @@ async fn delete_shares(
     let rows = known.iter().map(|record| [Value::from(party.as_str()), record.to_string().into(), at.into()]).collect();
     let insert = "INSERT INTO share_taken_back (party, record, at)";
     insert_rows(connection, insert, " ON CONFLICT (party, record) DO UPDATE SET at = excluded.at", rows).await?;
+    let update = "UPDATE share_taken_back SET newest_approval = (SELECT COALESCE(MAX(position), 0) FROM approval)
+                  WHERE party = $1 AND record IN ";
+    select_in(connection, update, Some(party.as_str().into()), &keys, "").await?;
     queue::enqueue_all(connection, party, known).await
 }
 

@@ -10,7 +10,7 @@ use comity_core::access::Touched;
 use comity_core::action::{Action, PolicyAction, RecallAction, TakeBack};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
-use comity_core::list::{Consequence, Motion};
+use comity_core::list::Motion;
 use comity_core::reached::Reached;
 use comity_proto::v1;
 use comity_system::now;
@@ -126,9 +126,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let tabled =
             found.act.motion.as_ref().and_then(Motion::proposal).filter(|id| !found.action.records().contains(id));
         scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
-        let mut consequences = self.node.approvals.consequences(&found).await;
-        // The rules never get a command whose proposal has changed.
-        consequences.retain(|it| details.changed_since.is_empty() || matches!(it, Consequence::Refused { .. }));
+        let consequences = self.node.approvals.consequences(&found).await;
         let mut answer = convert::with_attention(convert::approval(found, true, now()), attention);
         scope.touch_all(already.iter().map(|other| Touched::resource(&other.id).by("name")));
         answer.listed_already = already.into_iter().map(listed_already).collect();

@@ -7,7 +7,8 @@ use comity_core::approval::Change;
 use comity_core::clearance::People;
 use comity_core::document::Document;
 use comity_core::list::{BallotId, Motion};
-use comity_core::{MemberId, SpiffeId, canonical};
+use comity_core::proposal::PublicPart;
+use comity_core::{MemberId, RecordId, SpiffeId, canonical};
 use comity_store::PAGE_MAX_ROWS;
 use comity_store::policies::PolicyVersion;
 use serde_json::{Value, json};
@@ -21,10 +22,8 @@ impl Approvals {
     pub(super) async fn change(&self, person: &SpiffeId, shown: Shown<'_>) -> Result<Option<Change>, AppError> {
         let (before, after) = match shown.action {
             Action::Command(CommandAction::Table { proposal, .. }) => {
-                let Some(version) = shown.version(*proposal) else { return Ok(None) };
-                let document = self.records.show_version(person, *proposal, version).await?;
-                let Some(Document::Proposal(proposal)) = document.as_deref() else { return Ok(None) };
-                (self.text_of_entry(shown).await?, Some(json(&canonical::to_vec(&proposal.public_part()))?))
+                let Some(part) = self.tabled_text(person, shown, *proposal).await? else { return Ok(None) };
+                (self.text_of_entry(shown).await?, Some(json(&canonical::to_vec(&part))?))
             }
             Action::Command(CommandAction::EndMeasure { entry, measure, ended, .. }) => {
                 let own = self.members.member();
@@ -72,6 +71,21 @@ impl Approvals {
             },
         };
         Ok(Some(Change { before, after }))
+    }
+
+    async fn tabled_text(
+        &self,
+        person: &SpiffeId,
+        shown: Shown<'_>,
+        id: RecordId,
+    ) -> Result<Option<PublicPart>, AppError> {
+        if let Some(draft) = shown.draft {
+            return Ok(Some(draft.public_part()));
+        }
+        let Some(version) = shown.version(id) else { return Ok(None) };
+        let document = self.records.show_version(person, id, version).await?;
+        let Some(Document::Proposal(proposal)) = document.as_deref() else { return Ok(None) };
+        Ok(Some(proposal.public_part()))
     }
 
     /// What the node serves with once a loss is declared: the table of people, the policies, and how much it has.

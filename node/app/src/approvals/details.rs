@@ -2,22 +2,19 @@
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, SetKind};
 use comity_core::approval::Details;
-use comity_core::document::GrantDecision;
-use comity_core::list::{Choice, ListState, Statement};
+use comity_core::document::Document;
+use comity_core::list::Statement;
 use comity_core::proposal::PublicPart;
 use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 
-use crate::approvals::lost_versions::gives_records;
+use crate::approvals::Approvals;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ApprovalView;
-use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::releases::Inactive;
-use crate::recalls::uses::UsesFor;
-use crate::records::custody::is_shared_beyond;
-use crate::records::ensure_not_taken_back;
+use crate::records::shown::record_details;
 
 /// How many documents are on one page of an approval.
 const PAGE_RECORDS: usize = 20;
@@ -60,6 +57,7 @@ impl Approvals {
         let no_page = || FieldProblem::invalid(format!("the approval has {}", counted(pages.len(), "page")));
         let records = pages.get(index).ok_or_else(|| Violations::one("page", no_page()))?;
         let mut details = self.details(person, shown, records).await?;
+        view.futility.add_to_details(&mut details);
         let etag = if index == 0 { view.etag(&details) } else { self.approval_etag(person, view).await? };
         // Not part of the etag: records are shared all the time, which must not block the approval of a policy.
         match (&view.action, shown.closed) {
@@ -87,10 +85,12 @@ impl Approvals {
     /// The etag of the first page, whose `changed_since` covers all pages.
     pub(super) async fn approval_etag(&self, person: &SpiffeId, view: &ApprovalView) -> Result<String, AppError> {
         let first = pages(&view.action).into_iter().next().unwrap_or_default();
-        Ok(view.etag(&self.details(person, Shown::of(view), &first).await?))
+        let mut details = self.details(person, Shown::of(view), &first).await?;
+        view.futility.add_to_details(&mut details);
+        Ok(view.etag(&details))
     }
 
-    /// The details with the documents of these records.
+    /// The details with the documents of these records, but without what prevents the action.
     pub(super) async fn details(
         &self,
         person: &SpiffeId,
@@ -107,12 +107,6 @@ impl Approvals {
         if !matches!((action, person.role()), (Action::Log(_), Role::Operator)) {
             details.change = self.change(person, shown).await?;
         }
-        details.voted_since = self.voted_since(action);
-        details.changed_since = self.changed_since(person, action).await?;
-        if let Action::Record(answer) = action {
-            let request = self.onward.answered_otherwise(answer, shown.approval.created).await?;
-            details.changed_since.extend(request.map(|request| request.to_string()));
-        }
         let inactive = if shown.closed.is_none() { Inactive::AsIfActive } else { Inactive::GetsNothing };
         details.reaches = self.reaches(person, action, records, inactive).await?;
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
@@ -128,11 +122,6 @@ impl Approvals {
             }
         }
         let about = action.about();
-        details.ballot_closed = about.ballot.and_then(|ballot| {
-            let closed =
-                |list: &ListState| list.ballot(&ballot).filter(|it| !it.is_open()).map(|it| it.state.to_string());
-            self.agreed_list.consensus().read(closed)
-        });
         if let Action::Recall(RecallAction::Recall { recall, .. }) = action {
             // Unless it was carried out, others may have got the record since.
             if shown.closed.is_some() && shown.approval.state != ApprovalState::Done {
@@ -145,15 +134,12 @@ impl Approvals {
             details.remains = self.recalls.remains(Some(person), erasure.record).await?;
             let others = self.recalls.remaining_records(person, erasure.record).await?;
             details.remains.extend(others.into_iter().map(|(other, _)| other));
-            let obstacles = self.recalls.new_obstacles(erasure, UsesFor::Approver(person)).await?;
-            // What its requester cannot see may have been there before.
-            let known = self.recalls.new_obstacles(erasure, UsesFor::Approver(&shown.approval.author)).await?;
-            if obstacles.iter().any(|it| known.contains(it)) {
-                details.changed_since = vec![erasure.record.to_string()];
-            }
         }
         for id in records {
-            if let Some(version) = shown.version(*id) {
+            if let Some(draft) = shown.draft {
+                let document = Document::Proposal(Box::new(draft.clone()));
+                details.records.push(record_details(*id, document.kind(), &document.to_json())?);
+            } else if let Some(version) = shown.version(*id) {
                 details.records.extend(self.records.show_in_approval(person, *id, version).await?);
             }
         }
@@ -168,60 +154,6 @@ impl Approvals {
             details.statement = Statement::from_json(&text).ok().map(|s| s.statement);
         }
         Ok(details)
-    }
-
-    /// What has changed after the request, so that the action can no longer be carried out.
-    async fn changed_since(&self, person: &SpiffeId, action: &Action) -> Result<Vec<String>, AppError> {
-        let mut changed = match action {
-            Action::Policy(action) => self.policies.changed_since(action).await?,
-            Action::Pins(pins) if self.pins.is_outdated(pins) => vec![action.resource()],
-            Action::Record(RecordAction::Dossier(it))
-                if self.dossiers.ensure_dossier_is_possible(&it.entry).is_err() =>
-            {
-                vec![it.entry.to_string()]
-            }
-            Action::Command(CommandAction::Table { proposal, amends: Some(entry), .. }) => {
-                Vec::from_iter(self.ballots.outdated_base(*proposal, entry).await?.map(|_| entry.to_string()))
-            }
-            Action::Record(RecordAction::Reply(planned)) => {
-                match self.records.visible(person, planned.reply.about).await {
-                    Ok(request) if request.version() == planned.reply.about_version => Vec::new(),
-                    Ok(_) | Err(AppError::NotFound(_)) => vec![planned.reply.about.to_string()],
-                    Err(error) => return Err(error),
-                }
-            }
-            _ => Vec::new(),
-        };
-        // It is carried out whatever has become of its records.
-        if let Action::Recall(RecallAction::TakeBack(_)) = action {
-            return Ok(changed);
-        }
-        let versions = action.versions();
-        for ids in action.records().chunks(ROWS_PER_PAGE) {
-            for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
-                let is_taken_back = match gives_records(action) {
-                    true => self.records.ensure_may_leave(&row).is_err(),
-                    false => !is_refusal(action) && ensure_not_taken_back(&row).is_err(),
-                };
-                let is_changed = match action {
-                    Action::Record(RecordAction::Custody { parties, .. }) => {
-                        is_taken_back || is_shared_beyond(&row, parties)
-                    }
-                    Action::Recall(RecallAction::Erase(erasure)) => erasure.version != row.version,
-                    _ => versions.get(&row.id).is_some_and(|asked| *asked != row.version || is_taken_back),
-                };
-                changed.extend(is_changed.then(|| row.id.to_string()));
-            }
-        }
-        Ok(changed)
-    }
-
-    fn voted_since(&self, action: &Action) -> Option<Choice> {
-        let Action::Command(CommandAction::Vote { ballot, replaces, command_id, .. }) = action else { return None };
-        self.agreed_list.consensus().read(|list| {
-            let current = list.ballot(ballot)?.votes.get(&self.members.member())?;
-            (current.command != *command_id && Some(current.command) != *replaces).then_some(current.choice)
-        })
     }
 
     async fn parties_of(&self, action: &Action) -> Result<Vec<MemberId>, AppError> {
@@ -258,8 +190,4 @@ fn pages(action: &Action) -> Vec<Vec<RecordId>> {
         _ if records.is_empty() => vec![records],
         _ => records.chunks(PAGE_RECORDS).map(<[_]>::to_vec).collect(),
     }
-}
-
-fn is_refusal(action: &Action) -> bool {
-    matches!(action, Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Refused)
 }

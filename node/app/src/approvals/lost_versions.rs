@@ -1,9 +1,8 @@
 //! What an approver is told of the versions that a restore has lost. The ballots' cautions cover the commands.
 
 use comity_core::RecordId;
-use comity_core::action::{Action, CommandAction, RecallAction, RecordAction};
+use comity_core::action::{Action, RecallAction, RecordAction};
 use comity_core::approval::Attention;
-use comity_core::document::GrantDecision;
 
 use crate::approvals::Approvals;
 use crate::error::AppError;
@@ -35,14 +34,5 @@ impl Approvals {
             }
             _ => Ok(Vec::new()),
         }
-    }
-}
-
-/// Whether an action lets the present versions of its records leave this member.
-pub(super) fn gives_records(action: &Action) -> bool {
-    match action {
-        Action::Record(RecordAction::Grant { grant, .. }) => grant.decision == GrantDecision::Granted,
-        Action::Record(_) | Action::Command(CommandAction::Table { .. }) => true,
-        _ => false,
     }
 }

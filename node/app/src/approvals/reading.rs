@@ -1,16 +1,15 @@
 //! Lists and shows the approvals that a person may see.
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
-use comity_core::approval::Attention;
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::shown::Shown;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings, Undecided, ballot_due};
+use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided, ballot_due};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::ballots::listed_already::ListedAlready;
-use crate::ballots::tabling::proposal_of;
+use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::annulled::releases_records;
@@ -25,31 +24,35 @@ impl Approvals {
         &self,
         person: &SpiffeId,
         approval: Approval,
-        whole: bool,
+        depth: Depth,
     ) -> Result<ApprovalView, AppError> {
         let action = self.records.action_for(person, &approval).await?;
         let basis = self.records.basis_of(&approval, &action).await?;
-        self.view(person, approval, action, basis, whole).await
+        self.view(person, approval, action, basis, depth).await
     }
 
-    /// Unless it is `whole`, it is as a list shows it.
     async fn view(
         &self,
         person: &SpiffeId,
         mut approval: Approval,
         action: Action,
         basis: Basis,
-        whole: bool,
+        depth: Depth,
     ) -> Result<ApprovalView, AppError> {
         let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
         // The stored one is replaced a moment after its text is gone.
         let without_name = self.summary_without_name(&action, &approval.summary).await?;
         approval.summary = without_name.unwrap_or(approval.summary);
+        let whole = depth != Depth::List;
         let signing = self.signing(&approval, &action, whole).await?;
         let act = self.act(Shown::new(&approval, &action, &basis)).await?;
+        let obstacle = if whole { self.obstacle(person, &approval, &action).await? } else { None };
+        let futility = self.futility(&action, obstacle.as_ref());
         let mut warnings = ApprovalWarnings::default();
         if whole && basis.closed.is_none() {
-            warnings = self.warnings(&action).await?;
+            if depth == Depth::Whole {
+                warnings = self.warnings(&action).await?;
+            }
             warnings.cautions = match &action {
                 Action::Command(command) => self.ballots.cautions(person, command).await?,
                 Action::Record(RecordAction::Dossier(selection)) => {
@@ -59,7 +62,7 @@ impl Approvals {
                 Action::Recall(RecallAction::Erase(erasure)) => {
                     let others = self.recalls.remaining_records(person, erasure.record).await?;
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
-                    self.recalls.cautions_of_erasure(person, erasure).await?
+                    Vec::new()
                 }
                 Action::Recall(RecallAction::TakeBack(chosen)) => {
                     Vec::from_iter(self.recalls.caution_of_take_back(person, chosen).await?)
@@ -86,13 +89,14 @@ impl Approvals {
             if changes_releases(&action) {
                 warnings.cautions.extend(self.upkeep.caution_of_release().await);
             }
+            futility.add_to_cautions(&mut warnings.cautions);
         }
         warnings.markings.extend(of_dossiers);
         let set = self.set_view(&approval, &action).await?;
         let named_ballots = self.ballots_named_in(&approval.summary);
         let ballot_due = self.agreed_list.consensus().read(|list| ballot_due(list, &action));
         let ballot_due = ballot_due.filter(|_| approval.state == ApprovalState::Pending);
-        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis, named_ballots, ballot_due })
+        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis, futility, named_ballots, ballot_due })
     }
 
     /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry
@@ -131,7 +135,7 @@ impl Approvals {
                     continue;
                 }
                 let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
-                let view = self.view(person, approval, action, basis, false).await?;
+                let view = self.view(person, approval, action, basis, Depth::List).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
                 if views.len() >= size || items >= PAGE_MAX_ITEMS {
@@ -144,7 +148,7 @@ impl Approvals {
         }
     }
 
-    /// The approvals that a person may see, and that run or can still be approved.
+    /// The approvals that a person may see, and that run or have not expired.
     pub(crate) async fn undecided(&self, person: &SpiffeId, now: Timestamp) -> Result<Vec<Undecided>, AppError> {
         let (mut below, mut undecided) = (None, Vec::new());
         loop {
@@ -154,8 +158,10 @@ impl Approvals {
             let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
             for approval in found.into_iter().filter(is_undecided) {
                 let action = self.records.action_for(person, &approval).await?;
-                let basis = self.records.visible_basis(person, &approval, &action).await?;
-                undecided.extend(basis.map(|basis| Undecided { approval, action, basis }));
+                if let Some(basis) = self.records.visible_basis(person, &approval, &action).await? {
+                    let is_dead = self.is_dead(person, &approval, &action).await?;
+                    undecided.push(Undecided { approval, action, basis, is_dead });
+                }
             }
             if below.is_none() {
                 return Ok(undecided);
@@ -163,9 +169,21 @@ impl Approvals {
         }
     }
 
+    /// Whether approving would only fail. One that was begun must be brought to its end, whatever that is.
+    async fn is_dead(&self, person: &SpiffeId, approval: &Approval, action: &Action) -> Result<bool, AppError> {
+        if approval.state != ApprovalState::Pending || approval.outcome.is_some() {
+            return Ok(false);
+        }
+        match (self.obstacle(person, approval, action).await?, action) {
+            (Some(obstacle), _) => Ok(!obstacle.will_pass()),
+            (None, Action::Set(set)) => self.ballots.has_no_item_left(set).await,
+            (None, _) => Ok(false),
+        }
+    }
+
     /// One of [`Self::undecided`], as a list shows it.
     pub(crate) async fn view_in_list(&self, person: &SpiffeId, undecided: Undecided) -> Result<ApprovalView, AppError> {
-        self.view(person, undecided.approval, undecided.action, undecided.basis, false).await
+        self.view(person, undecided.approval, undecided.action, undecided.basis, Depth::List).await
     }
 
     /// One approval.
@@ -175,7 +193,7 @@ impl Approvals {
     #[boxed]
     pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
         let (approval, action, basis) = self.find_visible(person, id).await?;
-        self.view(person, approval, action, basis, true).await
+        self.view(person, approval, action, basis, Depth::Whole).await
     }
 
     /// An approval as a list shows it: without the warnings, for which every text of a set is read.
@@ -185,7 +203,12 @@ impl Approvals {
     #[boxed]
     pub async fn outline(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
         let (approval, action, basis) = self.find_visible(person, id).await?;
-        self.view(person, approval, action, basis, false).await
+        self.view(person, approval, action, basis, Depth::List).await
+    }
+
+    pub(super) async fn to_decide(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
+        let (approval, action, basis) = self.find_visible(person, id).await?;
+        self.view(person, approval, action, basis, Depth::Decision).await
     }
 
     async fn find_visible(&self, person: &SpiffeId, id: &str) -> Result<(Approval, Action, Basis), AppError> {
@@ -202,12 +225,10 @@ impl Approvals {
         if view.approval.state != ApprovalState::Pending {
             return Vec::new();
         }
-        for caution in &view.warnings.cautions {
-            if let Attention::CannotBeDone { reason, .. } = caution {
-                return vec![Consequence::Refused { reason: *reason }];
-            }
+        match &view.futility.consequences {
+            Some(instead) => instead.clone(),
+            None => self.ballots.consequences_of_action(&view.action).await,
         }
-        self.ballots.consequences_of_action(&view.action).await
     }
 
     /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same

@@ -13,10 +13,12 @@ use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violatio
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;
+use crate::approvals::futility::Futility;
 use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
 use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::set_items::{Next, SetItem};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::VisibleSets;
@@ -118,20 +120,19 @@ impl Approvals {
         };
         let is_named = |number: &usize| query.numbers.is_empty() || query.numbers.contains(number);
         let mut asked: Vec<usize> = (1..=set.items().len()).filter(is_named).collect();
+        let named = asked.len();
         if let Some(place) = &known {
             asked.sort_by_key(|number| place.order(*number));
-            asked = asked.into_iter().skip(place.offset).take(query.size).collect();
+            asked.drain(..place.offset.min(named));
         }
-        let asked = BTreeSet::from_iter(asked);
-        // While the set waits, the other items are read too, because one may be about the same subject.
-        let read: Vec<usize> = (1..=set.items().len()).filter(|number| is_pending || is_named(number)).collect();
-        let states = self.item_states(id).await?;
-        let mut items =
-            self.ballots.set_items(set, &states, &read, |number| is_pending && asked.contains(&number)).await?;
-        let mut attention = if is_pending {
-            self.ballots.attention((person, &view.approval.author), &items, &query.gaps).await?
+        // The first page of a set that waits begins with what needs attention, and any item may.
+        if known.is_some() || !is_pending {
+            asked.truncate(query.size);
+        }
+        let (mut items, mut attention) = if is_pending {
+            self.waiting_items(person, &view, set, &asked.into_iter().collect(), &query.gaps).await?
         } else {
-            BTreeMap::new()
+            (self.ballots.set_items(set, &self.item_states(id).await?, &asked, |_| false).await?, BTreeMap::new())
         };
         let mut sets = VisibleSets::new();
         for found in attention.values_mut().flatten() {
@@ -142,7 +143,6 @@ impl Approvals {
             }
         }
         let place = known.unwrap_or_else(|| Place::start(set, &attention));
-        items.retain(|item| is_named(&item.number));
         items.sort_by_key(|item| place.order(item.number));
 
         // Read after the states, so that every item that has ended has its outcome.
@@ -150,10 +150,9 @@ impl Approvals {
         let mut signatures = self.store.approvals().item_signatures(id).await.map_err(InternalError::Store)?;
         let is_to_sign = is_pending && view.signing.is_some() && !query.without_texts;
         let (mut page, mut bytes) = (Vec::new(), 0);
-        for mut item in items.into_iter().skip(place.offset) {
+        for mut item in items {
             if page.len() >= query.size || bytes >= PAGE_MAX_BYTES {
-                let next = place.token(page.len());
-                return Ok((page, next));
+                break;
             }
             // An interrupted set waits again, although some of its items have their results.
             let closed = view.basis.closed.or_else(|| (!item.state.is_open()).then(comity_system::now));
@@ -170,7 +169,10 @@ impl Approvals {
             let (details, tabled_proposal) = if query.without_texts {
                 (Vec::new(), None)
             } else {
-                let details = self.details(person, shown, &records).await?;
+                // The reader is cleared for every version that the set names.
+                let draft = item.proposal.as_ref().filter(|_| !item.has_changed && shown.is_as_requested());
+                let mut details = self.details(person, Shown { draft, ..shown }, &records).await?;
+                self.futility_of_item(person, shown, &item).await?.add_to_details(&mut details);
                 (canonical::to_vec(&details), details.motion.and_then(|motion| motion.proposal()))
             };
             let to_sign = match item.prepared().filter(|_| is_to_sign) {
@@ -196,7 +198,24 @@ impl Approvals {
                 outcome: outcomes.remove(&item.number).filter(|_| !item.state.is_open()),
             });
         }
-        Ok((page, String::new()))
+        let next = if place.offset + page.len() < named { place.token(page.len()) } else { String::new() };
+        Ok((page, next))
+    }
+
+    /// An item that waits has its plan already. Of any other, the page says what has changed since the request.
+    async fn futility_of_item(
+        &self,
+        person: &SpiffeId,
+        shown: Shown<'_>,
+        item: &SetItem,
+    ) -> Result<Futility, AppError> {
+        Ok(match &item.next {
+            Next::Fail(obstacle) => self.futility(shown.action, Some(obstacle)),
+            Next::Planned(_) => Futility::default(),
+            Next::Unconfirmed | Next::Nothing => {
+                self.futility(shown.action, self.obstacle(person, shown.approval, shown.action).await?.as_ref())
+            }
+        })
     }
 }
 

@@ -176,9 +176,9 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
 
     let action = ask_table(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
     let Action::Set(set) = &action else { panic!("{action:?}") };
-    let items = node.ballots.set_items(set, &BTreeMap::new(), &[1], |_| true).await.unwrap();
+    let (items, all) = node.ballots.compared_items(set, &[].into(), &[].into(), &[1].into()).await.unwrap();
     let attention =
-        node.ballots.attention((&operator(), &policy_officer()), &items, &Default::default()).await.unwrap();
+        node.ballots.attention((&operator(), &policy_officer()), &items, &all, &Default::default()).await.unwrap();
     assert_eq!(attention[&1], [Attention::OtherAuthor { author: operator().to_string() }]);
 }
 

@@ -1,10 +1,10 @@
 //! Counts the items of a set.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
 use comity_core::action::{Action, SetAction};
-use comity_core::approval::{ItemState, SetCounts};
+use comity_core::approval::{Attention, ItemState, SetCounts};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
@@ -45,8 +45,23 @@ impl Approvals {
         gaps: &GapsOfEntries,
     ) -> Result<usize, AppError> {
         let (ApprovalState::Pending, Action::Set(set)) = (view.approval.state, &view.action) else { return Ok(0) };
-        let items = self.all_items(&view.approval.id, set).await?;
-        Ok(self.ballots.attention((person, &view.approval.author), &items, gaps).await?.len())
+        let all = (1..=set.items().len()).collect();
+        Ok(self.waiting_items(person, view, set, &all, gaps).await?.1.len())
+    }
+
+    /// Some items of a set that waits, and what needs attention in them, by their numbers.
+    pub(super) async fn waiting_items(
+        &self,
+        person: &SpiffeId,
+        view: &ApprovalView,
+        set: &SetAction,
+        asked: &BTreeSet<usize>,
+        gaps: &GapsOfEntries,
+    ) -> Result<(Vec<SetItem>, BTreeMap<usize, Vec<Attention>>), AppError> {
+        let states = self.item_states(&view.approval.id).await?;
+        let (items, comparison) = self.ballots.compared_items(set, &states, &view.basis.newest, asked).await?;
+        let attention = self.ballots.attention((person, &view.approval.author), &items, &comparison, gaps).await?;
+        Ok((items, attention))
     }
 
     pub(super) async fn item_states(&self, id: &str) -> Result<BTreeMap<usize, ItemState>, AppError> {

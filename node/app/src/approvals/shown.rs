@@ -3,6 +3,7 @@
 use comity_core::action::Action;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent};
+use comity_core::proposal::Proposal;
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 
@@ -21,11 +22,13 @@ pub(super) struct Shown<'a> {
     pub(super) basis: &'a Basis,
     /// When it was decided or expired. Until then it is shown with today's texts.
     pub(super) closed: Option<Timestamp>,
+    /// The shown version of the proposal that it tables, if that has been read already.
+    pub(super) draft: Option<&'a Proposal>,
 }
 
 impl<'a> Shown<'a> {
     pub(super) fn new(approval: &'a Approval, action: &'a Action, basis: &'a Basis) -> Self {
-        Self { approval, action, whole: action, basis, closed: basis.closed }
+        Self { approval, action, whole: action, basis, closed: basis.closed, draft: None }
     }
 
     pub(super) fn of(view: &'a ApprovalView) -> Self {
@@ -35,6 +38,11 @@ impl<'a> Shown<'a> {
     /// The decided version of a record, or the newest one while an approver can still decide.
     pub(super) fn version(self, record: RecordId) -> Option<VersionId> {
         if self.closed.is_some() { &self.basis.decided } else { &self.basis.newest }.get(&record).copied()
+    }
+
+    /// Whether each record is shown in the version that the action names.
+    pub(super) fn is_as_requested(self) -> bool {
+        self.action.versions().into_iter().all(|(record, version)| self.version(record) == Some(version))
     }
 
     /// The entry that it or its ballot is about.

@@ -1,3 +1,7 @@
+mod events;
+mod rows;
+mod table;
+
 use comity_core::RecordId;
 use comity_core::approval::Details;
 use comity_core::canonical::{self, Hex32};

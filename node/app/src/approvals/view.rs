@@ -12,6 +12,7 @@ use comity_core::list::{BallotId, EntryId, ListState, Motion};
 use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
 
+use crate::approvals::futility::Futility;
 use crate::ballots::Tabled;
 use crate::records::approval_basis::Basis;
 
@@ -28,6 +29,8 @@ pub struct ApprovalView {
     pub warnings: ApprovalWarnings,
     pub set: Option<SetView>,
     pub(crate) basis: Basis,
+    /// The default in lists.
+    pub(crate) futility: Futility,
     /// The other ballots whose subjects its summary names.
     pub(crate) named_ballots: Vec<BallotId>,
     /// While it waits, the next deadline of the ballots that it answers.
@@ -93,12 +96,24 @@ impl ApprovalView {
     }
 }
 
+/// How much of an approval is worked out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Depth {
+    /// What a list shows.
+    List,
+    /// All that its decision rests on. That leaves out the warnings for which every text of a set is read.
+    Decision,
+    Whole,
+}
+
 /// An approval that runs or waits, before any name is looked up for it.
 #[derive(Debug, Clone)]
 pub(crate) struct Undecided {
     pub(crate) approval: Approval,
     pub(crate) action: Action,
     pub(crate) basis: Basis,
+    /// Whether approving it would only fail.
+    pub(crate) is_dead: bool,
 }
 
 /// How far a set is.

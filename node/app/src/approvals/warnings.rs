@@ -12,8 +12,8 @@ use comity_core::{Marking, MemberId, RecordKind};
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
+use crate::ballots::proposals::proposal_of;
 use crate::ballots::set_items::ROWS_PER_STEP;
-use crate::ballots::tabling::proposal_of;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {

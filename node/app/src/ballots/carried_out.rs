@@ -4,32 +4,38 @@ use comity_core::access::{TABLED, Touched};
 use comity_core::action::CommandAction;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{BallotId, Measure, MeasureStanding, Motion, Refusal};
+use comity_core::list::{BallotId, Measure, MeasureStanding};
 use comity_core::outcome::{BallotAfter, NotInForce, Outcome};
 use comity_core::{RecordId, VersionId, sha256};
 use futures::future::try_join_all;
 
 use crate::ballots::Ballots;
-use crate::ballots::tabling::{proposal_of, tabled_by};
+use crate::ballots::plans::CommandPlan;
 use crate::error::{AppError, InternalError};
 
 impl Ballots {
-    /// Submits a command, with the two people's signatures if they are required.
-    pub(crate) async fn carry_out(
+    /// Submits a planned command, with the two people's signatures if they are required.
+    pub(crate) async fn commit(
         &self,
         action: &CommandAction,
+        plan: CommandPlan,
         people: Vec<EnvelopeSignature>,
     ) -> Result<Outcome, AppError> {
-        let prepared = self.prepare(action).await?;
-        let ballot = Hex32(sha256(&prepared.command.to_payload()));
-        self.ensure_can_be_tabled(action, ballot).await?;
-        if let CommandAction::Table { proposal, version, .. } = action {
-            self.record_tabled(&[(*proposal, *version, ballot)]).await?;
-        }
-        let leaf = self.submit(prepared, people).await?;
+        let (leaf, ballot) = match plan {
+            CommandPlan::Accepted { leaf, hash } => (leaf, hash),
+            CommandPlan::Submit(prepared) => {
+                let hash = Hex32(sha256(&prepared.command.to_payload()));
+                if let CommandAction::Table { proposal, version, .. } = action {
+                    self.record_tabled(&[(*proposal, *version, hash)]).await?;
+                }
+                (self.submit(*prepared, people).await?, hash)
+            }
+        };
         match action {
             CommandAction::Table { proposal, version, .. } => {
-                self.store.records().mark_tabled(*proposal, *version, ballot, comity_system::now()).await?;
+                let tabled = vec![(*proposal, *version, ballot)];
+                let marked = self.store.records().mark_all_tabled(tabled, comity_system::now()).await;
+                marked.map_err(InternalError::Store)?;
             }
             CommandAction::Withdraw { proposal: Some(proposal), .. } => {
                 self.store.records().withdraw(*proposal, comity_system::now()).await?;
@@ -37,42 +43,6 @@ impl Ballots {
             _ => {}
         }
         Ok(self.outcome_of(action, ballot, leaf))
-    }
-
-    /// INVARIANT: a proposal that was withdrawn, recalled or tabled while its approval waited is not sent to the members.
-    async fn ensure_can_be_tabled(&self, action: &CommandAction, ballot: BallotId) -> Result<(), AppError> {
-        // An earlier attempt of this approval may have reached the log.
-        if self.consensus.read(|list| list.ballot(&ballot).is_some()) {
-            return Ok(());
-        }
-        if let CommandAction::Table { proposal, amends, .. } = action {
-            let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-            self.records.ensure_may_leave(&row.ok_or(AppError::NotFound("record"))?)?;
-            if let Some(other) = self.records.ballot_of(*proposal).filter(|other| *other != ballot) {
-                return Err(Refusal::AlreadyTabled(other).into());
-            }
-            if let Some(entry) = amends {
-                self.ensure_present_base(*proposal, entry).await?;
-            }
-        }
-        self.ensure_clears_nobody(action).await?;
-        let is_other = |motion: &Motion| {
-            self.consensus.read(|list| list.ballot_in_the_way(motion).is_some_and(|it| it.id != ballot))
-        };
-        tabled_by(action).filter(is_other).map_or(Ok(()), |motion| self.ensure_way_is_free(&motion))
-    }
-
-    /// Checks a merger or an amendment again, because the other ballot may have been tabled since.
-    pub(super) async fn ensure_clears_nobody(&self, action: &CommandAction) -> Result<(), AppError> {
-        match action {
-            CommandAction::Motion { motion, .. } => self.ensure_merger_clears_nobody(motion).await,
-            CommandAction::Table { proposal, amends: Some(entry), .. } => {
-                let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-                let Some(row) = row else { return Ok(()) };
-                self.ensure_amendment_clears_nobody(&proposal_of(&row)?.subject, Some(entry)).await
-            }
-            _ => Ok(()),
-        }
     }
 
     /// Records that every member gets the public parts of these proposals. INVARIANT: this is recorded before the texts are sent.

@@ -11,8 +11,8 @@ use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Profile;
 
 use crate::ballots::listed_already::record;
+use crate::ballots::proposals::{proposal_of, tabled_by};
 use crate::ballots::set_items::text_digests;
-use crate::ballots::tabling::{proposal_of, tabled_by};
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -29,7 +29,6 @@ impl Ballots {
             return Ok(Vec::new());
         }
         let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
-        found.extend(self.overtaken(action).await?);
         if let Some(motion) = self.supported_by(action) {
             found.extend(self.cautions_of_motion(&motion).await?);
         }
@@ -51,24 +50,6 @@ impl Ballots {
         };
         found.extend(self.cautions_of_all(reader, &[(action, part.as_ref())]).await?.into_iter().flatten());
         Ok(found)
-    }
-
-    /// Why a command can no longer be carried out. The consequences say when the rules refuse a motion or an answer.
-    async fn overtaken(&self, action: &CommandAction) -> Result<Option<Attention>, AppError> {
-        let checked = match action {
-            CommandAction::AttachMeasure { entry, measure, .. } => {
-                self.check_measure(entry, Measure::clone(measure)).map(drop)
-            }
-            CommandAction::EndMeasure { entry, measure, ended, .. } => self.check_end(entry, measure, *ended).map(drop),
-            CommandAction::Review { entry, .. } => self.listed_entry(entry).map(drop),
-            _ => self.ensure_clears_nobody(action).await,
-        };
-        match checked {
-            // Fields are checked at the request alone.
-            Ok(()) | Err(AppError::Invalid(_)) => Ok(None),
-            Err(error @ AppError::Internal(_)) => Err(error),
-            Err(error) => Ok(Some(Attention::CannotBeDone { reason: error.reason(), message: error.to_string() })),
-        }
     }
 
     /// What a voter should know of an open ballot.

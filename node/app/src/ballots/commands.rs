@@ -14,9 +14,9 @@ use comity_core::{FieldProblem, KeyId, VersionId, Violations};
 use comity_store::records::StoredRecord;
 
 use crate::ballots::Ballots;
-use crate::ballots::tabling::{motion_of, proposal_of};
+use crate::ballots::proposals::{motion_of, proposal_of};
 use crate::error::{AppError, InternalError};
-use crate::records::changed;
+use crate::plan::changed;
 
 /// A command that is ready to be signed.
 #[derive(Debug, Clone)]
@@ -61,8 +61,8 @@ impl Ballots {
             CommandAction::Table { proposal, version, amends, command_id, salt } => {
                 let row = self.store.records().get(proposal).await.map_err(InternalError::Store)?;
                 let row = row.ok_or(AppError::NotFound("record"))?;
-                let mut views = self.store.outbox().views(&[proposal]).await.map_err(InternalError::Store)?;
-                return self.prepare_tabling(&row, views.remove(&proposal), version, amends, (command_id, salt));
+                let views = self.store.outbox().views(&[proposal]).await.map_err(InternalError::Store)?;
+                return self.prepare_tabling(&row, views.get(&proposal), version, amends, (command_id, salt));
             }
             CommandAction::Motion { motion, statement, command_id, salt } => {
                 let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&Statement { statement }) };
@@ -106,7 +106,7 @@ impl Ballots {
     pub(super) fn prepare_tabling(
         &self,
         row: &StoredRecord,
-        views: Option<Views>,
+        views: Option<&Views>,
         version: VersionId,
         amends: Option<EntryId>,
         (command_id, salt): (CommandId, Hex32),
@@ -142,9 +142,11 @@ impl Ballots {
     /// Refuses a command that is malformed or unknown to the rules version in force, before a second person is asked.
     pub(crate) fn ensure_form(&self, prepared: &Prepared) -> Result<(), AppError> {
         self.consensus.read(|list| list.ensure_rules_know(&prepared.command))?;
-        // INVARIANT: the decision key signs nothing that is not approved. Any key gives an envelope of the same form.
-        let throwaway = ed25519_dalek::SigningKey::from_bytes(&[0; 32]);
-        let envelope = prepared.complete(prepared.command.sign(&throwaway), Vec::new()).to_bytes();
+        // INVARIANT: the decision key signs nothing that is not approved. The check of the form verifies no signature.
+        let blank = EnvelopeSignature { keyid: KeyId::of(&self.members.keys().decision.verifying_key()), sig: [0; 64] };
+        let payload_type = prepared.command.payload_type().to_owned();
+        let envelope = Envelope { payload_type, payload: prepared.command.to_payload(), signatures: vec![blank] };
+        let envelope = prepared.complete(envelope, Vec::new()).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text.clone() };
         match check_submission(self.members.genesis.federation(), &submission) {
             Ok(_) => Ok(()),
@@ -157,9 +159,9 @@ impl Ballots {
         }
     }
 
-    /// Signs and submits a command, and returns its leaf. A command that was already accepted, with any signatures, is
-    /// not submitted again.
+    /// Signs and submits a command, and returns its leaf.
     pub(crate) async fn submit(&self, prepared: Prepared, people: Vec<EnvelopeSignature>) -> Result<u64, AppError> {
+        // A signed acknowledgement has no approval, and may be sent again.
         if let Some(leaf) = self.accepted_before(&prepared.command).await? {
             return Ok(leaf);
         }
@@ -199,7 +201,7 @@ impl Ballots {
     }
 
     /// The leaf at which exactly this payload was accepted, if it was.
-    async fn accepted_before(&self, command: &Command) -> Result<Option<u64>, AppError> {
+    pub(super) async fn accepted_before(&self, command: &Command) -> Result<Option<u64>, AppError> {
         let id = command.id();
         let Some(leaf) = self.consensus.read(|list| list.accepted_at(id)) else { return Ok(None) };
         let envelope = self.consensus.envelope(leaf).await.map_err(InternalError::List)?;

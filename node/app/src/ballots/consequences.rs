@@ -1,12 +1,9 @@
 //! What the rules would do with this member's answers and motions. It is computed at each reading and never stored.
 
-use comity_core::MemberId;
 use comity_core::action::{Action, CommandAction, SetKind};
-use comity_core::list::{Ballot, BallotAnswer, Choice, Consequence, Hypothesis, ListState};
-use comity_core::reason::Reason;
+use comity_core::list::{Ballot, BallotAnswer, Choice, Consequence, Hypothesis};
 
 use crate::ballots::Ballots;
-use crate::ballots::tabling::tabled_by;
 use crate::boxed::boxed;
 
 /// What can become of an open ballot. Empty for a closed one.
@@ -81,26 +78,16 @@ impl Ballots {
 
     pub(crate) fn consequences_of_command(&self, action: &CommandAction) -> Vec<Consequence> {
         let (Some(hypothesis), member) = (action.hypothesis(), self.members.member()) else { return Vec::new() };
+        let refused = self.check_on_list(action).err().map(|error| error.reason());
         self.consensus.read(|list| {
             // An earlier attempt has taken effect, so approving it again changes nothing.
             if action.command_id().is_some_and(|id| list.accepted_at(id).is_some()) {
                 Vec::new()
-            } else if is_overtaken(list, member, action) {
-                vec![Consequence::Refused { reason: Reason::AlreadyVoted }]
-            } else if tabled_by(action)
-                .is_some_and(|own| list.ballot_in_the_way(&own).is_some_and(|it| it.motion != own))
-            {
-                vec![Consequence::Refused { reason: Reason::OtherBallotOpen }]
+            } else if let Some(reason) = refused {
+                vec![Consequence::Refused { reason }]
             } else {
                 list.consequences(member, &hypothesis)
             }
         })
     }
-}
-
-/// Whether it is a vote, and another vote of this member has come since it was requested.
-fn is_overtaken(list: &ListState, member: MemberId, action: &CommandAction) -> bool {
-    let CommandAction::Vote { ballot, replaces, .. } = action else { return false };
-    let current = list.ballot(ballot).filter(|it| it.is_open()).and_then(|it| it.votes.get(&member));
-    current.is_some_and(|vote| Some(vote.command) != *replaces)
 }

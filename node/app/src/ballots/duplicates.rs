@@ -1,10 +1,8 @@
 //! Compares the subjects of a set with each other, with the entries and with the open ballots.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_core::approval::Attention;
-use comity_core::canonical::Hex32;
 use comity_core::same_subject::{Group, Groups, Profile};
 use comity_core::subject::SourceRecord;
 
@@ -12,22 +10,7 @@ use comity_core::subject::SourceRecord;
 const NAMED_MAX: usize = 3;
 
 /// The duplicates of each item, by its number.
-pub(super) type Duplicates = Arc<BTreeMap<usize, Vec<Attention>>>;
-
-/// The newest result and the digest of what was compared. Each page of a set needs the same comparison.
-#[derive(Debug, Default)]
-pub(super) struct LastComparison(Mutex<Option<(Hex32, Duplicates)>>);
-
-impl LastComparison {
-    pub(super) fn get(&self, compared: Hex32) -> Option<Duplicates> {
-        let last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        last.as_ref().filter(|(digest, _)| *digest == compared).map(|(_, found)| Arc::clone(found))
-    }
-
-    pub(super) fn keep(&self, compared: Hex32, found: Duplicates) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some((compared, found));
-    }
-}
+pub(super) type Duplicates = BTreeMap<usize, Vec<Attention>>;
 
 /// Each profile comes with what is reported if an item seems to be about the same subject. Those of the items have
 /// [`Attention::SameSubject`].
@@ -60,5 +43,5 @@ pub(super) fn duplicates(subjects: Vec<(Profile, Attention)>) -> Duplicates {
             report(b, a);
         }
     }
-    Arc::new(found)
+    found
 }

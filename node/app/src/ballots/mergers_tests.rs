@@ -131,7 +131,7 @@ async fn a_waiting_measure_or_review_says_that_a_merger_has_overtaken_it() {
     let review = node.ballots.ask_review(&operator(), goes.clone()).await.unwrap();
     merge(&node, &goes, &listed(&node, &["Ivo Dorn"]).await).await;
     for asked in [attach, review] {
-        let found = cautions(&node, &asked).await;
+        let found = node.approvals.ask(asked).await.unwrap().warnings.cautions;
         assert!(matches!(found[0], Attention::CannotBeDone { reason: Reason::EntryOffTheList, .. }), "{found:?}");
     }
 }

@@ -1,9 +1,7 @@
 //! Tabling motions that have no proposal, and withdrawing ballots.
 
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
-use comity_core::list::{Motion, Refusal, Statement};
-use comity_core::reason::Reason;
+use comity_core::list::{Ballot, Motion, Statement};
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::action::Asked;
@@ -26,17 +24,6 @@ impl Ballots {
             return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
         Statement::from_json(&comity_core::canonical::to_vec(&Statement { statement: statement.clone() }))?;
-        self.consensus.read(|list| match list.enactable(&motion) {
-            Err(Refusal::EntryOffTheList { entry, status }) if motion.annuls() && list.is_only_delisted(&entry) => {
-                let status =
-                    format!("{status}, and can be annulled once the members have raised the rules to version 4");
-                Err(Refusal::EntryOffTheList { entry, status })
-            }
-            checked => checked,
-        })?;
-        self.ensure_way_is_free(&motion)?;
-        self.ensure_merger_clears_nobody(&motion).await?;
-        self.agreed_list.ensure_erasure_brings_nothing_back(&motion).await?;
         if let Motion::Suspend { target } | Motion::Expel { target } = &motion
             && *target == self.members.member()
         {
@@ -56,26 +43,7 @@ impl Ballots {
         };
         let summary = format!("table a motion: {motion}{warning}");
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
-        Ok(Asked::new(author, CommandAction::Motion { motion, statement, command_id, salt }, summary, None))
-    }
-
-    /// The open ballot that keeps a motion from being tabled.
-    pub(super) fn other_ballot(&self, motion: &Motion) -> Option<Attention> {
-        self.consensus.read(|list| {
-            let (ballot, proposer, motion) =
-                list.ballot_in_the_way(motion).map(|it| (it.id, it.proposer, Box::new(it.motion.clone())))?;
-            Some(Attention::OtherBallotOpen { ballot, proposer, motion })
-        })
-    }
-
-    pub(super) fn ensure_way_is_free(&self, motion: &Motion) -> Result<(), AppError> {
-        match self.other_ballot(motion) {
-            None => Ok(()),
-            Some(Attention::OtherBallotOpen { ballot, motion: other, .. }) if *other == *motion => {
-                Err(Refusal::AlreadyTabled(ballot).into())
-            }
-            Some(other) => Err(AppError::Precondition { reason: Reason::OtherBallotOpen, problem: other.to_string() }),
-        }
+        self.asked(author, CommandAction::Motion { motion, statement, command_id, salt }, summary).await
     }
 
     /// Asks that this member take back what it tabled.
@@ -84,17 +52,12 @@ impl Ballots {
     /// There is no such ballot, it is decided, or another member tabled it.
     #[boxed]
     pub async fn ask_withdraw(&self, author: &SpiffeId, ballot: &str) -> Result<Asked, AppError> {
-        let ballot = self.open_ballot(ballot)?;
-        let action = self.check_withdrawal(&ballot)?;
-        Ok(Asked::new(author, action, format!("withdraw: {}", self.about(&ballot).await?), None))
+        let ballot = self.ballot(ballot)?;
+        let summary = format!("withdraw: {}", self.about(&ballot).await?);
+        self.asked(author, withdrawal_of(&ballot)?, summary).await
     }
+}
 
-    /// The action that withdraws an open ballot, alone or in a set.
-    pub(super) fn check_withdrawal(&self, ballot: &comity_core::list::Ballot) -> Result<CommandAction, AppError> {
-        if ballot.proposer != self.members.member() {
-            return Err(Refusal::NotTheProposer { ballot: ballot.id, proposer: ballot.proposer }.into());
-        }
-        let (proposal, ballot, command_id) = (ballot.proposal(), ballot.id, fresh::command_id()?);
-        Ok(CommandAction::Withdraw { proposal, ballot, command_id })
-    }
+pub(super) fn withdrawal_of(ballot: &Ballot) -> Result<CommandAction, AppError> {
+    Ok(CommandAction::Withdraw { proposal: ballot.proposal(), ballot: ballot.id, command_id: fresh::command_id()? })
 }

@@ -8,7 +8,7 @@ use comity_core::roster::MemberStatus;
 
 use crate::action::Asked;
 use crate::ballots::Ballots;
-use crate::ballots::tabling::tabled_by;
+use crate::ballots::proposals::tabled_by;
 use crate::error::AppError;
 
 /// A version of the rules, with the document version and the release that came with it.

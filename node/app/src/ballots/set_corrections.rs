@@ -8,6 +8,7 @@ use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::Ballots;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
+use crate::ballots::motions::withdrawal_of;
 use crate::ballots::set_items::ROWS_PER_STEP;
 use crate::ballots::set_requests::AskedSet;
 use crate::boxed::boxed;
@@ -33,7 +34,8 @@ impl Ballots {
             let visible = self.records.visible_rows(author, &proposals).await?;
             for named in found {
                 let checked = named.ballot.and_then(|ballot| {
-                    let item = self.check_withdrawal(&ballot)?;
+                    let item = withdrawal_of(&ballot)?;
+                    self.check_on_list(&item)?;
                     ensure_class(&ballot, class)?;
                     // Only who may see all of its proposals sees a set.
                     let is_visible = ballot.proposal().is_none_or(|id| visible.contains_key(&id));

@@ -44,7 +44,6 @@ impl Ballots {
         Statement::from_json(&canonical::to_vec(&Statement { statement: statement.clone() }))?;
         self.ask_for_entries(author, entries, |entry, before| {
             let motion = Motion::Delist { entry, ground };
-            self.ensure_way_is_free(&motion)?;
             self.consensus.read(|list| list.has_room_for_ballot(self.members.member(), before))?;
             let (statement, command_id, salt) = (statement.clone(), fresh::command_id()?, fresh::salt()?);
             Ok(CommandAction::Motion { motion, statement, command_id, salt })
@@ -62,7 +61,7 @@ impl Ballots {
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for entry in distinct("entries", entries, EntryId::clone)? {
             let checked = self.listed_entry(&entry).and_then(|listed| item(listed.id, items.len()));
-            match checked {
+            match checked.and_then(|item| self.check_on_list(&item).map(|()| item)) {
                 Ok(item) => items.push(item),
                 Err(error) => left.push(left_out(&entry.to_string(), self.name_of_entry(&entry).await?, error)?),
             }
@@ -84,12 +83,14 @@ impl Ballots {
         let ballots = distinct("ballots", ballots, |digits| self.full_id(digits))?;
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for named in self.named_ballots(&ballots).await? {
-            let checked = named.ballot.and_then(|ballot| ensure_class(&ballot, BallotClass::Delistings));
-            match checked.and_then(|()| self.silent_ballot(&named.id)) {
-                Ok(ballot) => {
-                    let (reason, command_id) = (reason.clone(), fresh::command_id()?);
-                    items.push(CommandAction::Object { ballot: ballot.id, reason, command_id });
-                }
+            let checked = named.ballot.and_then(|ballot| {
+                ensure_class(&ballot, BallotClass::Delistings)?;
+                let command_id = fresh::command_id()?;
+                let item = CommandAction::Object { ballot: ballot.id, reason: reason.clone(), command_id };
+                self.check_on_list(&item).map(|()| item)
+            });
+            match checked {
+                Ok(item) => items.push(item),
                 Err(error) => left.push(left_out(&named.id, named.name, error)?),
             }
         }

@@ -5,17 +5,19 @@ use std::collections::{BTreeMap, HashMap};
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::approval::ItemState;
 use comity_core::canonical::Hex32;
-use comity_core::list::{Ballot, Command, Entry, EntryId, ListState, Measure, PublicText, Refusal};
+use comity_core::list::{Ballot, Entry, EntryId, ListState, PublicText};
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::view::Views;
-use comity_core::{Envelope, RecordId, SpiffeId, sha256};
+use comity_core::{RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
-use crate::ballots::tabling::proposal_of;
+use crate::ballots::plans::{CommandPlan, Draft};
+use crate::ballots::proposals::proposal_of;
 use crate::error::{AppError, InternalError};
+use crate::plan::{ActionObstacle, Planned};
 
 /// How many records or texts are read in one step.
 pub(crate) const ROWS_PER_STEP: usize = 200;
@@ -39,13 +41,8 @@ pub(crate) struct SetItem {
 
 /// What approving an item would do.
 pub(crate) enum Next {
-    Submit(Box<Prepared>),
-    /// An earlier attempt reached the log, at this leaf and with a payload of this hash. Only the result is not stored yet.
-    Accepted {
-        leaf: u64,
-        hash: Hex32,
-    },
-    Fail(AppError),
+    Planned(CommandPlan),
+    Fail(ActionObstacle),
     /// An earlier attempt may still reach the log, and its command cannot be built again.
     Unconfirmed,
     /// It is struck, has its result, or was not asked about.
@@ -58,14 +55,14 @@ impl SetItem {
     }
 
     pub(crate) fn prepared(&self) -> Option<&Prepared> {
-        if let Next::Submit(prepared) = &self.next { Some(prepared) } else { None }
+        if let Next::Planned(CommandPlan::Submit(prepared)) = &self.next { Some(prepared) } else { None }
     }
 
     /// INVARIANT: a tabling that was submitted is not reported as failed. The other nodes know nothing of what became of its draft.
-    fn next_after(&self, error: AppError) -> Next {
+    fn next_after(&self, obstacle: ActionObstacle) -> Next {
         match (self.state, &self.action) {
             (ItemState::Submitted, CommandAction::Table { .. }) => Next::Unconfirmed,
-            _ => Next::Fail(error),
+            _ => Next::Fail(obstacle),
         }
     }
 }
@@ -90,7 +87,7 @@ impl Ballots {
         let mut items = Vec::with_capacity(numbers.len());
         for step in numbers.chunks(ROWS_PER_STEP) {
             let step: Vec<_> = step.iter().filter_map(|&number| Some((number, set.item(number)?))).collect();
-            let mut loaded = self.load(&step).await?;
+            let loaded = self.load(&step).await?;
             for (number, action) in step {
                 let state = states.get(&number).copied().unwrap_or(ItemState::Waiting);
                 let about = action.about();
@@ -117,11 +114,11 @@ impl Ballots {
                     next: Next::Nothing,
                 };
                 if state.is_open() && is_asked(number) {
-                    item.next = match self.next(set, &item, &mut loaded).await {
-                        Ok(next) => next,
-                        Err(error @ AppError::Internal(_)) => return Err(error),
-                        // The cause may be the item's own command, if an earlier attempt reached the log just now.
-                        Err(error) => self.accepted(action).await?.unwrap_or_else(|| item.next_after(error)),
+                    let draft = Draft { row, views: row.and_then(|row| loaded.views.get(&row.id)) };
+                    item.next = match self.plan_item(set, &item, draft).await {
+                        Ok(plan) => Next::Planned(plan),
+                        Err(ActionObstacle { error: error @ AppError::Internal(_), .. }) => return Err(error),
+                        Err(obstacle) => item.next_after(obstacle),
                     };
                 }
                 items.push(item);
@@ -143,72 +140,33 @@ impl Ballots {
     }
 
     /// INVARIANT: an item is submitted only with the texts that it had at the request, which are those that the approver was shown.
-    async fn next(&self, set: &SetAction, item: &SetItem, loaded: &mut Loaded) -> Result<Next, AppError> {
-        if let Some(accepted) = self.accepted(&item.action).await? {
-            return Ok(accepted);
+    async fn plan_item(&self, set: &SetAction, item: &SetItem, draft: Draft<'_>) -> Planned<CommandPlan> {
+        let planned = self.plan_open(&item.action, draft).await;
+        // A command that was submitted may take effect anyway, so the rules must decide it.
+        let entry = self.changed_entry(set, &item.action).filter(|_| item.state == ItemState::Waiting);
+        match (planned, entry) {
+            (Err(ActionObstacle { error, changed }), None) if error.reason() == Reason::VersionChanged => {
+                Err(ActionObstacle { error: changed_since_request(&item.action.about().resource), changed })
+            }
+            (Ok(CommandPlan::Submit(_)), Some(entry)) => Err(changed_since_request(&entry).into()),
+            (Err(ActionObstacle { error, changed }), Some(entry)) if error.reason() == Reason::AmendedSince => {
+                Err(ActionObstacle { error: changed_since_request(&entry), changed })
+            }
+            (planned, _) => planned,
         }
-        let prepared = match &item.action {
-            CommandAction::Table { proposal, version, amends, command_id, salt } => {
-                let row = loaded.rows.get(proposal).ok_or(AppError::NotFound("record"))?;
-                if row.version != *version {
-                    return Err(changed_since_request(proposal));
-                }
-                self.check_tabling(row, amends.clone())?;
-                self.ensure_amendment_clears_nobody(&proposal_of(row)?.subject, amends.as_ref()).await?;
-                self.prepare_tabling(
-                    row,
-                    loaded.views.remove(proposal),
-                    *version,
-                    amends.clone(),
-                    (*command_id, *salt),
-                )?
+    }
+
+    /// Whether no item of a set that was never begun can be done any more. Usually only its first item is read.
+    pub(crate) async fn has_no_item_left(&self, set: &SetAction) -> Result<bool, AppError> {
+        let numbers: Vec<usize> = (1..=set.items().len()).collect();
+        let (first, others) = numbers.split_at(numbers.len().min(1));
+        for step in [first].into_iter().chain(others.chunks(ROWS_PER_STEP)) {
+            let items = self.set_items(set, &BTreeMap::new(), step, |_| true).await?;
+            if !items.iter().all(|item| matches!(&item.next, Next::Fail(obstacle) if !obstacle.will_pass())) {
+                return Ok(false);
             }
-            CommandAction::Vote { ballot, replaces, .. } => {
-                let (ballot, member) = (self.open_ballot(&ballot.to_string())?, self.members.member());
-                self.ensure_elector(&ballot)?;
-                if let Some(vote) = ballot.votes.get(&member).filter(|vote| Some(vote.command) != *replaces) {
-                    return Err(Refusal::AlreadyVoted {
-                        member,
-                        choice: vote.choice.to_string(),
-                        command: vote.command,
-                    }
-                    .into());
-                }
-                self.prepare(&item.action).await?
-            }
-            CommandAction::AttachMeasure { entry, measure, .. } => {
-                self.check_measure(entry, Measure::clone(measure))?;
-                self.prepare(&item.action).await?
-            }
-            CommandAction::Withdraw { ballot, .. } => {
-                self.open_ballot(&ballot.to_string())?;
-                self.prepare(&item.action).await?
-            }
-            CommandAction::EndMeasure { entry, measure, ended, command_id } => {
-                self.check_end(entry, measure, *ended)?;
-                self.ensure_replaced(entry, measure, *command_id).await?;
-                self.prepare(&item.action).await?
-            }
-            CommandAction::Review { entry, .. } => {
-                self.listed_entry(entry)?;
-                self.prepare(&item.action).await?
-            }
-            CommandAction::Motion { motion, .. } => {
-                self.consensus.read(|list| list.enactable(motion))?;
-                self.ensure_way_is_free(motion)?;
-                self.prepare(&item.action).await?
-            }
-            CommandAction::Object { ballot, .. } => {
-                self.silent_ballot(&ballot.to_string())?;
-                self.prepare(&item.action).await?
-            }
-            other => self.prepare(other).await?,
-        };
-        match self.changed_entry(set, &item.action) {
-            // A command that was submitted may take effect anyway, so the rules must decide it.
-            Some(entry) if item.state == ItemState::Waiting => Err(changed_since_request(&entry)),
-            _ => Ok(Next::Submit(Box::new(prepared))),
         }
+        Ok(true)
     }
 
     fn changed_entry(&self, set: &SetAction, action: &CommandAction) -> Option<EntryId> {
@@ -216,17 +174,6 @@ impl Ballots {
             let entry = entry_of(list, action)?;
             (set.entry_text(&entry.id) != Some(entry.public_part)).then(|| entry.id.clone())
         })
-    }
-
-    /// Looks for an item's command in the log. It is not built again for that, because its proposal may have changed since.
-    async fn accepted(&self, action: &CommandAction) -> Result<Option<Next>, AppError> {
-        let Some(leaf) = self.consensus.read(|list| list.accepted_at(action.command_id()?)) else { return Ok(None) };
-        let envelope = self.consensus.envelope(leaf).await.map_err(InternalError::List)?;
-        let own = envelope.and_then(|bytes| Envelope::from_bytes(&bytes).ok()).filter(|envelope| {
-            let command = Command::from_payload(&envelope.payload_type, &envelope.payload).and_then(Result::ok);
-            command.is_some_and(|command| command.member() == self.members.member())
-        });
-        Ok(own.map(|envelope| Next::Accepted { leaf, hash: Hex32(sha256(&envelope.payload)) }))
     }
 }
 

@@ -13,13 +13,13 @@ use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
+use crate::ballots::proposals::{proposal_of, tabled_by};
 use crate::ballots::set_items::{ROWS_PER_STEP, entry_of};
-use crate::ballots::tabling::{proposal_of, tabled_by};
 use crate::ballots::{Ballots, subject_name, text_missing};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::records::changed;
+use crate::plan::changed;
 
 /// A requested set.
 #[derive(Debug, Clone)]
@@ -145,7 +145,13 @@ impl Ballots {
             views = self.store.outbox().views(&[row.id]).await.map_err(InternalError::Store)?.remove(&row.id);
         }
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
-        self.ensure_form(&self.prepare_tabling(row, views, row.version, amends.clone(), (command_id, salt))?)?;
+        self.ensure_form(&self.prepare_tabling(
+            row,
+            views.as_ref(),
+            row.version,
+            amends.clone(),
+            (command_id, salt),
+        )?)?;
         Ok(CommandAction::Table { proposal: row.id, version: row.version, amends, command_id, salt })
     }
 
@@ -193,7 +199,9 @@ impl Ballots {
         if choice != Choice::No && !has_text {
             return Err(text_missing());
         }
-        Ok(CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? })
+        let item =
+            CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? };
+        self.check_on_list(&item).map(|()| item)
     }
 
     /// Asks that measures of this member be attached to entries.

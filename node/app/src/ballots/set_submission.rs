@@ -12,6 +12,7 @@ use comity_core::{RecordId, VersionId, sha256};
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;
+use crate::ballots::plans::CommandPlan;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
 
@@ -51,13 +52,13 @@ impl Ballots {
         let mut results = Vec::new();
         for SetItem { number, action, next, .. } in items {
             match next {
-                Next::Submit(prepared) => {
+                Next::Planned(CommandPlan::Submit(prepared)) => {
                     let hash = Hex32(sha256(&prepared.command.to_payload()));
                     sent.extend(tabling(&action, hash));
                     commands.push(((number, action, hash), *prepared, people.remove(&number).unwrap_or_default()));
                 }
-                Next::Accepted { leaf, hash } => decided.push(((number, action, hash), Ok(leaf))),
-                Next::Fail(error) => decided.push(((number, action, Hex32([0; 32])), Err(error))),
+                Next::Planned(CommandPlan::Accepted { leaf, hash }) => decided.push(((number, action, hash), Ok(leaf))),
+                Next::Fail(obstacle) => decided.push(((number, action, Hex32([0; 32])), Err(obstacle.error))),
                 Next::Unconfirmed => results.push(ItemResult { number, outcome: Outcome::Submitted }),
                 Next::Nothing => {}
             }

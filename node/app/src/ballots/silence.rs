@@ -2,26 +2,19 @@
 
 use comity_core::action::CommandAction;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{Acknowledge, Ballot, Command, CommandId, Refusal, SilenceState};
+use comity_core::list::{Acknowledge, Ballot, Command, CommandId, Refusal};
 use comity_core::reason::Reason;
 use comity_core::{MemberId, SpiffeId};
 
 use crate::action::Asked;
 use crate::ballots::commands::Prepared;
+use crate::ballots::preconditions::silence;
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
 
 impl Ballots {
-    /// An open ballot under the silence procedure, with this member in its electorate.
-    pub(super) fn silent_ballot(&self, digits: &str) -> Result<Ballot, AppError> {
-        let ballot = self.open_ballot(digits)?;
-        self.ensure_elector(&ballot)?;
-        silence(&ballot)?;
-        Ok(ballot)
-    }
-
     /// Says that a person of this member has taken notice of a ballot. Saying so twice changes nothing.
     ///
     /// # Errors
@@ -95,13 +88,10 @@ impl Ballots {
     /// There is no such ballot, it is not decided by silence, or this member has already used its hold.
     #[boxed]
     pub async fn ask_hold(&self, author: &SpiffeId, ballot: &str, reason: String) -> Result<Asked, AppError> {
-        let ballot = self.silent_ballot(ballot)?;
-        if silence(&ballot)?.holds.contains_key(&self.members.member()) {
-            return Err(Refusal::HoldSpent(self.members.member()).into());
-        }
+        let ballot = self.ballot(ballot)?;
         let summary = format!("place a hold: {}", self.about(&ballot).await?);
         let action = CommandAction::Hold { ballot: ballot.id, reason, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        self.asked(author, action, summary).await
     }
 
     /// Asks that this member consent to the extension of another's hold.
@@ -110,22 +100,10 @@ impl Ballots {
     /// There is no such ballot or hold, or this member cannot extend it.
     #[boxed]
     pub async fn ask_extend_hold(&self, author: &SpiffeId, ballot: &str, holder: MemberId) -> Result<Asked, AppError> {
-        let ballot = self.silent_ballot(ballot)?;
-        let by = self.members.member();
-        let hold = silence(&ballot)?.standing_holds().find(|(member, _)| *member == holder).map(|(_, hold)| hold);
-        let hold = hold.ok_or(Refusal::NoHold(holder))?;
-        let problem = match hold {
-            _ if holder == by => Some("a member's own hold is extended by the others"),
-            hold if hold.extended => Some("the hold was already extended: that is possible only once"),
-            hold if hold.extension_by.contains(&by) => Some("has consented to the extension already"),
-            _ => None,
-        };
-        if let Some(problem) = problem {
-            return Err(Refusal::Extension { by, problem }.into());
-        }
+        let ballot = self.ballot(ballot)?;
         let summary = format!("consent to extending the hold of {holder}: {}", self.about(&ballot).await?);
         let action = CommandAction::ExtendHold { ballot: ballot.id, holder, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        self.asked(author, action, summary).await
     }
 
     /// Asks that this member lift its hold.
@@ -134,13 +112,10 @@ impl Ballots {
     /// There is no such ballot, or this member has no active hold.
     #[boxed]
     pub async fn ask_lift_hold(&self, author: &SpiffeId, ballot: &str) -> Result<Asked, AppError> {
-        let ballot = self.silent_ballot(ballot)?;
-        if !silence(&ballot)?.standing_holds().any(|(member, _)| member == self.members.member()) {
-            return Err(Refusal::NoHold(self.members.member()).into());
-        }
+        let ballot = self.ballot(ballot)?;
         let summary = format!("lift the hold: {}", self.about(&ballot).await?);
         let action = CommandAction::LiftHold { ballot: ballot.id, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        self.asked(author, action, summary).await
     }
 
     /// Asks that this member object, which ends the ballot.
@@ -149,13 +124,9 @@ impl Ballots {
     /// There is no such ballot, or it is not decided by silence.
     #[boxed]
     pub async fn ask_object(&self, author: &SpiffeId, ballot: &str, reason: String) -> Result<Asked, AppError> {
-        let ballot = self.silent_ballot(ballot)?;
+        let ballot = self.ballot(ballot)?;
         let summary = format!("object, which ends it: {}", self.about(&ballot).await?);
         let action = CommandAction::Object { ballot: ballot.id, reason, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        self.asked(author, action, summary).await
     }
-}
-
-fn silence(ballot: &Ballot) -> Result<&SilenceState, AppError> {
-    Ok(ballot.silence().ok_or(Refusal::NoSilence(ballot.id))?)
 }

@@ -1,16 +1,13 @@
 //! Requests to table a proposal.
 
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
-use comity_core::document::Document;
-use comity_core::list::{EntryId, Motion, Refusal};
-use comity_core::proposal::Proposal;
-use comity_core::reason::Reason;
-use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
+use comity_core::list::EntryId;
+use comity_core::{RecordId, SpiffeId, VersionId};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
 use crate::ballots::Ballots;
+use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
@@ -69,24 +66,8 @@ impl Ballots {
     ) -> Result<(), AppError> {
         let row = self.records.current(author, id, expected).await?;
         let Some(entry) = self.entry_to_amend(id, amends).await? else { return Ok(()) };
-        self.check_tabling(&row, Some(entry.clone()))?;
+        self.check_tabling(&row, row.version, Some(&entry)).await?;
         self.records.note_base(author, id, &entry).await
-    }
-
-    /// What an entry has gained and lost since a proposal to amend it was drafted.
-    pub(crate) async fn outdated_base(&self, id: RecordId, amends: &EntryId) -> Result<Option<Attention>, AppError> {
-        let is_of_entry = |it: &Attention| matches!(it, Attention::AmendedSince { entry, .. } if entry == amends);
-        Ok(self.records.amended_since(id).await?.filter(is_of_entry))
-    }
-
-    /// INVARIANT: an amendment does not undo another one unless a person has seen that.
-    pub(super) async fn ensure_present_base(&self, id: RecordId, entry: &EntryId) -> Result<(), AppError> {
-        let Some(changes) = self.outdated_base(id, entry).await? else { return Ok(()) };
-        let problem = format!(
-            "{changes}. Tabling it can undo that: make a new draft, or bring this one up to date and run \
-             comity proposal table {id} --amends {entry} --confirm-base"
-        );
-        Err(AppError::Precondition { reason: Reason::AmendedSince, problem })
     }
 
     /// The entry that the request names, or else the one that the proposal was drafted to amend.
@@ -98,7 +79,7 @@ impl Ballots {
         if named.is_some() { Ok(named) } else { self.records.amended(id).await }
     }
 
-    /// Checks a proposal and its links, and returns it with the numbers of their entries.
+    /// Plans the tabling of a proposal, and returns the proposal with the numbers of its links' entries.
     ///
     /// INVARIANT: the draft changes before the request is stored, and never after: people approve and sign its exact text.
     pub(super) async fn ready_to_table(
@@ -107,14 +88,12 @@ impl Ballots {
         row: StoredRecord,
         amends: Option<EntryId>,
     ) -> Result<StoredRecord, AppError> {
-        self.check_tabling(&row, amends.clone())?;
-        self.ensure_amendment_clears_nobody(&proposal_of(&row)?.subject, amends.as_ref()).await?;
-        if let Some(entry) = &amends {
-            self.ensure_present_base(row.id, entry).await?;
-            // Without a known base, the approval is checked against the text of the request.
-            if self.records.note::<Base>(row.id).await?.is_none_or(|base| base.entry != *entry) {
-                self.records.note_base(author, row.id, entry).await?;
-            }
+        self.plan_tabling(&row, row.version, amends.as_ref()).await?;
+        // Without a known base, the approval is checked against the text of the request.
+        if let Some(entry) = &amends
+            && self.records.note::<Base>(row.id).await?.is_none_or(|base| base.entry != *entry)
+        {
+            self.records.note_base(author, row.id, entry).await?;
         }
         let subject = &proposal_of(&row)?.subject;
         if subject.links.is_empty() {
@@ -122,52 +101,5 @@ impl Ballots {
         }
         self.agreed_list.network().await?.check(subject, amends.as_ref())?;
         self.records.with_numbered_links(author, row).await
-    }
-
-    /// Checks that a proposal can be tabled now.
-    pub(super) fn check_tabling(&self, row: &StoredRecord, amends: Option<EntryId>) -> Result<(), AppError> {
-        self.records.ensure_may_leave(row)?;
-        let proposal = proposal_of(row)?;
-        if let Some(ballot) = self.records.ballot_of(row.id) {
-            return Err(Refusal::AlreadyTabled(ballot).into());
-        }
-        let part = proposal.public_part();
-        part.check_case()?;
-        if let Some(needed) = self.records.lacking_rules(&part) {
-            let what = "a text with dates of links, roles, attributions, events or languages";
-            let in_force = self.consensus.read(|list| list.rules_version());
-            return Err(Refusal::RulesTooOld { what, needed, in_force }.into());
-        }
-        let motion = motion_of(row.id, amends);
-        self.consensus.read(|list| list.enactable(&motion))?;
-        self.ensure_way_is_free(&motion)
-    }
-}
-
-pub(super) fn motion_of(proposal: RecordId, amends: Option<EntryId>) -> Motion {
-    match amends {
-        None => Motion::List { proposal },
-        Some(entry) => Motion::Amend { entry, proposal },
-    }
-}
-
-/// The record's document, which must be a proposal.
-pub(crate) fn proposal_of(row: &StoredRecord) -> Result<&Proposal, AppError> {
-    match &row.document {
-        Document::Proposal(proposal) => Ok(proposal),
-        other => Err(Violations::one(
-            "id",
-            Cause::RecordKind.explained(format!("{} is a {}: expected a proposal", row.id, other.kind())),
-        )
-        .into()),
-    }
-}
-
-/// The motion that a command tables.
-pub(super) fn tabled_by(action: &CommandAction) -> Option<Motion> {
-    match action {
-        CommandAction::Table { proposal, amends, .. } => Some(motion_of(*proposal, amends.clone())),
-        CommandAction::Motion { motion, .. } => Some(motion.clone()),
-        _ => None,
     }
 }

@@ -34,12 +34,11 @@ impl Ballots {
         let summary = format!("vote {choice} to {}", self.about(&ballot).await?);
         let action =
             CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        self.asked(author, action, summary).await
     }
 
-    /// Checks that this member can vote on an open ballot, and returns the vote that a correction replaces.
+    /// The vote that a correction replaces.
     pub(super) fn vote_to_replace(&self, ballot: &Ballot, correct: bool) -> Result<Option<CommandId>, AppError> {
-        self.ensure_elector(ballot)?;
         let standing = ballot.votes.get(&self.members.member());
         Ok(match (standing, correct) {
             (Some(vote), true) => Some(vote.command),

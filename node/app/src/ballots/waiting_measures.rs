@@ -38,7 +38,7 @@ impl Ballots {
         }
     }
 
-    /// What an approval can still do. Items that were struck or have failed are left out.
+    /// What an approval can still do. Items that were struck, have failed or would fail are left out.
     async fn items_waiting_in(&self, approval: &Approval) -> Result<Vec<CommandAction>, AppError> {
         let action = approval.action().map_err(InternalError::Store)?;
         let states = if matches!(action, Action::Set(_)) {
@@ -47,7 +47,8 @@ impl Ballots {
             BTreeMap::new()
         };
         let waiting = |(number, item): (usize, &CommandAction)| {
-            states.get(&number).is_none_or(|state| state.is_open()).then(|| item.clone())
+            let is_open = states.get(&number).is_none_or(|state| state.is_open());
+            (is_open && self.check_on_list(item).is_ok()).then(|| item.clone())
         };
         Ok((1..).zip(action.commands()).filter_map(waiting).collect())
     }

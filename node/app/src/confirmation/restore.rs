@@ -21,6 +21,25 @@ use crate::error::{AppError, InternalError};
 /// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
 
+/// What is lost of the access log, and the members that have seen it.
+pub(crate) struct KnownLoss {
+    lost: Vec<LostRange>,
+    known_by: Vec<MemberId>,
+}
+
+impl KnownLoss {
+    /// Members that have answered since the request may confirm more leaves.
+    pub(crate) fn complete(&self, mut requested: Vec<LostRange>) -> Vec<LostRange> {
+        for range in requested.iter_mut().filter(|range| range.first == 0) {
+            let same =
+                self.lost.iter().filter(|it| (&it.origin, it.end, it.root) == (&range.origin, range.end, range.root));
+            range.first = same.map(|it| it.first).min().unwrap_or(0);
+        }
+        requested.dedup();
+        requested
+    }
+}
+
 impl Confirmation {
     /// Asks that what is lost of the access log be declared.
     ///
@@ -30,16 +49,10 @@ impl Confirmation {
     pub async fn ask_declare_loss(&self, author: &SpiffeId, reason: String) -> Result<Asked, AppError> {
         check_reason(&reason)?;
         if matches!(self.serving_state(), ServingState::Behind { .. }) {
-            self.ensure_enough_heard()?;
             // A node that is behind by its own account may not have compared the last answers yet.
             self.decide_serving_state().await?;
         }
-        let (lost, known_by) = match self.serving_state() {
-            ServingState::Behind { lost, known_by } => (lost, known_by),
-            // INVARIANT: declaring a loss never lets the node run with a restored `consensus.db`.
-            ServingState::ConsensusRolledBack { .. } => return Err(consensus_restored()),
-            ServingState::Waiting { .. } | ServingState::Serving => return Err(nothing_lost()),
-        };
+        let KnownLoss { lost, known_by } = self.plan_loss()?;
         if lost.len() > LOST_RANGES_MAX {
             return Err(Violations::one(
                 "lost",
@@ -55,6 +68,18 @@ impl Confirmation {
         }
         let summary = format!("declare as lost, as seen by {}: {}", names.join(", "), ranges.join("; "));
         Ok(Asked::new(author, LogAction::DeclareLoss { lost, reason }, summary, None))
+    }
+
+    /// The loss that can be declared now.
+    pub(crate) fn plan_loss(&self) -> Result<KnownLoss, AppError> {
+        match self.serving_state() {
+            ServingState::Behind { lost, known_by } => {
+                self.ensure_enough_heard().map(|()| KnownLoss { lost, known_by })
+            }
+            // INVARIANT: declaring a loss never lets the node run with a restored `consensus.db`.
+            ServingState::ConsensusRolledBack { .. } => Err(consensus_restored()),
+            ServingState::Waiting { .. } | ServingState::Serving => Err(nothing_lost()),
+        }
     }
 
     /// If this node has noticed that its store was rolled back: the leaves that are lost, which may be none.
@@ -156,18 +181,9 @@ impl Confirmation {
         store: &NationalStore,
         author: &SpiffeId,
         approver: &SpiffeId,
-        mut lost: Vec<LostRange>,
+        lost: Vec<LostRange>,
         reason: String,
     ) -> Result<Outcome, AppError> {
-        let ServingState::Behind { lost: known_now, .. } = self.serving_state() else { return Err(nothing_lost()) };
-        // Members that have answered since the request may confirm more leaves.
-        for range in lost.iter_mut().filter(|range| range.first == 0) {
-            let same =
-                known_now.iter().filter(|it| (&it.origin, it.end, it.root) == (&range.origin, range.end, range.root));
-            range.first = same.map(|it| it.first).min().unwrap_or(0);
-        }
-        lost.dedup();
-        self.ensure_enough_heard()?;
         // INVARIANT: this comes first, so that the node never serves with an approval whose refusal is lost.
         let ended =
             store.approvals().end_pending(approver, comity_system::now()).await.map_err(InternalError::Store)?;

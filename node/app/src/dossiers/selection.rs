@@ -16,6 +16,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
+use crate::plan::{ActionObstacle, Planned};
 use crate::records::Position;
 use crate::records::related::Related;
 use crate::records::view::RecordView;
@@ -123,6 +124,7 @@ impl Dossiers {
         let summary = format!("give a dossier on {entry} to {to}, {}: {counts}", intended_use.in_words());
         let selection = Selection { entry, to, intended_use, clearance, exhibits, left_out };
         new.check(&selection, &rows)?;
+        self.exhibit_rows(author, &selection).await?;
         Ok(Asked::new(author, RecordAction::Dossier(Box::new(selection)), summary, None))
     }
 
@@ -191,17 +193,16 @@ impl Dossiers {
     }
 
     /// INVARIANT: only the versions that two people saw leave, and none that was corrected or taken back since.
-    pub(crate) async fn exhibit_rows(
-        &self,
-        author: &SpiffeId,
-        selection: &Selection,
-    ) -> Result<Vec<StoredRecord>, AppError> {
-        self.ensure_dossier_is_possible(&selection.entry)?;
-        let mut rows = Vec::new();
-        for chosen in &selection.exhibits {
-            let row = self.records.current(author, chosen.record, Some(chosen.version)).await?;
-            self.ensure_may_be_exhibit(&row)?;
-            rows.push(row);
+    pub(crate) async fn exhibit_rows(&self, person: &SpiffeId, selection: &Selection) -> Planned<Vec<StoredRecord>> {
+        let entry = &selection.entry;
+        self.ensure_dossier_is_possible(entry).map_err(|error| ActionObstacle::of_changed(entry, error))?;
+        let chosen: Vec<_> = selection.exhibits.iter().map(|it| (it.record, it.version)).collect();
+        let rows = self.records.rows_that_may_leave(&chosen).await?;
+        for row in &rows {
+            if !self.records.may_see_own(person, row) {
+                return Err(AppError::NotFound(row.id.kind().as_str()).into());
+            }
+            self.ensure_may_be_exhibit(row)?;
         }
         Ok(rows)
     }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use comity_core::action::{PlannedReply, RecordAction, SharedVersion};
 use comity_core::document::{Document, InquiryReply, answer_marking};
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
@@ -15,8 +14,9 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
+use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::policies::releases::{Inactive, Proposed};
-use crate::records::changed;
+use crate::records::plans::RecordPlan;
 use crate::records::sharing::ensure_use_allowed;
 
 const RECORDS_MAX: usize = 500;
@@ -67,7 +67,7 @@ impl Inquiries {
             let part = if own.is_seen_by(asker) { &mut planned.shared_before } else { &mut planned.records };
             part.push(SharedVersion { record, version: own.row.version });
         }
-        self.ensure_reply_is_possible(author, &planned).await?;
+        self.plan_reply(Occasion::Request(author), &planned).await?;
         let summary = match planned.all_records().count() {
             0 => format!("decline the request for assistance {about}"),
             count => format!("answer the request for assistance {about} with {}", counted(count, "record")),
@@ -75,61 +75,68 @@ impl Inquiries {
         Ok(Asked::new(author, RecordAction::Reply(Box::new(planned)), summary, None))
     }
 
-    /// Checked at the request, and again at the approval.
-    async fn ensure_reply_is_possible(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<(), AppError> {
-        let reply = &planned.reply;
+    /// A reply is stored, and shared together with its records.
+    pub(crate) async fn plan_reply(&self, occasion: Occasion<'_>, planned: &PlannedReply) -> Planned<RecordPlan> {
+        let &PlannedReply { id, version, salts, .. } = planned;
+        if occasion.is_open() && self.store.records().get(id).await.map_err(InternalError::Store)?.is_some() {
+            return Ok(RecordPlan::Nothing);
+        }
+        let all: Vec<_> = planned.all_records().map(|shared| (shared.record, shared.version)).collect();
+        let rows = self.records.rows_that_may_leave(&all).await?;
+        self.ensure_reply_is_owed(occasion.author(), &planned.reply).await?;
+        let at = comity_system::now();
+        let share = NewShare {
+            records: planned.records.iter().map(|it| (it.record, it.version)).chain([(id, version)]).collect(),
+            parties: [planned.reply.about.originator()].into(),
+            terms: StoredShare::PLAIN,
+            at,
+        };
+        self.records.ensure_no_later_decision(occasion, &share).await?;
+        self.ensure_records_reach_asker(occasion, planned, rows).await?;
+        let document = Document::InquiryReply(planned.reply.clone());
+        let new = NewRecord { id, version, document, author: occasion.author().clone(), at, salts, request_id: None };
+        Ok(RecordPlan::Release { new: vec![new], shares: vec![share] })
+    }
+
+    async fn ensure_reply_is_owed(&self, author: &SpiffeId, reply: &InquiryReply) -> Planned<()> {
         let inquiry = self.inquiries(author).await?.into_iter().find(|it| it.record.id == reply.about);
-        let inquiry = inquiry.ok_or(AppError::NotFound("request"))?;
+        let inquiry = inquiry.ok_or_else(|| ActionObstacle::of_changed(reply.about, AppError::NotFound("request")))?;
         if inquiry.record.version != reply.about_version {
-            return Err(changed(reply.about));
+            return Err(ActionObstacle::of_other_version(reply.about));
         }
         if reply.declined && inquiry.asked.values().any(|state| *state != InquiryState::Waiting) {
             let problem = format!("{} has this member's reply already", reply.about);
-            return Err(AppError::Conflict { reason: Reason::AlreadyAnswered, problem });
+            return Err(AppError::Conflict { reason: Reason::AlreadyAnswered, problem }.into());
         }
-        self.ensure_records_reach_asker(author, planned).await
+        Ok(())
     }
 
     /// INVARIANT: the asker is told of an answer only together with its records. Otherwise it would learn that hidden
     /// ones exist.
-    async fn ensure_records_reach_asker(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<(), AppError> {
+    async fn ensure_records_reach_asker(
+        &self,
+        occasion: Occasion<'_>,
+        planned: &PlannedReply,
+        rows: Vec<StoredRecord>,
+    ) -> Result<(), AppError> {
         let asker = planned.reply.about.originator();
-        for shared in planned.all_records() {
-            let row = self.records.current(author, shared.record, Some(shared.version)).await?;
-            self.records.ensure_may_leave(&row)?;
-            if !planned.shared_before.contains(shared) {
-                ensure_no_terms(&row, asker)?;
-            } else if !self.records.own(author, row).await?.is_seen_by(asker) {
-                return Err(unseen(asker, shared.record, "its earlier access has ended"));
-            }
-        }
+        let reader = occasion.reader();
         let new: Vec<RecordId> = planned.records.iter().map(|shared| shared.record).collect();
+        if let Some(hidden) = rows.iter().find(|row| !self.records.may_see_own(occasion.author(), row)) {
+            return Err(AppError::NotFound(hidden.id.kind().as_str()));
+        }
+        let (given, before): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| new.contains(&row.id));
+        given.iter().try_for_each(|row| ensure_no_terms(row, asker))?;
+        if let Some(ended) = self.records.own_all(reader, before).await?.iter().find(|own| !own.is_seen_by(asker)) {
+            return Err(unseen(asker, ended.row.id, "its earlier access has ended"));
+        }
         let proposed = Proposed::Share(Share::PLAIN);
-        for reached in self.policies.reached(author, &[asker], &new, proposed, Inactive::GetsNothing).await? {
+        for reached in self.policies.reached(reader, &[asker], &new, proposed, Inactive::GetsNothing).await? {
             if reached.sees.is_none() {
                 return Err(unseen(asker, reached.record, &reached.missing.join("; ")));
             }
         }
         Ok(())
-    }
-
-    /// Carries out an approved reply: stores it, and shares it together with its records.
-    pub(crate) async fn reply(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<Outcome, AppError> {
-        let &PlannedReply { id, version, salts, .. } = planned;
-        let asker = planned.reply.about.originator();
-        let shared = planned.records.iter().map(|shared| (shared.record, shared.version));
-        let records: Vec<(RecordId, VersionId)> = shared.chain([(id, version)]).collect();
-        let ids: Vec<RecordId> = records.iter().map(|(record, _)| *record).collect();
-        // It exists if this is carried out again after a crash.
-        if self.store.records().get(id).await.map_err(InternalError::Store)?.is_none() {
-            self.ensure_reply_is_possible(author, planned).await?;
-            let document = Document::InquiryReply(planned.reply.clone());
-            let at = comity_system::now();
-            let new = NewRecord { id, version, document, author: author.clone(), at, salts, request_id: None };
-            let share = NewShare { records, parties: [asker].into(), terms: StoredShare::PLAIN, at };
-            self.records.create_and_share(author, vec![new], vec![share]).await?;
-        }
-        self.records.outcome_of_share(author, &ids, &[asker], None).await
     }
 }
 

@@ -186,11 +186,11 @@ async fn end_measures(node: &TestNode, entry: &EntryId) {
 pub(super) async fn carry_out(node: &TestNode, made: GapDrafts) {
     for draft in made.drafts {
         if let Drafted::Proposal(id) = draft.what {
-            table(node, id, draft.entry).await;
+            Box::pin(table(node, id, draft.entry)).await;
         }
     }
     for approval in [made.approval, made.ending].into_iter().filter(Option::is_some) {
-        approve(node, approval).await;
+        Box::pin(approve(node, approval)).await;
     }
 }
 

@@ -71,6 +71,7 @@ async fn if_one_policy_has_changed_since_none_is_applied() {
     let node = TestNode::new().await;
     let late = node.approvals.ask(ask(&node, "CA,DE", READ).await.unwrap()).await.unwrap();
     apply_alone(&node, "DE", &["discover"]).await;
+    let late = node.approvals.approval(&approver(), &late.approval.id).await.unwrap();
     let details = node.approvals.approval_details(&approver(), &late, 1).await.unwrap().details;
     assert_eq!(details.changed_since, ["policy/DE"]);
     let refused = node.approve_with(&late.approval.id, Default::default()).await;
@@ -93,10 +94,10 @@ async fn a_client_that_cannot_show_the_preview_cannot_approve() {
 async fn carrying_it_out_again_makes_no_new_version_and_writes_missing_copies() {
     let node = TestNode::new().await;
     let Action::Policy(action) = ask(&node, "CA,DE", READ).await.unwrap().action else { panic!("not a policy") };
-    let first = node.policies.carry_out(&action, &policy_officer(), &approver()).await.unwrap();
+    let first = node.policies.commit(&action, &policy_officer(), &approver()).await.unwrap();
     let copy = node.folder.path().join("policies/DE.cedar");
     std::fs::remove_file(&copy).unwrap();
-    let again = node.policies.carry_out(&action, &policy_officer(), &person("approver", "desk-3")).await.unwrap();
+    let again = node.policies.commit(&action, &policy_officer(), &person("approver", "desk-3")).await.unwrap();
     assert_eq!((again, versions(&node).await.as_str(), copy.exists()), (first, "CA 1, DE 1", true));
 }
 

@@ -74,6 +74,7 @@ async fn a_change_of_an_older_version_is_refused_when_it_is_asked_for_and_when_i
         node.approve(ask(is_people, true, 0).await.unwrap()).await;
         let refused = ask(is_people, false, 0).await;
         assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
+        let late = node.approvals.approval(&approver(), &late.approval.id).await.unwrap();
         let details = node.approvals.approval_details(&approver(), &late, 1).await.unwrap();
         assert!(!details.details.changed_since.is_empty());
         let refused = node.approvals.decide(&approver(), &late.approval.id, Decided::Yes(None)).await;

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{Erasure, RecallAction};
-use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::erasure::{ErasureObstacle, Remainder};
 use comity_core::outcome::Outcome;
@@ -17,6 +16,7 @@ use comity_store::records::StoredRecord;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};
 use crate::restored;
@@ -92,7 +92,6 @@ impl Recalls {
             let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");
             return Err(Violations::one("reason", problem).into());
         }
-        ensure_none(&self.obstacles(&row, &overruled, UsesFor::Requester(author)).await?)?;
         let parties = self.parties_of(record).await?;
         overruled.retain(|party| parties.iter().any(|it| it.party == *party && it.answer.is_none()));
         let mut summary = format!("erase {record} for good");
@@ -101,40 +100,41 @@ impl Recalls {
             summary = format!("{summary}, without an answer to its recall from {}", parties.join(", "));
         }
         let erasure = Erasure { record, version: row.version, reason, overruled };
+        self.plan_erasure(Occasion::Request(author), &erasure).await?;
         Ok(Asked::new(author, RecallAction::Erase(erasure), summary, Some(row.version)))
     }
 
-    /// The obstacles that have arisen since the request.
-    pub(crate) async fn new_obstacles(
-        &self,
-        erasure: &Erasure,
-        whom: UsesFor<'_>,
-    ) -> Result<Vec<ErasureObstacle>, AppError> {
-        match self.store.records().get(erasure.record).await.map_err(InternalError::Store)? {
-            Some(row) => self.obstacles(&row, &erasure.overruled, whom).await,
-            None => Ok(Vec::new()),
+    /// A person is told only of the uses that they may know, and the decision is made with all.
+    pub(super) async fn plan_erasure(&self, occasion: Occasion<'_>, erasure: &Erasure) -> Planned<()> {
+        let row = self.store.records().get(erasure.record).await.map_err(InternalError::Store)?;
+        // It is erased already.
+        let Some(row) = row else { return Ok(()) };
+        if row.version != erasure.version {
+            return Err(ActionObstacle::of_other_version(row.id));
         }
-    }
-
-    /// What prevents a requested erasure. An approver may see more of that than its requester.
-    pub(crate) async fn cautions_of_erasure(
-        &self,
-        reader: &SpiffeId,
-        erasure: &Erasure,
-    ) -> Result<Vec<Attention>, AppError> {
-        let obstacles = self.new_obstacles(erasure, UsesFor::Approver(reader)).await?;
-        let caution =
-            |it: ErasureObstacle| Attention::CannotBeDone { reason: Reason::NotErasable, message: it.to_string() };
-        Ok(obstacles.into_iter().map(caution).collect())
+        let obstacles = |whom| self.obstacles(&row, &erasure.overruled, whom);
+        match occasion {
+            Occasion::Request(author) => Ok(ensure_none(&obstacles(UsesFor::Requester(author)).await?)?),
+            Occasion::Page { .. } if !occasion.is_open() => Ok(()),
+            Occasion::Page { approval, reader } => {
+                let found = obstacles(UsesFor::Approver(reader)).await?;
+                let Err(error) = ensure_none(&found) else { return Ok(()) };
+                // What its requester cannot see may have been there before.
+                let known = obstacles(UsesFor::Approver(&approval.author)).await?;
+                let is_new = found.iter().any(|it| known.contains(it));
+                Err(if is_new { ActionObstacle::of_changed(row.id, error) } else { error.into() })
+            }
+            Occasion::Decision(_) if obstacles(UsesFor::Node).await?.is_empty() => Ok(()),
+            // INVARIANT: this error is stored for all readers of the approval, so it names nothing.
+            Occasion::Decision(_) => {
+                let problem = "the record is in use, and was not erased: request its erasure again to see why. If \
+                               nothing is named, ask a colleague with a higher clearance";
+                Err(AppError::Precondition { reason: Reason::NotErasable, problem: problem.to_owned() }.into())
+            }
+        }
     }
 
     pub(super) async fn erase(&self, erasure: &Erasure) -> Result<Outcome, AppError> {
-        // INVARIANT: this error is stored for all readers of the approval, so it names nothing.
-        if !self.new_obstacles(erasure, UsesFor::Node).await?.is_empty() {
-            let problem = "the record is in use, and was not erased: request its erasure again to see why. If nothing \
-                           is named, ask a colleague with a higher clearance";
-            return Err(AppError::Precondition { reason: Reason::NotErasable, problem: problem.to_owned() });
-        }
         let (record, eraser) = (erasure.record, self.store.eraser());
         let mut remains = self.remains(None, record).await?;
         eraser.erase(self.with_ballots(record), erasure.version, comity_system::now()).await?;

@@ -12,6 +12,7 @@ use comity_store::recalls::{CopyHold, RetainedCopy};
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::plan::Occasion;
 use crate::recalls::{RECALLS_MAX, Recalls};
 
 impl Recalls {
@@ -45,7 +46,14 @@ impl Recalls {
             }
             None => return Err(AppError::NotFound("hold")),
         };
-        Ok(Asked::new(author, RecallAction::HoldCopy { record, because }, summary, None))
+        let action = RecallAction::HoldCopy { record, because };
+        self.plan(Occasion::Request(author), &action).await?;
+        Ok(Asked::new(author, action, summary, None))
+    }
+
+    pub(super) async fn ensure_has_copy(&self, record: RecordId) -> Result<(), AppError> {
+        let has_copy = self.store.received_recalls().has_copy(record).await.map_err(InternalError::Store)?;
+        if has_copy { Ok(()) } else { Err(nothing_to_retain(record)) }
     }
 
     /// The records whose copies this member retains, whether or not their originators have taken them back. The person
@@ -100,8 +108,7 @@ impl Recalls {
         let hold =
             CopyHold { record, because, author: author.clone(), approver: approver.clone(), at: comity_system::now() };
         if !recalls.put_hold(hold).await.map_err(InternalError::Store)? {
-            let problem = format!("the copy of {record} was deleted after the request: there is nothing to retain");
-            return Err(AppError::Precondition { reason: Reason::RecordWithdrawn, problem });
+            return Err(nothing_to_retain(record));
         }
         Ok(Outcome::CopyRetained { record })
     }
@@ -134,6 +141,11 @@ impl Recalls {
         self.answer(found.origin, found.recall, found.record, Vec::new(), Some(because)).await?;
         Ok(Outcome::CannotComply { originator: found.origin, record: found.record })
     }
+}
+
+fn nothing_to_retain(record: RecordId) -> AppError {
+    let problem = format!("the copy of {record} was deleted after the request: there is nothing to retain");
+    AppError::Precondition { reason: Reason::RecordWithdrawn, problem }
 }
 
 fn ensure_reason(because: &str) -> Result<(), AppError> {

@@ -17,6 +17,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
+use crate::plan::Occasion;
 use crate::recalls::Recalls;
 use crate::records::ensure_not_taken_back;
 
@@ -133,7 +134,7 @@ impl Recalls {
         let summary = match record {
             Some(record) => {
                 let parties = lost.parties(record).await.map_err(InternalError::Store)?;
-                if parties.is_empty() || !self.records.may_see_lost(author) {
+                if !self.records.may_see_lost(author) {
                     return Err(AppError::NotFound(record.kind().as_str()));
                 }
                 let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
@@ -155,7 +156,18 @@ impl Recalls {
         let about = record.unwrap_or(RecordId::new(self.members.member(), RecordKind::Recall, [0; 10]));
         Document::Recall(Recall { marking, about, reason: reason.clone() }).check()?;
         let action = RecallAction::RecallLost { record, until, reason, seed: fresh::salt()? };
+        self.plan(Occasion::Request(author), &action).await?;
         Ok(Asked::new(author, action, summary, None))
+    }
+
+    /// Checks that a party holds the record, unless its recall is made already.
+    pub(super) async fn ensure_is_lost(&self, occasion: Occasion<'_>, record: RecordId) -> Result<(), AppError> {
+        let parties = self.store.lost_records().parties(record).await.map_err(InternalError::Store)?;
+        let is_recalled = self.store.recalls().get(record).await.map_err(InternalError::Store)?.is_some();
+        if parties.is_empty() && !(is_recalled && occasion.is_open()) {
+            return Err(AppError::NotFound(record.kind().as_str()));
+        }
+        Ok(())
     }
 
     pub(crate) async fn recall_lost(

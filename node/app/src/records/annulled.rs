@@ -29,11 +29,6 @@ impl Records {
         action: &RecordAction,
     ) -> Result<Vec<Attention>, AppError> {
         let mut records = shared_by(action).0;
-        if matches!(action, RecordAction::Share { .. })
-            && let Some(error) = self.overtaken_refusal(&records).await?
-        {
-            return Ok(vec![Attention::CannotBeDone { reason: error.reason(), message: error.to_string() }]);
-        }
         let found = self.annulled_among(Some(reader), &records).await?;
         let entries: BTreeMap<_, _> = found.into_iter().map(|(_, it)| (it.entry, it.ground)).collect();
         let annulled = entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground });

@@ -1,7 +1,5 @@
 //! Handovers of the material of an evidence reference. Unlike other changes, they keep the reference's shares.
 
-use std::collections::BTreeSet;
-
 use comity_core::action::RecordAction;
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::{CustodyEvent, Document};
@@ -13,9 +11,11 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
+use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::policies::terms::share_of;
+use crate::records::Records;
+use crate::records::plans::RecordPlan;
 use crate::records::sharing::joined;
-use crate::records::{Records, changed, ensure_not_taken_back};
 
 impl Records {
     /// Adds a custody event, which is given as JSON. If the reference is shared, nothing changes yet, and the request for
@@ -33,46 +33,50 @@ impl Records {
         let row = self.own_row(author, id).await?;
         let event: CustodyEvent = canonical::from_slice(event)
             .map_err(|error| Violations::one("event", FieldProblem::invalid(error.to_string())))?;
-        let document = with_event(&row, &event)?;
-        self.ensure_may_leave(&row)?;
-        let (version, salts) = (fresh::version()?, [fresh::salt()?, fresh::salt()?]);
+        let version = fresh::version()?;
+        let salts = [fresh::salt()?, fresh::salt()?];
         let parties = holders(&row);
+        let occasion = Occasion::Request(author);
+        let plan = self.plan_handover(occasion, (id, version), &event, &parties, salts).await?;
         if parties.is_empty() {
-            let revision = Revision { version, document, author: author.clone(), at: comity_system::now(), salts };
-            self.store.records().revise_for(id, row.version, revision, BTreeSet::new()).await?;
-            return Ok(None);
+            return self.commit(occasion, plan).await.map(|()| None);
         }
-        self.policies.ensure_change_arrives(id, &parties).await?;
         // INVARIANT: a party gets only versions on which two people decided.
-        let summary =
-            format!("add a handover to {id}, {}, which stays shared with {}", document.marking(), joined(&parties));
+        let marking = row.document.marking();
+        let summary = format!("add a handover to {id}, {marking}, which stays shared with {}", joined(&parties));
         let action = RecordAction::Custody { record: id, event: Box::new(event), parties, version, salts };
         Ok(Some(Asked::new(author, action, summary, None)))
     }
 
-    /// Adds an approved event to the present version, so that several handovers can wait at once.
-    pub(crate) async fn hand_over(
+    /// The event is added to the present version, so that several handovers can wait at once.
+    pub(crate) async fn plan_handover(
         &self,
-        author: &SpiffeId,
-        (id, version): (RecordId, VersionId),
+        occasion: Occasion<'_>,
+        (record, version): (RecordId, VersionId),
         event: &CustodyEvent,
         parties: &[MemberId],
         salts: [Hex32; 2],
-    ) -> Result<Outcome, AppError> {
-        let records = self.store.records();
-        let row = records.get(id).await.map_err(InternalError::Store)?;
-        let mut row = row.ok_or(AppError::NotFound(id.kind().as_str()))?;
-        let is_done = records.version(id, version).await.map_err(InternalError::Store)?.is_some();
-        if !is_done {
-            if is_shared_beyond(&row, parties) {
-                return Err(changed(id));
-            }
-            self.policies.ensure_change_arrives(id, &holders(&row)).await?;
-            let document = with_event(&row, event)?;
-            let revision = Revision { version, document, author: author.clone(), at: comity_system::now(), salts };
-            row = records.revise_for(id, row.version, revision, parties.iter().copied().collect()).await?;
+    ) -> Planned<RecordPlan> {
+        let row = self.stored_row(record).await?;
+        let stored = self.store.records();
+        if occasion.is_open() && stored.version(record, version).await.map_err(InternalError::Store)?.is_some() {
+            return Ok(RecordPlan::Nothing);
         }
-        Ok(Outcome::HandoverAdded { record: id, parties: holders(&row) })
+        self.ensure_may_leave(&row).map_err(|error| ActionObstacle::of_changed(record, error))?;
+        let holders = holders(&row);
+        if holders.iter().any(|party| !parties.contains(party)) {
+            return Err(ActionObstacle::of_other_version(record));
+        }
+        let document = with_event(&row, event)?;
+        self.policies.ensure_change_arrives(record, &holders).await?;
+        let revision =
+            Revision { version, document, author: occasion.author().clone(), at: comity_system::now(), salts };
+        let kept = parties.iter().copied().collect();
+        Ok(RecordPlan::Handover { record, after: row.version, revision: Box::new(revision), kept })
+    }
+
+    pub(crate) async fn outcome_of_handover(&self, record: RecordId) -> Result<Outcome, AppError> {
+        Ok(Outcome::HandoverAdded { record, parties: holders(&self.stored_row(record).await?) })
     }
 }
 
@@ -85,7 +89,6 @@ fn with_event(row: &StoredRecord, event: &CustodyEvent) -> Result<Document, AppE
         )
         .into());
     };
-    ensure_not_taken_back(row)?;
     evidence.custody.push(event.clone());
     // Checks the size, too: the store reads no larger document.
     Ok(Document::from_json(row.id.kind(), &Document::Evidence(evidence).to_json())?)
@@ -95,9 +98,4 @@ fn with_event(row: &StoredRecord, event: &CustodyEvent) -> Result<Document, AppE
 fn holders(row: &StoredRecord) -> Vec<MemberId> {
     let now = comity_system::now();
     row.shares.iter().filter(|(_, share)| share_of(share).holds(now)).map(|(party, _)| *party).collect()
-}
-
-/// Whether a record is shared with a party that is not among these.
-pub(crate) fn is_shared_beyond(row: &StoredRecord, parties: &[MemberId]) -> bool {
-    holders(row).iter().any(|party| !parties.contains(party))
 }

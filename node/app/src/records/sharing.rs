@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::action::{RecordAction, SharedVersion};
 use comity_core::approval::Attention;
 use comity_core::document::{Document, IntendedUse};
-use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::outcome::{Outcome, PartlyHidden};
@@ -17,10 +16,9 @@ use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
 use crate::boxed::boxed;
-use crate::error::{AppError, InternalError};
+use crate::error::AppError;
+use crate::plan::Occasion;
 use crate::policies::releases::{Inactive, Proposed};
-use crate::records::notes::VisibleSets;
-use crate::records::view::OwnRecord;
 use crate::records::{Records, ensure_not_taken_back};
 
 /// The most records that one decision shares.
@@ -49,7 +47,6 @@ impl Records {
         until: Option<Timestamp>,
     ) -> Result<Asked, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
-        seen.iter().try_for_each(|row| self.ensure_may_leave(row))?;
         let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
         let end = until.map(|until| format!(", until {until}")).unwrap_or_default();
         let (summary, version) = match seen.as_slice() {
@@ -59,7 +56,8 @@ impl Records {
             ),
             rows => (format!("share {} records with {}{end}", rows.len(), names.join(", ")), None),
         };
-        let records = seen.iter().map(|row| SharedVersion { record: row.id, version: row.version }).collect();
+        let records: Vec<_> = seen.iter().map(|row| SharedVersion { record: row.id, version: row.version }).collect();
+        self.plan_share(Occasion::Request(author), &records, &parties, until).await?;
         Ok(Asked::new(author, RecordAction::Share { records, parties, until }, summary, version))
     }
 
@@ -214,46 +212,6 @@ impl Records {
         }
         let causes = Some(causes).filter(|causes| !causes.is_empty());
         Ok(Outcome::Shared { record, count, parties: seeing, partly, denied, causes, held_back })
-    }
-
-    /// Own records as this member's people are shown them: with their ballots, and with who has them and who gets them.
-    pub(crate) async fn own_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
-        let mut shared = BTreeMap::<MemberId, Vec<RecordId>>::new();
-        for row in &rows {
-            row.shares.keys().for_each(|party| shared.entry(*party).or_default().push(row.id));
-        }
-        let mut causes = BTreeMap::<RecordId, BTreeMap<MemberId, NoAccess>>::new();
-        for (party, records) in shared {
-            for (record, cause) in self.policies.causes(person, party, &records).await? {
-                causes.entry(record).or_default().insert(party, cause);
-            }
-        }
-        let mut holders = BTreeMap::<RecordId, Vec<Holder>>::new();
-        for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
-            holders.entry(held.record).or_default().push(held.holder);
-        }
-        let (mut own, mut sets) = (Vec::with_capacity(rows.len()), VisibleSets::new());
-        for row in rows {
-            let of = row.id;
-            let blind = causes.remove(&of).unwrap_or_default();
-            let (is_struck, struck_from) = match self.struck_from(&row).await? {
-                Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
-                None => (false, None),
-            };
-            let ballot = self.ballot_of(of);
-            let was_left_out = match &row.document {
-                Document::Proposal(proposal) if ballot.is_none() => self.was_left_out(of, &proposal.marking).await?,
-                _ => false,
-            };
-            let holders = holders.remove(&of).unwrap_or_default();
-            own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, row });
-        }
-        Ok(own)
-    }
-
-    pub(crate) async fn own(&self, person: &SpiffeId, row: StoredRecord) -> Result<OwnRecord, AppError> {
-        let missing = || InternalError::Corrupt { what: "record", problem: "one was asked for, and none came".into() };
-        Ok(self.own_all(person, vec![row]).await?.pop().ok_or_else(missing)?)
     }
 }
 

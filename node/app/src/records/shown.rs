@@ -256,7 +256,7 @@ fn copy_facts(copy: &ReceivedCopy) -> CopyFacts {
     }
 }
 
-fn record_details(id: RecordId, kind: RecordKind, json: &[u8]) -> Result<RecordDetails, AppError> {
+pub(crate) fn record_details(id: RecordId, kind: RecordKind, json: &[u8]) -> Result<RecordDetails, AppError> {
     let document = serde_json::from_slice(json)
         .map_err(|error| InternalError::Corrupt { what: "document", problem: error.to_string() })?;
     Ok(RecordDetails { id, kind, document })

@@ -1,11 +1,10 @@
-use comity_core::action::Action;
 use comity_core::document::{Document, GrantDecision, IntendedUse};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Timestamp};
 
 use crate::action::Asked;
-use crate::approvals::view::Decided;
+use crate::approvals::view::{Decided, SetDecision};
 use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
@@ -98,8 +97,8 @@ async fn a_handover_of_a_shared_reference_waits_for_approval_and_keeps_the_share
     node.approve(first.clone()).await;
     node.approve(second).await;
     // As after a crash between the action and the note that it is done.
-    let Action::Record(again) = &first.action else { panic!("{first:?}") };
-    node.approvals.carry_out_on_records(again, &operator()).await.unwrap();
+    let again = node.approvals.ask(first).await.unwrap().approval.id;
+    node.approve_with(&again, SetDecision::default()).await.unwrap();
 
     assert_eq!(receivers(&node, id).await, ["The service", "A courier", "The court"]);
     let after = node.stored(id).await;

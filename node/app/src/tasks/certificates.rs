@@ -32,12 +32,13 @@ impl Rooms {
 
     pub(super) fn unconfirmed_pins(&self, of: &Asking) -> Vec<Item> {
         let Some(in_force) = self.pins.in_force() else { return Vec::new() };
-        let (kind, at) = match (of.person.role(), &in_force.unconfirmed, in_force.switched_off) {
-            (Role::Auditor, Some(change), _) => (TaskKind::ConfirmPins { at: change.at }, change.at),
-            (Role::Policy, _, Some(at)) => (TaskKind::DecidePinning { at }, at),
-            _ => return Vec::new(),
+        let found = match of.person.role() {
+            Role::Auditor => in_force.unconfirmed.as_ref().map(|it| (TaskKind::ConfirmPins { at: it.at }, it.at)),
+            Role::Policy => in_force.switched_off.map(|at| (TaskKind::DecidePinning { at }, at)),
+            Role::Operator | Role::Approver | Role::Admin | Role::Node => None,
         };
-        vec![Item::new(kind, PINS).due(Deadline::At(at)).notified(&format!("{at}"))]
+        let item = |(kind, at)| Item::new(kind, PINS).due(Deadline::At(at)).notified(&format!("{at}"));
+        found.map(item).into_iter().collect()
     }
 
     pub(super) fn expiring_certificates(&self, of: &Asking) -> Vec<Item> {

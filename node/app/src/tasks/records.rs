@@ -201,6 +201,7 @@ fn titled(item: Item, title: &RecordTitle) -> Item {
 fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
     let request = view.id;
     let entry = view.entry.clone();
+    let is_own = request.originator() == of.own;
     let kind = match (&view.state, view.undelivered) {
         (_, Some(Undelivered { to, is_refusal, cause })) => {
             let is_held_back = cause == NoAccess::HeldBack;
@@ -210,13 +211,15 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
             TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }
         }
         // This outweighs a refusal that the applicant has not been told yet.
-        _ if view.has_left_list && request.originator() == of.own => {
-            TaskKind::TellDelisted { request, entry, listed_as: None }
+        (_, None) if view.has_left_list && is_own => TaskKind::TellDelisted { request, entry, listed_as: None },
+        (DelistingState::Refused(_), None) if is_own => TaskKind::TellApplicant { request, entry },
+        (DelistingState::NotSent, None) if is_own && !of.pending.sent.contains(&request) => {
+            TaskKind::SendDelisting { request, entry, to: view.proposer }
         }
-        (DelistingState::Refused(_), None) if request.originator() == of.own => {
-            TaskKind::TellApplicant { request, entry }
-        }
-        _ => return None,
+        // An approver has to send it, the proposer to answer it, or the members to vote on it.
+        (DelistingState::NotSent | DelistingState::Waiting | DelistingState::Tabled, None) => return None,
+        // The member that registered it tells the applicant.
+        (DelistingState::Refused(_) | DelistingState::LeftList, None) => return None,
     };
     let key = if view.refused.is_some() || view.has_left_list { "applicant" } else { "delisting" };
     let item = Item::new(kind, request).notified(key).due(Deadline::Day(view.due));

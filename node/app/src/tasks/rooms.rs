@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::action::{Action, CommandAction, RecordAction};
-use comity_core::approval::ApprovalKind;
 use comity_core::list::BallotId;
 use comity_core::task::Tick;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
@@ -26,6 +25,7 @@ use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
+use crate::records::approval_basis::Basis;
 use crate::tasks::item::Item;
 use crate::upkeep::Upkeep;
 
@@ -83,10 +83,12 @@ pub(super) struct Asking<'a> {
 }
 
 /// The undecided approvals that the person may see, and what they would settle. A task without a deadline is left out
-/// while only its approval is missing, and returns if that is refused.
+/// while only its approval is missing, and returns if that is refused, expires or is overtaken.
 #[derive(Default)]
 pub(super) struct Pending {
     pub(super) approvals: Vec<Undecided>,
+    /// Those that can never be approved. They settle nothing.
+    pub(super) dead: Vec<Undecided>,
     /// The records that would be shared or tabled.
     pub(super) sent: BTreeSet<RecordId>,
     pub(super) voted: BTreeSet<BallotId>,
@@ -97,22 +99,35 @@ pub(super) struct Pending {
 }
 
 impl Pending {
-    pub(super) fn new(approvals: Vec<Undecided>) -> Self {
+    pub(super) fn new(undecided: Vec<Undecided>) -> Self {
+        let (dead, approvals): (Vec<_>, Vec<_>) = undecided.into_iter().partition(|it| it.is_dead);
         let mut pending = Self::default();
         // An interrupted set never expires, and may have struck or failed the item.
-        for Undecided { approval, action, .. } in approvals.iter().filter(|it| it.approval.outcome.is_none()) {
+        for Undecided { action, basis, .. } in approvals.iter().filter(|it| it.approval.outcome.is_none()) {
             match action {
                 Action::Policy(_) => pending.policies.extend(action.act().parties),
                 Action::Record(RecordAction::Grant { grant, .. }) => pending.answered.extend(grant.request),
-                _ if matches!(approval.kind, ApprovalKind::Share | ApprovalKind::Table) => {
-                    pending.sent.extend(action.records());
-                }
-                _ => pending.voted.extend(action.commands().iter().filter_map(|command| match command {
-                    CommandAction::Vote { ballot, .. } => Some(*ballot),
-                    _ => None,
-                })),
+                Action::Record(RecordAction::Share { .. }) => pending.sent.extend(action.records()),
+                Action::Command(_) | Action::Set(_) => action.commands().iter().for_each(|it| pending.add(it, basis)),
+                // A request for assistance has a deadline, and stays a task. The others settle none.
+                Action::Record(RecordAction::Reply(_) | RecordAction::Dossier(_) | RecordAction::Custody { .. })
+                | Action::Recall(_)
+                | Action::Pins(_)
+                | Action::Log(_) => {}
             }
         }
-        Self { approvals, ..pending }
+        Self { approvals, dead, ..pending }
+    }
+
+    fn add(&mut self, command: &CommandAction, basis: &Basis) {
+        // A set can still be approved when one of its drafts was edited, but that draft is not tabled by it.
+        if let CommandAction::Table { proposal, version, .. } = command
+            && basis.newest.get(proposal) == Some(version)
+        {
+            self.sent.insert(*proposal);
+        }
+        if let CommandAction::Vote { ballot, .. } = command {
+            self.voted.insert(*ballot);
+        }
     }
 }

@@ -90,7 +90,7 @@ impl Rooms {
         // The court must be told again of a recall after a withdrawal, and if a consent came back and has gone again.
         let occasion = match consents.last() {
             Some(last) if !is_recalled => format!("{record}/{}", last.since.as_micros()),
-            _ => format!("{record}/recalled"),
+            Some(_) | None => format!("{record}/recalled"),
         };
         let purposes = Vec::from_iter(BTreeSet::from_iter(consents.iter().map(|it| it.purpose.clone())));
         let item = Item::new(TaskKind::TellCourt { record, purposes, is_recalled }, record);

@@ -58,8 +58,7 @@ pub(super) async fn get(
 
 /// Returns `false`, and stores nothing, if there is no copy.
 pub(super) async fn put(connection: &mut Connection, sealer: &Sealer, new: CopyHold) -> Result<bool, StoreError> {
-    let copy = query("SELECT record FROM copy WHERE record = $1").bind(new.record.to_string());
-    if copy.fetch_optional(&mut *connection).await?.is_none() {
+    if !has_copy(connection, new.record).await? {
         return Ok(false);
     }
     query(
@@ -74,6 +73,11 @@ pub(super) async fn put(connection: &mut Connection, sealer: &Sealer, new: CopyH
     .await?;
     ReasonOf::Hold(new.record).set(connection, sealer, Some(new.because.as_bytes())).await?;
     Ok(true)
+}
+
+pub(super) async fn has_copy(connection: &mut Connection, record: RecordId) -> Result<bool, StoreError> {
+    let copy = query("SELECT record FROM copy WHERE record = $1").bind(record.to_string());
+    Ok(copy.fetch_optional(connection).await?.is_some())
 }
 
 /// Deletes the decision and the replaced copies. Returns whether the last copy is closed, and so must be destroyed, too.

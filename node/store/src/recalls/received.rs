@@ -198,6 +198,12 @@ impl ReceivedRecalls {
         holds::get(&mut self.database.read().await?, &self.sealer, record).await
     }
 
+    /// Whether there is a copy that could be retained, even a closed one.
+    #[boxed]
+    pub async fn has_copy(&self, record: RecordId) -> Result<bool, StoreError> {
+        holds::has_copy(&mut self.database.read().await?, record).await
+    }
+
     /// Stores the reason why a copy may not be destroyed. It replaces an earlier one. Returns `false`, and stores
     /// nothing, if there is no copy.
     #[boxed]

@@ -60,8 +60,9 @@ async fn a_recall_reaches_everybody_who_ever_received_it_and_nobody_else() {
         assert!(candidates[0].taken_back && candidates[0].share.is_none(), "{party}");
         assert!(outbox.pending(member(party), None, 10).await.unwrap().iter().any(|q| q.record == id), "{party}");
     }
-    let shared = test.store.records().mark_tabled(id, version(1), comity_core::canonical::Hex32([1; 32]), at(9)).await;
-    assert!(matches!(shared, Err(RecordError::Recalled { .. })), "{shared:?}");
+    let records = test.store.records();
+    records.mark_all_tabled(vec![(id, version(1), comity_core::canonical::Hex32([1; 32]))], at(9)).await.unwrap();
+    assert_eq!(records.get(id).await.unwrap().unwrap().ballot, None);
 
     let told = recalls.to_send(member("DE"), 0, 10, at(10)).await.unwrap();
     assert_eq!(told.iter().map(|t| (t.recall, t.record)).collect::<Vec<_>>(), [(started.recall, id)]);

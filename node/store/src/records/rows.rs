@@ -163,9 +163,11 @@ pub(super) async fn put_share(
 ) -> Result<(), StoreError> {
     let purpose = share.onward.as_ref().map(|onward| key.seal(PURPOSE, onward.purpose.as_bytes())).transpose()?;
     query(
-        "INSERT INTO record_share (record, party, at, ends_at, onward, purpose) VALUES ($1, $2, $3, $4, $5, $6)
+        "INSERT INTO record_share (record, party, at, ends_at, onward, purpose, newest_approval)
+         VALUES ($1, $2, $3, $4, $5, $6, (SELECT COALESCE(MAX(position), 0) FROM approval))
          ON CONFLICT (record, party) DO UPDATE
-         SET at = excluded.at, ends_at = excluded.ends_at, onward = excluded.onward, purpose = excluded.purpose",
+         SET at = excluded.at, ends_at = excluded.ends_at, onward = excluded.onward, purpose = excluded.purpose,
+             newest_approval = excluded.newest_approval",
     )
     .bind(id.to_string())
     .bind(party.as_str())

@@ -11,7 +11,8 @@ use crate::records::types::RecordState;
 use crate::records::{Records, rows};
 
 impl Records {
-    /// As [`Records::mark_tabled`], in one transaction. A record that was changed, withdrawn or recalled meanwhile stays as it is.
+    /// Notes the ballots that decide on records, in one transaction. A record that was changed, withdrawn or recalled
+    /// meanwhile stays as it is.
     #[boxed]
     pub async fn mark_all_tabled(
         &self,

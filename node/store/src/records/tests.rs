@@ -30,15 +30,12 @@ async fn a_stale_version_is_a_conflict_everywhere() {
     let revised = records.revise(id, version(1), revision(2, "Second")).await.unwrap();
     assert_eq!((revised.ordinal, revised.version), (2, version(2)));
     assert_eq!(revised.document.title(), "Second");
-    let stale = [
-        records.revise(id, version(1), revision(3, "Third")).await,
-        records.mark_tabled(id, version(1), Hex32([1; 32]), at(4)).await,
-    ];
+    let stale = records.revise(id, version(1), revision(3, "Third")).await;
+    records.mark_all_tabled(vec![(id, version(1), Hex32([1; 32]))], at(4)).await.unwrap();
+    assert_eq!(records.get(id).await.unwrap().unwrap(), revised);
     let shared = records.share(shown(id, 1, &[member("DE")], 4)).await;
     assert!(matches!(shared, Err(RecordError::Conflict { .. })), "{shared:?}");
-    for result in stale {
-        assert!(matches!(result, Err(RecordError::Conflict { current, .. }) if current == version(2)), "{result:?}");
-    }
+    assert!(matches!(stale, Err(RecordError::Conflict { current, .. }) if current == version(2)), "{stale:?}");
     assert!(test.store.outbox().pending(member("DE"), None, 10).await.unwrap().is_empty(), "nothing half-written");
     let missing = records.withdraw(record("FR", 9), at(1)).await;
     assert!(matches!(missing, Err(RecordError::NotFound { .. })));
@@ -58,11 +55,11 @@ async fn states_change_in_order_and_repeated_calls_change_nothing() {
     records.share(shown(id, 1, &[member("CA")], 3)).await.unwrap();
     let shares = records.get(id).await.unwrap().unwrap().shares;
     assert_eq!(shares.into_keys().collect::<Vec<_>>(), [member("CA"), member("DE")]);
-    let tabled = records.mark_tabled(id, version(1), ballot, at(4)).await.unwrap();
-    assert_eq!((tabled.state, tabled.ballot), (RecordState::Tabled, Some(ballot)));
-    assert_eq!(records.mark_tabled(id, version(1), ballot, at(5)).await.unwrap(), tabled);
-    let again = records.mark_tabled(id, version(1), Hex32([6; 32]), at(5)).await.unwrap();
-    assert_eq!(again.ballot, Some(Hex32([6; 32])));
+    for ballot in [ballot, Hex32([6; 32])] {
+        records.mark_all_tabled(vec![(id, version(1), ballot)], at(4)).await.unwrap();
+        let tabled = records.get(id).await.unwrap().unwrap();
+        assert_eq!((tabled.state, tabled.ballot), (RecordState::Tabled, Some(ballot)));
+    }
     let revised = records.revise(id, version(1), revision(2, "x")).await.unwrap_err();
     assert_eq!(revised.to_string(), format!("{id} is tabled: expected draft or shared"));
     let after_first = records.revise_after_ballot(id, version(1), revision(2, "x"), ballot).await;

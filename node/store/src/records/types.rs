@@ -208,6 +208,10 @@ pub enum RecordError {
         whom_to_ask(holders)
     )]
     VersionLost { id: RecordId, holders: Vec<MemberId> },
+    #[error("{id} was taken back from {party} after this was requested: if {party} is to have it, request that again")]
+    TakenBackSince { id: RecordId, party: MemberId },
+    #[error("{id} was given to {party} on other terms after this was requested: to replace those, request it again")]
+    OtherTermsSince { id: RecordId, party: MemberId },
     #[error("{id}: {reason}")]
     NotAppended { id: RecordId, reason: comity_core::document::NotAppended },
     #[error("{id} is a {}, and the document is a {}", id.kind(), kind)]

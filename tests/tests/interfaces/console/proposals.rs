@@ -324,8 +324,18 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
     let asked = visitor.send(&format!("/requests/register/{entry}"), request).text;
     let held_back = ") has not reached France";
     assert!(!visitor.get("/").text.contains(held_back), "nobody has approved it yet");
-    let id = asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
-    setup.ok("DE", Approver, &["approve", "yes", id]).await;
+    let approval_in =
+        |page: &str| page.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap().to_owned();
+    let to_send = format!("Send the request to delist DOE, Ada ({entry}) to France, or withdraw it");
+    assert!(!visitor.get("/").text.contains(&to_send), "an approver has that task");
+    let refused = setup.ok("DE", Approver, &["approve", "no", &approval_in(&asked), "--reason", "Not yet."]).await;
+    assert!(visitor.get("/").text.contains(&to_send));
+    let page = format!("/requests/{}", refused["resource"].as_str().unwrap());
+    let shown = visitor.get(&page).text;
+    assert!(shown.contains("Send the request") && shown.contains("Withdraw the request"), "{shown}");
+    let asked = visitor.send(&page, "").text;
+    assert!(!asked.contains("Send the request") && !visitor.get("/").text.contains(&to_send), "{asked}");
+    setup.ok("DE", Approver, &["approve", "yes", &approval_in(&asked)]).await;
     let start = visitor.get("/").text;
     assert!(start.contains(held_back) && start.contains("3 May 2026, 24:00"), "{start}");
 

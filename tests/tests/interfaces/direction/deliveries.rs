@@ -16,7 +16,7 @@ const OWNERS: [(&str, &[&str]); 12] = [
     (".taken_back_among(", &["policies/situations.rs"]),
     (".shared_before_annulment(", &["policies/situations.rs"]),
     // A new share lifts the caps that it finds.
-    (".caps(", &["policies/situations.rs", "records/new_shares.rs"]),
+    (".caps(", &["policies/situations.rs", "records/plans.rs"]),
     (".pauses.by_annulment", &["policies/paused.rs"]),
 ];
 

@@ -1,9 +1,9 @@
 //! One request, and the forms for the answer.
 
 use askama::Template;
-use comity_client::answer::{DelistingRequest, DelistingState};
+use comity_client::answer::{DelistingRequest, DelistingState, ShareRequest, TaskFilter, Tasks};
 use comity_core::no_access::NoAccess;
-use comity_core::task::Tick;
+use comity_core::task::{TaskKind, Tick};
 use comity_core::{RecordId, Role};
 
 use super::status::{Names, NotSent, is_to_answer, status_cell};
@@ -43,6 +43,9 @@ texts! { struct Words {
     refused: "The request has been refused. Inform the applicant.", "La demande a été refusée. Informez-en le demandeur.";
     inform: "Your ministry registered this request, and is responsible for informing the applicant of the outcome.", "Votre ministère a enregistré cette demande : il lui appartient d’informer le demandeur de la suite donnée.";
     withdraw: "Withdraw the request", "Retirer la demande";
+    unsent: "This request has not been sent, and no approval is pending. Send it, or withdraw it. To change its note, withdraw it and register it again.", "Cette demande n’a pas été transmise, et aucune approbation n’est en attente. Transmettez-la, ou retirez-la. Pour modifier sa note, retirez-la puis enregistrez-la de nouveau.";
+    forward_sentence: "once a second person in your ministry has approved it, the request and its note are sent {}.", "après approbation par une seconde personne de votre ministère, la demande et sa note sont transmises {}.";
+    forward: "Send the request", "Transmettre la demande";
 } }
 
 #[derive(Template)]
@@ -54,6 +57,8 @@ struct One {
     next: String,
     button: Option<Cell>,
     answer: Option<Answer>,
+    /// The form that sends the request, if nobody else is asked to.
+    forward: Option<CompleteForm>,
 }
 
 /// The possible answers of this person.
@@ -83,15 +88,21 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let is_settled =
         matches!(request.state, DelistingState::Refused | DelistingState::LeftList) || request.has_left_list;
     let settled = if is_own && is_settled { words.inform } else { "" };
-    let next = not_sent.map_or_else(|| settled.to_owned(), |why| why.in_words(language));
-    let withdraw = (visit.person.role == Role::Operator
-        && not_sent.is_some_and(|it| it.cause == NoAccess::HeldBack && !it.is_refusal))
-    .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
+    let is_to_send = is_to_send(visit, &request).await?;
+    let next = not_sent
+        .map_or_else(|| (if is_to_send { words.unsent } else { settled }).to_owned(), |why| why.in_words(language));
+    let is_held_back = not_sent.is_some_and(|it| it.cause == NoAccess::HeldBack && !it.is_refusal);
+    let withdraw = (visit.person.role == Role::Operator && (is_held_back || is_to_send))
+        .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
+    let forward = is_to_send.then(|| {
+        let sentence = fill(words.forward_sentence, &[&language.to_state(request.proposer.as_str())]);
+        CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, sentence, words.forward))
+    });
     let told = match is_own && is_settled {
         true => tick::offer(visit, Tick::ApplicantTold, request.id.to_string()).await?,
         false => None,
     };
-    let page = One { words, about: facts(visit, &request), next, button: withdraw.or(told), answer };
+    let page = One { words, about: facts(visit, &request), next, button: withdraw.or(told), answer, forward };
     PageContent::new(
         fill(words.title, &[&names.of(&request.entry)]),
         HighestMarking::of([request.banner.as_str()]),
@@ -101,6 +112,16 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     .status(status_cell(language, &request).note(""))
     .with_undecided(visit, request.id)
     .await
+}
+
+/// Whether sending the request is this person's task.
+async fn is_to_send(visit: &Visit, request: &DelistingRequest) -> Result<bool, Problem> {
+    if request.state != DelistingState::NotSent {
+        return Ok(false);
+    }
+    let kind = TaskKind::SendDelisting { request: request.id, entry: request.entry.clone(), to: request.proposer };
+    let filter = TaskFilter { kind: kind.word(), about: vec![request.id.to_string()], ..TaskFilter::default() };
+    Ok(Tasks::list(visit.node(), &filter, 1, "").await?.is_some_and(|found| !found.tasks.is_empty()))
 }
 
 pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<Fact> {
@@ -125,8 +146,12 @@ pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let id: RecordId = visit.parsed_id("id")?;
+    let DelistingRequest { id, proposer, state, .. } = request_of(visit).await?;
     let to = format!("/requests/{id}");
+    if state == DelistingState::NotSent {
+        let approval = ShareRequest::one(id, None, vec![proposer]).send(visit.node()).await?;
+        return signatures::deferred(visit, to, approval, |_| false).await;
+    }
     match DelistingRequest::refuse(visit.node(), id, visit.typed("because").to_owned()).await?.pending {
         // There is no signed command for this.
         Some(pending) => signatures::deferred(visit, to, pending.approval, |_| false).await,

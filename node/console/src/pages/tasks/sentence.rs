@@ -93,6 +93,10 @@ impl Describing<'_> {
                 let sentence = self.say(words.interrupted, &[&self.act], format!("/approvals/{}", task.about));
                 sentence.note(words.interrupted_note).button(words.decide)
             }
+            TaskKind::WithdrawRequest => {
+                let sentence = self.say(words.overtaken, &[&self.act], format!("/approvals/{}", task.about));
+                sentence.note(words.overtaken_note)
+            }
             TaskKind::EndMeasure { is_annulled: true, .. } if is_many => self.many(words.end_annulled_many),
             TaskKind::EndMeasure { .. } if is_many => self.many(words.end_delisted_many),
             TaskKind::EndMeasure { entry, is_annulled, measures } => {
@@ -181,6 +185,9 @@ impl Describing<'_> {
                 let other = listed_as.as_ref().map(|other| fill(words.may_be_listed_as, &[&other.to_string()]));
                 self.say(words.delisted_applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
                     .note(other.as_deref().unwrap_or(words.may_be_listed))
+            }
+            TaskKind::SendDelisting { request, entry, to } => {
+                self.say(words.send_request, &[&self.numbered(entry), &self.to(*to)], format!("/requests/{request}"))
             }
             TaskKind::TellApplicant { request, entry } => {
                 self.say(words.applicant, &[&self.numbered(entry)], format!("/requests/{request}"))

@@ -9,6 +9,9 @@ texts! { pub(super) struct Words {
     interrupted: "Continue the interrupted batch: {}", "Reprendre le lot interrompu : {}";
     interrupted_note: "Some of its items may be done. Approve it again to carry out the others.",
         "Certains de ses éléments peuvent être exécutés. Approuvez-le de nouveau pour exécuter les autres.";
+    overtaken: "Your request can no longer be approved: {}", "Votre demande ne peut plus être approuvée : {}";
+    overtaken_note: "Its page says why. Withdraw it, and make it again if it is still needed.",
+        "Sa page en donne la raison. Retirez-la, et refaites-la si elle est toujours nécessaire.";
 
     end_annulled: "End your state’s measure on the annulled entry {}",
         "Lever la mesure de votre État au titre de l’inscription annulée {}";
@@ -103,6 +106,8 @@ texts! { pub(super) struct Words {
         "L’inscription {}, en vigueur, vise peut-être la même personne ou entité : vérifiez-le d’abord.";
     may_be_listed: "First search the list for the name, in case of another entry.",
         "Cherchez d’abord ce nom dans la liste, au cas où une autre inscription existerait.";
+    send_request: "Send the request to delist {} to {}, or withdraw it",
+        "Transmettre la demande de radiation de {} {}, ou la retirer";
     request_not_sent: "The request to delist {} has not reached {}",
         "La demande de radiation de {} n’est pas parvenue {}";
     refusal_not_sent: "Your refusal of the request to delist {} has not reached {}",

@@ -26,6 +26,30 @@ impl ListState {
         self.try_out(member, hypothesis).unwrap_or_else(refused)
     }
 
+    /// Checks what the roster alone decides of a command: whether its member may send it, and all of a command about
+    /// that member's own keys, people or address. Signatures are not checked. The state does not change.
+    ///
+    /// # Errors
+    /// The refusal that the command would get now.
+    pub fn check_against_roster(&self, command: &Command) -> Result<(), Refusal> {
+        let decision_key = self.sender(command)?.row.decision_key;
+        if !matches!(
+            command,
+            Command::RotateKeys(_)
+                | Command::ChangeContact(_)
+                | Command::EnrollPerson(_)
+                | Command::RevokePerson(_)
+                | Command::RequireSignatures(_)
+        ) {
+            return Ok(());
+        }
+        let mut state = Self::with_roster(std::sync::Arc::clone(&self.genesis), self.roster.clone());
+        state.rules_version = self.rules_version;
+        state.list_time = self.list_time;
+        let checked = Checked::unsigned(command.clone());
+        state.execute(command, &mut Step { checked: &checked, decision_key, leaf: 0, events: Vec::new() })
+    }
+
     /// The entry that a motion is about, if it has left the list already.
     pub fn former_entry<'a>(&self, motion: &'a Motion) -> Option<&'a EntryId> {
         motion.entry().filter(|id| self.is_only_delisted(id))

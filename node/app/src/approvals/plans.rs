@@ -1,0 +1,156 @@
+//! Hands each kind of action to the service that plans it, and commits the plan of one that was approved.
+
+use comity_core::action::{Action, LogAction, RecallAction, RecordAction};
+use comity_core::dsse::EnvelopeSignature;
+use comity_core::outcome::Outcome;
+use comity_core::{RecordId, SpiffeId};
+use comity_store::approvals::{Approval, ApprovalState};
+
+use crate::approvals::futility::Futility;
+use crate::approvals::view::ApprovalView;
+use crate::approvals::{Approvals, is_a_set};
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::onward::GrantRecord;
+use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::records::plans::RecordPlan;
+
+impl Approvals {
+    /// Why approving an action would fail now, as far as the reader may know. The items of a set have their own.
+    #[boxed]
+    pub(super) async fn obstacle(
+        &self,
+        reader: &SpiffeId,
+        approval: &Approval,
+        action: &Action,
+    ) -> Result<Option<ActionObstacle>, AppError> {
+        let occasion = Occasion::Page { approval, reader };
+        let mut planned = self.plan(occasion, action).await;
+        if planned.is_ok() && occasion.is_open() {
+            planned = self.ensure_may_begin(approval, action).await.map_err(ActionObstacle::from);
+        }
+        match planned {
+            Ok(()) => Ok(None),
+            // People must still be able to read the approval of a damaged record, and to refuse it.
+            Err(ActionObstacle { error: AppError::Internal(InternalError::Store(error)), .. }) if error.is_damage() => {
+                Ok(None)
+            }
+            Err(ActionObstacle { error: error @ AppError::Internal(_), .. }) => Err(error),
+            Err(obstacle) => Ok(Some(obstacle)),
+        }
+    }
+
+    pub(super) fn futility(&self, action: &Action, obstacle: Option<&ActionObstacle>) -> Futility {
+        let member = self.members.member();
+        let of = |obstacle| self.agreed_list.consensus().read(|list| Futility::of(list, member, action, obstacle));
+        obstacle.map(of).unwrap_or_default()
+    }
+
+    /// What is checked before an approval is claimed, so that it stays pending.
+    pub(super) async fn ensure_may_begin(&self, approval: &Approval, action: &Action) -> Result<(), AppError> {
+        // One with an outcome was submitted before, and may have taken effect.
+        if approval.state != ApprovalState::Pending || approval.outcome.is_some() {
+            return Ok(());
+        }
+        self.pins.ensure_author_is_pinned(approval)?;
+        self.ensure_node_key_is_free(action).await
+    }
+
+    async fn plan(&self, occasion: Occasion<'_>, action: &Action) -> Planned<()> {
+        match action {
+            Action::Command(action) => self.ballots.plan(occasion, action).await.map(drop),
+            Action::Record(action) => self.plan_on_records(occasion, action).await.map(drop),
+            Action::Recall(action) => self.recalls.plan(occasion, action).await,
+            Action::Policy(action) => self.policies.plan(action).await,
+            Action::Pins(action) => self.pins.plan(action),
+            Action::Log(LogAction::DeclareLoss { .. }) => Ok(self.confirmation.plan_loss().map(drop)?),
+            Action::Set(_) => Ok(()),
+        }
+    }
+
+    async fn plan_on_records(&self, occasion: Occasion<'_>, action: &RecordAction) -> Planned<RecordPlan> {
+        match action {
+            RecordAction::Share { records, parties, until } => {
+                self.records.plan_share(occasion, records, parties, *until).await
+            }
+            RecordAction::Grant { grant, id, version, grant_version, salts } => {
+                let record = GrantRecord { id: *id, version: *grant_version, salts: *salts };
+                self.onward.plan(occasion, grant, *version, record).await
+            }
+            RecordAction::Reply(planned) => self.inquiries.plan_reply(occasion, planned).await,
+            RecordAction::Dossier(selection) => {
+                self.dossiers.exhibit_rows(occasion.author(), selection).await.map(|_| RecordPlan::Nothing)
+            }
+            RecordAction::Custody { record, event, parties, version, salts } => {
+                self.records.plan_handover(occasion, (*record, *version), event, parties, *salts).await
+            }
+        }
+    }
+
+    /// Plans an approved action, and commits that plan.
+    #[boxed]
+    pub(super) async fn carry_out(
+        &self,
+        view: &ApprovalView,
+        approver: &SpiffeId,
+        people: Vec<EnvelopeSignature>,
+    ) -> Result<Outcome, AppError> {
+        let occasion = Occasion::Decision(&view.approval);
+        let author = occasion.author();
+        match &view.action {
+            Action::Command(action) => {
+                let plan = self.ballots.plan(occasion, action).await?;
+                self.ballots.commit(action, plan, people).await
+            }
+            Action::Record(action) => {
+                let plan = self.plan_on_records(occasion, action).await?;
+                self.records.commit(occasion, plan).await?;
+                self.outcome_on_records(author, action).await
+            }
+            Action::Recall(action) => {
+                self.recalls.plan(occasion, action).await?;
+                let outcome = self.recalls.commit(action, author, approver).await?;
+                // From now on the approval shows what was taken back, which may be less than was requested.
+                if let RecallAction::TakeBack(_) = action {
+                    let done = comity_core::canonical::to_vec(&view.action);
+                    let replaced = self.store.approvals().replace_payload(&view.approval.id, done).await;
+                    replaced.map_err(InternalError::Store)?;
+                }
+                Ok(outcome)
+            }
+            Action::Policy(action) => {
+                self.policies.plan(action).await?;
+                self.records.cap_hidden_evidence(approver, action).await?;
+                let applied = self.policies.commit(action, author, approver).await?;
+                self.confirm_applied(action).await.map(|()| applied)
+            }
+            Action::Pins(action) => self.pins.commit(action, author, approver).await,
+            Action::Log(LogAction::DeclareLoss { lost, reason }) => {
+                let known = self.confirmation.plan_loss()?;
+                self.pins.note_restored().await?;
+                let lost = known.complete(lost.clone());
+                let declared = self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone());
+                let declared = declared.await?;
+                self.warn_of_restored_policies().await.map(|()| declared)
+            }
+            Action::Set(_) => Err(is_a_set(&view.approval.id)),
+        }
+    }
+
+    /// What a committed action has done.
+    async fn outcome_on_records(&self, author: &SpiffeId, action: &RecordAction) -> Result<Outcome, AppError> {
+        match action {
+            RecordAction::Share { records, parties, until } => {
+                let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
+                self.records.outcome_of_share(author, &ids, parties, *until).await
+            }
+            RecordAction::Grant { grant, id, .. } => self.onward.outcome_of_grant(author, grant, *id).await,
+            RecordAction::Reply(planned) => {
+                let ids: Vec<RecordId> = planned.records.iter().map(|it| it.record).chain([planned.id]).collect();
+                self.records.outcome_of_share(author, &ids, &[planned.reply.about.originator()], None).await
+            }
+            RecordAction::Dossier(_) => Ok(Outcome::DossierApproved),
+            RecordAction::Custody { record, .. } => self.records.outcome_of_handover(*record).await,
+        }
+    }
+}

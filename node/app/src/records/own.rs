@@ -1,0 +1,56 @@
+//! Adds to own records what this member's people are shown with them.
+
+use std::collections::BTreeMap;
+
+use comity_core::document::Document;
+use comity_core::holder::Holder;
+use comity_core::no_access::NoAccess;
+use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_store::records::StoredRecord;
+
+use crate::error::{AppError, InternalError};
+use crate::records::Records;
+use crate::records::notes::VisibleSets;
+use crate::records::view::OwnRecord;
+
+impl Records {
+    /// Own records as this member's people are shown them: with their ballots, and with who has them and who gets them.
+    pub(crate) async fn own_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
+        let mut shared = BTreeMap::<MemberId, Vec<RecordId>>::new();
+        for row in &rows {
+            row.shares.keys().for_each(|party| shared.entry(*party).or_default().push(row.id));
+        }
+        let mut causes = BTreeMap::<RecordId, BTreeMap<MemberId, NoAccess>>::new();
+        for (party, records) in shared {
+            for (record, cause) in self.policies.causes(person, party, &records).await? {
+                causes.entry(record).or_default().insert(party, cause);
+            }
+        }
+        let mut holders = BTreeMap::<RecordId, Vec<Holder>>::new();
+        for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
+            holders.entry(held.record).or_default().push(held.holder);
+        }
+        let (mut own, mut sets) = (Vec::with_capacity(rows.len()), VisibleSets::new());
+        for row in rows {
+            let of = row.id;
+            let blind = causes.remove(&of).unwrap_or_default();
+            let (is_struck, struck_from) = match self.struck_from(&row).await? {
+                Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
+                None => (false, None),
+            };
+            let ballot = self.ballot_of(of);
+            let was_left_out = match &row.document {
+                Document::Proposal(proposal) if ballot.is_none() => self.was_left_out(of, &proposal.marking).await?,
+                _ => false,
+            };
+            let holders = holders.remove(&of).unwrap_or_default();
+            own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, row });
+        }
+        Ok(own)
+    }
+
+    pub(crate) async fn own(&self, person: &SpiffeId, row: StoredRecord) -> Result<OwnRecord, AppError> {
+        let missing = || InternalError::Corrupt { what: "record", problem: "one was asked for, and none came".into() };
+        Ok(self.own_all(person, vec![row]).await?.pop().ok_or_else(missing)?)
+    }
+}

@@ -1,0 +1,128 @@
+//! Plans what two people decide on own records, and stores it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::SharedVersion;
+use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
+use comity_store::judgements::Judgement;
+use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRecord, StoredShare};
+
+use crate::error::{AppError, InternalError};
+use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::policies::annulled::SharedAgain;
+use crate::policies::unseen_conditions::ShareCap;
+use crate::records::notes::Note as _;
+use crate::records::{ROWS_PER_PAGE, Records};
+
+/// What an action on records has to write.
+pub(crate) enum RecordPlan {
+    /// It writes nothing, or an attempt before a crash has written all.
+    Nothing,
+    /// `new` is the grant or the reply that goes with the shares.
+    Release { new: Vec<NewRecord>, shares: Vec<NewShare> },
+    /// A version after `after`, which the parties in `kept` get on their present terms.
+    Handover { record: RecordId, after: VersionId, revision: Box<Revision>, kept: BTreeSet<MemberId> },
+}
+
+impl Records {
+    pub(crate) async fn plan_share(
+        &self,
+        occasion: Occasion<'_>,
+        records: &[SharedVersion],
+        parties: &[MemberId],
+        until: Option<Timestamp>,
+    ) -> Planned<RecordPlan> {
+        let share = NewShare {
+            records: records.iter().map(|shared| (shared.record, shared.version)).collect(),
+            parties: parties.iter().copied().collect(),
+            terms: StoredShare { until, onward: None },
+            at: comity_system::now(),
+        };
+        for row in self.rows_that_may_leave(&share.records).await? {
+            self.ensure_refusal_is_true(row)?;
+        }
+        self.ensure_no_later_decision(occasion, &share).await?;
+        Ok(RecordPlan::Release { new: Vec::new(), shares: vec![share] })
+    }
+
+    /// The records in their order, if each still has its version and may leave this member. The caller has checked
+    /// that its person may see them.
+    pub(crate) async fn rows_that_may_leave(&self, records: &[(RecordId, VersionId)]) -> Planned<Vec<StoredRecord>> {
+        let mut rows = Vec::with_capacity(records.len());
+        let mut obstacles = Vec::new();
+        for step in records.chunks(ROWS_PER_PAGE) {
+            let ids: Vec<RecordId> = step.iter().map(|(record, _)| *record).collect();
+            let found = self.store.records().get_many(&ids).await.map_err(InternalError::Store)?;
+            let mut found: BTreeMap<_, _> = found.into_iter().map(|row| (row.id, row)).collect();
+            for &(record, version) in step {
+                // A list leaves out what is damaged, and reading the one record says so.
+                let row = match found.remove(&record) {
+                    None => self.store.records().get(record).await.map_err(InternalError::Store)?,
+                    row => row,
+                };
+                let Some(row) = row else {
+                    obstacles.push(AppError::NotFound(record.kind().as_str()).into());
+                    continue;
+                };
+                obstacles.extend(self.ensure_version_may_leave(&row, version).err());
+                rows.push(row);
+            }
+        }
+        ActionObstacle::ensure_none(obstacles).map(|()| rows)
+    }
+
+    /// An own record, for a caller that has checked who may see it.
+    pub(crate) async fn stored_row(&self, record: RecordId) -> Result<StoredRecord, AppError> {
+        let row = self.store.records().get(record).await.map_err(InternalError::Store)?;
+        row.ok_or(AppError::NotFound(record.kind().as_str()))
+    }
+
+    pub(crate) fn ensure_version_may_leave(&self, row: &StoredRecord, version: VersionId) -> Planned<()> {
+        self.ensure_may_leave(row).map_err(|error| ActionObstacle::of_changed(row.id, error))?;
+        if row.version == version { Ok(()) } else { Err(ActionObstacle::of_other_version(row.id)) }
+    }
+
+    /// INVARIANT: an approval that was requested before a share was taken back, or got other terms, does not undo that.
+    pub(crate) async fn ensure_no_later_decision(&self, occasion: Occasion<'_>, share: &NewShare) -> Planned<()> {
+        let Some(approval) = occasion.approval().filter(|_| occasion.is_open()) else { return Ok(()) };
+        let later = self.store.records().later_decisions(share, approval.position).await;
+        let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.is_taken_back);
+        first.map_or(Ok(()), |later| Err(RecordError::from(later).into()))
+    }
+
+    /// Writes a plan, unless a version or a share that it has read has changed since.
+    pub(crate) async fn commit(&self, occasion: Occasion<'_>, plan: RecordPlan) -> Result<(), AppError> {
+        match plan {
+            RecordPlan::Nothing => {}
+            RecordPlan::Release { new, shares } => {
+                let notes = self.ends_of_pauses(occasion.author(), &shares).await?;
+                let approval = occasion.approval().map(|approval| approval.position);
+                // INVARIANT: this is one transaction, so a share that fails ends no pause.
+                self.store.records().create_and_share(new, shares, notes, approval).await?;
+            }
+            RecordPlan::Handover { record, after, revision, kept } => {
+                self.store.records().revise_for(record, after, *revision, kept).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Approved shares end the pauses of the earlier ones, because their approver has been shown the annulments and the
+    /// conditions.
+    async fn ends_of_pauses(&self, author: &SpiffeId, shares: &[NewShare]) -> Result<Vec<Judgement>, AppError> {
+        let mut notes = Vec::new();
+        for share in shares {
+            let records = Vec::from_iter(share.records.iter().map(|(record, _)| *record));
+            let annulled = self.annulled_among(None, &records).await?;
+            for &party in &share.parties {
+                for (record, annulment) in &annulled {
+                    let again = SharedAgain { annulled: annulment.entry.clone() };
+                    notes.push(again.to_stored(SharedAgain::key(*record, party), author));
+                }
+                let capped = self.policies.caps(party, &records).await?.into_keys();
+                notes.extend(capped.map(|record| ShareCap::Lifted.to_stored(ShareCap::key(record, party), author)));
+            }
+        }
+        Ok(notes)
+    }
+}
