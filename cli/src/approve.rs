@@ -291,6 +291,7 @@ async fn show(
         }
         page.finish()
     })?;
+    crate::merger::show_entries(session, node, view.pending_motion()).await?;
     links::show_ends(session, node, &view).await?;
     view.cautions.retain(|it| !warnings::is_condition(it));
     warnings::warn(session, &view);

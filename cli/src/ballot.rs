@@ -280,6 +280,7 @@ async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
 async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
     let tabled = ballot.tabled(node)?;
     session.output.show(ballot, |style| show::page(style, ballot, &tabled))?;
+    crate::merger::show_entries(session, node, ballot.is_open().then(|| tabled.motion())).await?;
     crate::approve::warnings::caution(session, &ballot.cautions);
     crate::links::show_ends(session, node, &ballot.public_part).await
 }

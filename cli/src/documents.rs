@@ -7,6 +7,7 @@ use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::marking::Marking;
 use comity_core::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};
 use comity_core::subject::{Address, Link, NameKind, NameQuality, Subject};
+use comity_core::whole_text::WholeText;
 use serde_json::Value;
 
 use crate::page::{Page, Style, table};
@@ -142,6 +143,18 @@ pub(crate) fn proposal(page: &mut Page, proposal: &Proposal) {
 pub(crate) fn public_part(page: &mut Page, part: &PublicPart) {
     subject(page, &part.subject);
     case(page, part);
+}
+
+/// An entry's text, and which of its details come from a merger.
+pub(crate) fn whole_text(page: &mut Page, text: &WholeText) {
+    whole_subject(page, text);
+    case(page, text);
+}
+
+pub(crate) fn whole_subject(page: &mut Page, text: &WholeText) {
+    subject(page, &text.subject);
+    let merged = text.merged_details().iter();
+    page.fields("from a merger", merged.map(|merged| format!("{} ({})", merged.detail.spelling(), merged.entry)));
 }
 
 /// What a partner released, document by document.

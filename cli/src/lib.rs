@@ -38,6 +38,7 @@ mod matching;
 mod measure;
 mod member;
 mod member_codes;
+mod merger;
 mod motions;
 mod node_process;
 mod node_status;

@@ -18,6 +18,8 @@ MERGED_FIELDS: dict[str, Callable[[Any], str]] = {
     "birth_dates": str,
     "identifiers": itemgetter("value"),
 }
+# What makes a name weak, and a number forged.
+DOUBTS: dict[str, dict[str, str]] = {"names": {"quality": "weak"}, "identifiers": {"scheme": "false"}}
 EIGHTH_SCHEMA_SHA256 = "d9722eddfff613d12f326bf823bb4d948f254db84a77b2e861588c506c82ae73"
 SCHEMA_SHA256 = "5feb48925ef55a9788f6553d826c2a1e57d6e2318bcc2d30dc3578aa42a5f3d1"
 OLDER_SCHEMA_SHA256 = "41012a5658eef81a10c82b0785c894df82c026fa3e72a5867f4b87dfdf77ab83"
@@ -41,6 +43,15 @@ LEGAL, CRAFT = ("person", "organization", "public_body"), ("vessel", "aircraft")
 def instant(time):
     """A time in UTC as something that can be compared: `2026-12-08T00:00:00.5Z`."""
     return time[:19], time[20:-1].ljust(9, "0")
+
+
+def only_doubted(subject: dict, field: str) -> set[str]:
+    """The names that a subject has only as weak ones, or the numbers that it has only as forged ones."""
+    if field not in DOUBTS:
+        return set()
+    key, values = MERGED_FIELDS[field], subject.get(field, [])
+    firm = {key(value) for value in values if {**value, **DOUBTS[field]} != value}
+    return set(map(key, values)) - firm
 
 
 class Proven:
@@ -122,7 +133,10 @@ class Proven:
                 *earlier, last = [set(map(key, text["subject"].get(field, []))) for text in since if text]
                 removed = set().union(*earlier) - last
                 had = self.texts(gone, leaf)[-1]["subject"].get(field, []) + self.from_merged(gone, leaf, field)
-                values += [value for value in had if key(value) not in removed]
+                *before, now = [only_doubted(text["subject"], field) for text in since if text]
+                doubted = {it for it in now if self.edition >= 10 and any(it not in earlier for earlier in before)}
+                left = [value for value in had if key(value) not in removed]
+                values += [{**value, **DOUBTS[field]} if key(value) in doubted else value for value in left]
         return values
 
     def with_merged(self, subject: dict, entry: str, size: int) -> dict:
@@ -157,6 +171,19 @@ class Proven:
                 measures += self.measures(about["entry"], leaf)
         return measures
 
+    def replacement(self, leaf: int, publication: dict) -> dict | None:
+        """The measure that takes the place of the one that this leaf ends."""
+        about, time, member = publication["about"], publication["list_time"], publication["by"]["member"]["member"]
+        own = [it for it in self.measures(about["entry"], leaf) if it["member"] == member and not it["ended"]]
+        imposed = next(set(it["imposes"]) for it in own if it["id"] == about["measure"])
+        first_day = tuple(([int(part) for part in about["ended"].rstrip("~").split("-")] + [1, 1])[:3])
+        for other in reversed(own):
+            has_begun = any(kind in MEASURES for kind in other["imposes"]) and not is_after(other["from"], time)
+            lasts = not has_expired(other, time) and not is_over(other.get("until"), first_day)
+            if other["id"] != about["measure"] and has_begun and lasts and imposed <= set(other["imposes"]):
+                return other
+        return None
+
     def touched(self, start, end):
         """The entries that the publications between two positions are about."""
         about = [publication["about"] for publication in self.history[start:end] if "entry" in publication["about"]]
@@ -181,7 +208,7 @@ def check(folder, proven, read_json, need):
         need(not path.is_symlink() and (path.is_file() or path.is_dir()), f"{path}: a symbolic link or a special file")
     found = read_json((folder / "index.json").read_bytes())
     proven.edition = found.get("edition", 1)
-    need(proven.edition in (1, 5, 6, 7, 8, 9), f"index.json: edition {proven.edition} is not known here")
+    need(proven.edition in (1, 5, 6, 7, 8, 9, 10), f"index.json: edition {proven.edition} is not known here")
     need(proven.edition >= 8 or proven.rules_version < 4, "index.json: its edition is too old for the rules")
     positions = [delta["to"] for delta in found["deltas"]]
     in_order = positions == sorted(set(positions)) and positions[-1:] == [proven.size] == [found["size"]]
@@ -925,7 +952,7 @@ def feed(proven):
             if not proven.hides_texts(entry):
                 texts[entry] = [p["text"] for _, p in proven.entries[entry]["history"] if p["event"] in ("listed", "amended")][-1]
     called = {entry: f"{entry} ({primary_name(text['subject'])})" for entry, text in texts.items() if text}
-    told = [(leaf, publication, sentence(proven, publication, called)) for leaf, publication in enumerate(proven.history)]
+    told = [(leaf, publication, sentence(proven, leaf, publication, called)) for leaf, publication in enumerate(proven.history)]
     for leaf, publication, title in [one for one in reversed(told) if one[2]][:100]:
         xml.open("entry")
         xml.text("id", f"{feed_id}:{leaf}")
@@ -937,7 +964,7 @@ def feed(proven):
     return xml.encoded(proven)
 
 
-def sentence(proven, publication, called):
+def sentence(proven, leaf, publication, called):
     def announced(word, date):
         return f", {word} {date}" if proven.edition > 1 and is_after(date, publication["list_time"]) else ""
 
@@ -961,6 +988,8 @@ def sentence(proven, publication, called):
         return f"{named['entry']}: {by['member']['member']} attached its measure {measure['id']}{standing}"
     if event == "measure_ended":
         ends = announced("as of", about["ended"])
+        if proven.edition >= 10 and (new := proven.replacement(leaf, publication)):
+            return f"{named['entry']}: {by['member']['member']} replaced its measure {about['measure']} by {new['id']}{ends}"
         return f"{named['entry']}: {by['member']['member']} ended its measure {about['measure']}{ends}"
     return None
 

@@ -1,9 +1,13 @@
 //! The editions of a published folder, and how their data files differ.
 
+use std::borrow::Cow;
+
 use comity_core::edtf::PartialDate;
 use comity_core::export::PublicList;
 use comity_core::list::{EntryId, Measure, MeasureStanding};
+use comity_core::proposal::PublicPart;
 use comity_core::subject::Identifier;
+use comity_core::whole_text::WholeText;
 use comity_core::{MemberId, Timestamp};
 
 /// A member, its measure, and the date on which the member ended it.
@@ -12,7 +16,7 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All of these are released. A change to a data file needs a new one, and is written as
+/// newest. All but the tenth are released. A change to a data file needs an unreleased one, and is written as
 /// `if edition >= Edition::Tenth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
@@ -31,13 +35,16 @@ pub enum Edition {
     /// Nothing but the proof has the texts of an entry that was merged into a wholly erased one. The ids of all
     /// measures are valid in FollowTheMoney. An entry has the names and numbers of those that were merged into it.
     Ninth = 9,
+    /// An amendment also makes the merged copy of a name weak, or that of a number forged, and the site has the whole
+    /// text, too. The end of a measure that another one replaces is announced so.
+    Tenth = 10,
 }
 
 impl Edition {
     /// The edition of a new folder, and of every site.
-    pub const NEWEST: Self = Self::Ninth;
-    /// The edition of comity 0.5.0, which fits every version of the rules.
-    pub const PREVIOUS: Self = Self::Eighth;
+    pub const NEWEST: Self = Self::Tenth;
+    /// The edition of comity 0.6.0, which fits every version of the rules.
+    pub const PREVIOUS: Self = Self::Ninth;
     /// The oldest edition that is still published, without a site, for readers who have not upgraded.
     pub const OLDEST_PUBLISHED: Self = Self::Seventh;
 
@@ -53,7 +60,7 @@ impl Edition {
 
     /// `None` for an edition that this version does not know.
     pub fn of(number: u32) -> Option<Self> {
-        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh, Self::Eighth, Self::Ninth]
+        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh, Self::Eighth, Self::Ninth, Self::Tenth]
             .into_iter()
             .find(|edition| edition.number() == number)
     }
@@ -61,6 +68,17 @@ impl Edition {
     /// Whether no text of an entry is shown, whatever the proof has.
     pub(crate) fn hides_texts(self, list: &PublicList, id: &EntryId) -> bool {
         list.is_annulled(id) || (self >= Self::Ninth && list.is_wholly_erased(id))
+    }
+
+    /// What the files have of an entry's text.
+    pub(crate) fn part_of(self, text: &WholeText) -> Cow<'_, PublicPart> {
+        if self >= Self::Tenth {
+            Cow::Borrowed(text)
+        } else if self == Self::Ninth && !text.supplies().is_empty() {
+            Cow::Owned(text.in_ninth_edition())
+        } else {
+            Cow::Borrowed(text.voted())
+        }
     }
 
     /// Whether a document is published as forged.

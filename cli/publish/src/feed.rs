@@ -19,7 +19,7 @@ pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
     xml.open("author", &[])?;
     xml.text("name", &[], proven.name())?;
     xml.close("author")?;
-    let told = |(leaf, publication): (u64, Publication)| Some((leaf, title(proven, &publication)?, publication));
+    let told = |(leaf, publication): (u64, Publication)| Some((leaf, title(proven, leaf, &publication)?, publication));
     for (leaf, title, publication) in proven.publications(0).rev().filter_map(told).take(MAX_CHANGES) {
         xml.open("entry", &[])?;
         xml.text("id", &[], &format!("{feed}:{leaf}"))?;
@@ -32,7 +32,7 @@ pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Describes a publication in one sentence. `None` if it does not change the list.
-fn title(proven: &Proven, publication: &Publication) -> Option<String> {
+fn title(proven: &Proven, leaf: u64, publication: &Publication) -> Option<String> {
     let named = |id: &EntryId| match proven.name_of(id) {
         Some(name) => format!("{id} ({name})"),
         None => id.to_string(),
@@ -57,7 +57,10 @@ fn title(proven: &Proven, publication: &Publication) -> Option<String> {
         }
         PublishedEvent::MeasureEnded { entry, measure, ended } => {
             let ends = proven.edition().announced("as of", *ended, publication.list_time);
-            format!("{}: {member} ended its measure {measure}{ends}", named(entry))
+            match proven.replacement(leaf, publication) {
+                Some(new) => format!("{}: {member} replaced its measure {measure} by {}{ends}", named(entry), new.id),
+                None => format!("{}: {member} ended its measure {measure}{ends}", named(entry)),
+            }
         }
         _ => return None,
     })

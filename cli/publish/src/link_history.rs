@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::export::{PublicEntry, PublicList};
-use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::list::{EntryId, Mergers, PublishedEvent};
 use comity_core::network::only_holder;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{Link, SourceRecord, SubjectKind};
+use comity_core::whole_text::WholeText;
 use comity_core::{ftm, sha256};
 
 use crate::edition::Edition;
@@ -57,6 +58,8 @@ pub(crate) struct LinkHistory {
     erasures: BTreeSet<u64>,
     /// By leaf: the entry that gets a text there, or leaves the list.
     changes: BTreeMap<u64, EntryId>,
+    /// By leaf: the entry that goes, and the one that stays.
+    mergers: BTreeMap<u64, (EntryId, EntryId)>,
     /// The entries that have ever had a link with each key.
     linkers: HashMap<Key, BTreeSet<EntryId>>,
     /// The entries that have ever had each official record.
@@ -68,10 +71,8 @@ struct Life {
     /// The leaf of its listing, if a motion has erased that text.
     first_erased: Option<u64>,
     texts: Vec<Text>,
-    /// The leaf at which it left the list, and the entry into which it was merged.
-    left: Option<(u64, Option<EntryId>)>,
-    /// The entries that were merged into it.
-    merged: Vec<EntryId>,
+    /// The leaf at which it left the list.
+    left: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -99,7 +100,11 @@ impl LinkHistory {
                 if edition.hides_texts(list, &entry.id) {
                     history.hidden.insert(entry.id.clone());
                 }
-                history.add(entry, edition, earlier_texts(entry).iter().chain(&entry.public_part));
+                history.add(
+                    entry,
+                    edition,
+                    earlier_texts(entry).iter().chain(entry.whole_text().map(WholeText::voted)),
+                );
             }
         }
         history
@@ -122,12 +127,12 @@ impl LinkHistory {
                         Text { leaf: *leaf, kind: subject.kind, records: subject.source_records.clone(), links }
                     }));
                 }
-                PublishedEvent::Merged { entry: gone, into } if *into == entry.id => {
-                    life.merged.push(gone.clone());
-                    continue;
+                PublishedEvent::Merged { into, .. } if *into == entry.id => continue,
+                PublishedEvent::Merged { into, .. } => {
+                    self.mergers.insert(*leaf, (entry.id.clone(), into.clone()));
+                    life.left = Some(*leaf);
                 }
-                PublishedEvent::Merged { into, .. } => life.left = Some((*leaf, Some(into.clone()))),
-                PublishedEvent::Delisted { .. } => life.left = life.left.or(Some((*leaf, None))),
+                PublishedEvent::Delisted { .. } => life.left = life.left.or(Some(*leaf)),
                 _ => continue,
             }
             self.changes.insert(*leaf, entry.id.clone());
@@ -145,16 +150,18 @@ impl LinkHistory {
 
     /// The links at this size of the log.
     pub(crate) fn at(&self, size: u64) -> Links<'_> {
-        Links { history: self, size, known: Default::default() }
+        let mergers = self.mergers.range(..size).map(|(_, merger)| merger.clone()).collect();
+        Links { history: self, size, mergers, known: Default::default() }
     }
 
     /// The entries whose links may lead elsewhere at one position than at the other.
     pub(crate) fn relinked(&self, from: u64, to: u64) -> BTreeSet<&EntryId> {
         let mut open: Vec<&EntryId> = self.changes.range(from..to.max(from)).map(|(_, entry)| entry).collect();
+        let mergers: Mergers = self.mergers.values().cloned().collect();
         let (mut seen, mut keys) = (BTreeSet::new(), HashSet::new());
         while let Some(id) = open.pop() {
             let Some(life) = self.entries.get(id).filter(|_| seen.insert(id)) else { continue };
-            open.extend(&life.merged);
+            open.extend(mergers.merged_into(id));
             keys.insert(Key::Number(id.clone()));
             for text in &life.texts {
                 keys.extend(text.records.iter().cloned().map(Key::Record));
@@ -182,6 +189,7 @@ impl LinkHistory {
 pub(crate) struct Links<'a> {
     history: &'a LinkHistory,
     pub(crate) size: u64,
+    mergers: Mergers,
     /// An unlisted subject follows from all links to it, and there can be hundreds.
     known: RefCell<HashMap<Key, Option<Target>>>,
 }
@@ -195,11 +203,11 @@ impl<'a> Links<'a> {
     fn find(&self, key: &Key) -> Option<Target> {
         let (entry, record) = match key {
             Key::Number(id) if self.history.annulled.contains(id) => return None,
-            Key::Number(id) => (Some(self.after_merges(id)), None),
+            Key::Number(id) => (Some(self.mergers.survivor(id).clone()), None),
             Key::Record(record) => {
                 let holders = self.history.holders.get(record).into_iter().flatten();
                 let holders = holders.filter(|id| self.text(id).is_some_and(|text| text.records.contains(record)));
-                let holders: BTreeSet<_> = holders.map(|id| self.after_merges(id)).collect();
+                let holders: BTreeSet<_> = holders.map(|id| self.mergers.survivor(id).clone()).collect();
                 let is_listed = |id: &EntryId| self.left(id).is_none();
                 // Somebody who was delisted twice gets no name either.
                 let former = holders.last().filter(|_| !holders.iter().any(is_listed)).cloned();
@@ -237,11 +245,7 @@ impl<'a> Links<'a> {
         self.history.entries.get(id)?.texts.iter().rfind(|text| text.leaf < self.size)
     }
 
-    fn left(&self, id: &EntryId) -> Option<&'a (u64, Option<EntryId>)> {
-        self.history.entries.get(id)?.left.as_ref().filter(|(leaf, _)| *leaf < self.size)
-    }
-
-    fn after_merges(&self, id: &EntryId) -> EntryId {
-        std::iter::successors(Some(id), |id| self.left(id)?.1.as_ref()).last().unwrap_or(id).clone()
+    fn left(&self, id: &EntryId) -> Option<u64> {
+        self.history.entries.get(id)?.left.filter(|leaf| *leaf < self.size)
     }
 }

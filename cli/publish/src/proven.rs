@@ -10,11 +10,10 @@ use comity_core::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
 use comity_core::genesis::Genesis;
-use comity_core::list::{EntryId, EntryTexts, Publication, PublishedEvent, Statement};
+use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
-use comity_core::retracted::MergedEntry;
-use comity_core::subject::{Name, NameKind, Subject};
+use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
 
@@ -38,7 +37,7 @@ pub struct Proven {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Standing<'a> {
     pub(crate) id: &'a EntryId,
-    /// The text that the members agreed on.
+    /// Its text, as this edition has it.
     pub(crate) part: Cow<'a, PublicPart>,
     /// The measures of all members, including ended ones, in the order in which they were attached.
     pub(crate) measures: Vec<MemberMeasure<'a>>,
@@ -218,8 +217,8 @@ impl Proven {
     }
 
     /// The last text of a present or former entry, if it may be shown.
-    pub(crate) fn text_of<'a>(&self, entry: &'a PublicEntry) -> Option<&'a PublicPart> {
-        entry.public_part.as_ref().filter(|_| !self.hides_texts(&entry.id))
+    pub(crate) fn text_of<'a>(&self, entry: &'a PublicEntry) -> Option<&'a WholeText> {
+        entry.whole_text().filter(|_| !self.hides_texts(&entry.id))
     }
 
     /// The name in that text. The first edition names no former entry.
@@ -235,10 +234,10 @@ impl Proven {
 
     /// The present state of an entry. `None` if it is not on the list.
     pub(crate) fn now<'a>(&self, entry: &'a PublicEntry) -> Option<Standing<'a>> {
-        let part = entry.public_part.as_ref().filter(|_| entry.status == PublishedStatus::Listed)?;
+        let text = entry.whole_text().filter(|_| entry.status == PublishedStatus::Listed)?;
         Some(Standing {
             id: &entry.id,
-            part: self.with_merged(Cow::Borrowed(part), entry, self.list.size),
+            part: self.edition.part_of(text),
             measures: entry.measures.iter().map(|(member, measure, ended)| (*member, measure, *ended)).collect(),
             proposer: entry.proposer,
             consents: &entry.consents,
@@ -249,45 +248,25 @@ impl Proven {
         })
     }
 
-    /// A text with the names, dates of birth and numbers of the entries that were merged into its entry by this size of
-    /// the log. Their measures are that entry's now, so a bank that loads a file must still find their subject.
-    fn with_merged<'a>(&self, mut part: Cow<'a, PublicPart>, entry: &PublicEntry, size: u64) -> Cow<'a, PublicPart> {
-        if self.edition < Edition::Ninth {
-            return part;
-        }
-        for (_, merged) in self.merged_subjects(entry, size) {
-            add_what_identifies(&mut part.to_mut().subject, &merged);
-        }
-        part
-    }
-
-    /// The subjects of the entries that were merged into one by this size of the log, in the order of the mergers, and
-    /// without what later amendments have removed.
-    pub fn merged_subjects(&self, entry: &PublicEntry, size: u64) -> Vec<(&EntryId, Subject)> {
-        let list = &self.list.list;
-        let history = |id: &EntryId| {
-            let history = list.get(id).into_iter().flat_map(|entry| &entry.history);
-            history.map(|(leaf, publication)| (*leaf, publication)).collect()
-        };
-        let subjects = MergedEntry::all_in(&entry.id, size, &history).into_iter().filter_map(|merged| {
-            let gone = list.get(&merged.id)?;
-            let retracted = merged.retracted(|text| Some(self.text_at(text.leaf)?.subject));
-            Some((&gone.id, retracted.left_of(&gone.public_part.as_ref()?.subject)))
-        });
-        subjects.collect()
-    }
-
-    /// The listed entries for which the files of this edition lack a name or a number of a merged one.
+    /// The listed entries whose whole text the files of this edition do not have.
     pub fn lacking_merged(&self) -> Vec<&EntryId> {
-        let lacks = |entry: &&PublicEntry| {
-            let Some(shown) = self.now(entry) else { return false };
-            self.merged_subjects(entry, self.list.size).iter().any(|(_, merged)| {
-                let mut whole = shown.part.subject.clone();
-                add_what_identifies(&mut whole, merged);
-                whole != shown.part.subject
-            })
-        };
-        self.list.list.entries().filter(lacks).map(|entry| &entry.id).collect()
+        let listed = self.list.list.entries().filter(|entry| entry.status == PublishedStatus::Listed);
+        let is_lacking = |text: &WholeText| !text.supplies().is_empty() && *self.edition.part_of(text) != **text;
+        listed.filter(|entry| entry.whole_text().is_some_and(is_lacking)).map(|entry| &entry.id).collect()
+    }
+
+    /// The whole text of an entry at this size of the log. `None` if it is erased.
+    fn whole_text_at(&self, entry: &PublicEntry, size: u64) -> Option<WholeText> {
+        let list = &self.list.list;
+        let merged = list.mergers().merged_into(&entry.id);
+        // Without a merger the earlier texts do not matter.
+        if merged.is_empty() {
+            return self.text_at(text_leaves(entry, size).last()?).map(WholeText::unmerged);
+        }
+        let all = merged.into_iter().filter_map(|id| list.get(id)).chain([entry]);
+        let by_leaf: BTreeMap<_, _> =
+            all.flat_map(|it| changes(it, size)).map(|(leaf, it)| (*leaf, &it.event)).collect();
+        FollowedText::after(&entry.id, by_leaf.into_iter().map(|(leaf, event)| (event, self.text_at(leaf))))
     }
 
     /// Whether an entry was on the list at this size of the log.
@@ -319,10 +298,10 @@ impl Proven {
             return None;
         }
         let changed = changes(entry, size).last().map_or(entry.list_time, |(_, last)| last.list_time);
-        let part = self.text_at(text_leaves(entry, size).last()?)?;
+        let text = self.whole_text_at(entry, size)?;
         Some(Standing {
             id: &entry.id,
-            part: self.with_merged(Cow::Owned(part), entry, size),
+            part: Cow::Owned(self.edition.part_of(&text).into_owned()),
             measures: self.measures_at(id, size),
             proposer: entry.proposer,
             consents: &entry.consents,
@@ -364,12 +343,12 @@ impl Proven {
         for (leaf, publication) in changes(entry, size) {
             match &publication.event {
                 PublishedEvent::MeasureAttached { measure, .. } => {
-                    if let comity_core::list::Authority::Member(consent) = &publication.by {
+                    if let Authority::Member(consent) = &publication.by {
                         measures.push((consent.member, measure, None));
                     }
                 }
                 PublishedEvent::MeasureEnded { measure: ended, ended: on, .. } => {
-                    let comity_core::list::Authority::Member(consent) = &publication.by else { continue };
+                    let Authority::Member(consent) = &publication.by else { continue };
                     let is_it = |(whose, measure, end): &&mut MemberMeasure<'_>| {
                         *whose == consent.member && measure.id == *ended && end.is_none()
                     };
@@ -384,6 +363,25 @@ impl Proven {
             }
         }
         measures
+    }
+
+    /// The measure that takes the place of one that this leaf ends: the newest of the same member on the same entry that
+    /// is in force then, has no end of its own yet, and imposes all that the ended one did.
+    pub(crate) fn replacement(&self, leaf: u64, publication: &Publication) -> Option<&Measure> {
+        let Publication { event, by: Authority::Member(by), list_time } = publication else { return None };
+        let PublishedEvent::MeasureEnded { entry, measure, ended: last_day } = event else { return None };
+        if self.edition < Edition::Tenth {
+            return None;
+        }
+        let own =
+            self.measures_at(entry, leaf).into_iter().filter(|(whose, _, end)| *whose == by.member && end.is_none());
+        let (ended, others): (Vec<_>, Vec<_>) = own.map(|(_, it, _)| it).partition(|it| it.id == *measure);
+        let imposed = &ended.first()?.imposes;
+        others.into_iter().rfind(|other| {
+            other.standing(None, *list_time).is_in_force()
+                && !other.until.is_some_and(|until| until.is_earlier(*last_day))
+                && imposed.iter().all(|kind| other.imposes.contains(kind))
+        })
     }
 
     /// The entries that the publications from one position to another are about.
@@ -412,23 +410,4 @@ fn text_leaves(entry: &PublicEntry, size: u64) -> impl Iterator<Item = u64> {
     let has_text =
         |event: &PublishedEvent| matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });
     changes(entry, size).filter(move |(_, publication)| has_text(&publication.event)).map(|(leaf, _)| *leaf)
-}
-
-fn add_what_identifies(subject: &mut Subject, merged: &Subject) {
-    for name in &merged.names {
-        if subject.names.iter().all(|known| (&known.full, known.quality) != (&name.full, name.quality)) {
-            let kind = if name.kind == NameKind::Primary { NameKind::Alias } else { name.kind };
-            subject.names.push(Name { kind, ..name.clone() });
-        }
-    }
-    for date in &merged.birth_dates {
-        if !subject.birth_dates.contains(date) {
-            subject.birth_dates.push(*date);
-        }
-    }
-    for identifier in &merged.identifiers {
-        if !subject.identifiers.contains(identifier) {
-            subject.identifiers.push(identifier.clone());
-        }
-    }
 }

@@ -336,13 +336,13 @@ mod tests {
     /// Change these hashes only together with the edition, or while that is not released.
     #[test]
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
-        assert_eq!(Edition::NEWEST, Edition::Ninth);
-        for (sample, sha256) in [
-            (FIRST_RULES, "605c9b312fdf3cdf52df70b3a7bb8930d08361cd91b462f80156b7af8cec0290"),
-            (FOURTH_RULES, "e24e5bc0848fe4925bab5886ab887a49e7caa8aef6c096f1cf768e84f8bfbb1c"),
-            (MERGER, "a7ee6f6fb9106f007c2fad717fefc3254ef49ec6151db45f1ddfc9020782c219"),
-        ] {
-            assert_eq!(sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES), sha256);
-        }
+        assert_eq!(Edition::NEWEST, Edition::Tenth);
+        let pages_of = |sample| sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES);
+        let pinned = [
+            "5cb36b80a84c3b4938d0f7be0f0bf4e74ef0f67b3f6d43607134ed00840b8c4e",
+            "b69f431414c2ebd08e4fd24e252d6edf0ddf8698f09f83caba8e78c83b9664fb",
+            "5a3ad4cf09fd37c51d5fb4d1ce004ef00a8c4c929b163685e984176f1f644f84",
+        ];
+        assert_eq!([FIRST_RULES, FOURTH_RULES, MERGER].map(pages_of), pinned);
     }
 }

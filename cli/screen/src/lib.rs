@@ -24,6 +24,8 @@ mod screening;
 mod tally;
 mod typed;
 mod typed_customer;
+#[cfg(test)]
+mod whole_text_tests;
 mod words;
 pub mod yente;
 

@@ -12,6 +12,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::export::{KnownAs, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
+use comity_core::whole_text::WholeText;
 use comity_core::{MemberId, Timestamp};
 use comity_import::{Format, Hints, ImportError, Progress, TakenOut, Tally, UnknownFormat};
 use comity_publish::Proven;
@@ -180,15 +181,9 @@ impl List {
         // INVARIANT: an annulled entry is never a hit, even if its text is not erased yet.
         for entry in list.entries().filter(|entry| !list.is_annulled(&entry.id)) {
             let is_merged = matches!(entry.status, PublishedStatus::Merged(_));
-            let Some(present) = entry.public_part.as_ref().filter(|_| !is_merged) else { continue };
-            let mut kept = Entry::agreed(entry, &present.subject, now);
-            let mut subject = present.subject.clone();
-            // The codes of alerts depend on this order.
-            for (id, merged) in BTreeMap::from_iter(proven.merged_subjects(entry, *size)) {
-                kept.merged.push(id.to_string());
-                comity_names::add_merged(&mut subject, &merged);
-            }
-            entries.insert(&entry.id, (kept, subject));
+            let Some(text) = entry.whole_text().filter(|_| !is_merged) else { continue };
+            let merged = list.mergers().merged_into(&entry.id).into_iter().map(ToString::to_string).collect();
+            entries.insert(&entry.id, (Entry { merged, ..Entry::agreed(entry, text, now) }, text.screened_subject()));
         }
         let (federation, withheld) = (proven.genesis().federation(), list.withheld().cloned().collect());
         let content = Content::Agreed { federation, size: *size, root: *root, withheld };
@@ -237,7 +232,7 @@ impl List {
 }
 
 impl Entry {
-    fn agreed(entry: &PublicEntry, subject: &Subject, now: Timestamp) -> Self {
+    fn agreed(entry: &PublicEntry, text: &WholeText, now: Timestamp) -> Self {
         let measures = entry.measures.iter().filter_map(|(state, measure, ended)| {
             let begins = match measure.standing(*ended, now) {
                 MeasureStanding::InForce(_) => None,
@@ -249,7 +244,7 @@ impl Entry {
         });
         let SourceRecord { list, id: record } = SourceRecord::of_entry(&entry.id);
         let former = entry.status != PublishedStatus::Listed;
-        let (primary_name, other_text) = (subject.primary_name().to_owned(), digest(&entry.public_part));
+        let (primary_name, other_text) = (text.subject.primary_name().to_owned(), digest(text.voted()));
         Self { list, record, primary_name, former, measures: measures.collect(), merged: Vec::new(), other_text }
     }
 

@@ -6,6 +6,7 @@ use comity_core::action::Action;
 use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::edtf::DateRange;
 use comity_core::reached::Reached;
+use comity_core::whole_text::Amendment;
 use serde_json::{Value, json};
 
 use crate::member_codes;
@@ -35,7 +36,7 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     let mut rest = details.clone();
     match rest.change.take() {
         Some(change) if matches!(details.action, Action::Log(_)) => show_returning(page, &change),
-        Some(change) => show_change(page, change, is_pending),
+        Some(_) => show_change(page, details, is_pending),
         None => {}
     }
     let policies = std::mem::take(&mut rest.policies);
@@ -93,8 +94,14 @@ fn show_returning(page: &mut Page, change: &Change) {
     change.after.iter().for_each(|returning| page.json(returning));
 }
 
-pub(super) fn show_change(page: &mut Page, change: Change, is_pending: bool) {
-    let [before, after] = [change.before, change.after].map(|text| text.map(with_dates_in_words));
+pub(super) fn show_change(page: &mut Page, details: &Details, is_pending: bool) {
+    let amendment = details.amendment();
+    let texts = match (&amendment, &details.change) {
+        (Some(amendment), _) => [amendment.before(), amendment.after()].map(|text| Some(json!(**text))),
+        (None, Some(change)) => [change.before.clone(), change.after.clone()],
+        (None, None) => return,
+    };
+    let [before, after] = texts.map(|text| text.map(with_dates_in_words));
     let found = differences(before.as_ref(), after.as_ref());
     if is_pending || !found.is_empty() {
         page.heading(if before.is_some() { "What changes" } else { "What is new" });
@@ -103,6 +110,7 @@ pub(super) fn show_change(page: &mut Page, change: Change, is_pending: bool) {
         page.prose("Nothing: the new text is the old one.");
     }
     found.iter().for_each(|difference| field(page, difference));
+    page.fields("stays, from a merger", amendment.iter().flat_map(Amendment::staying));
 }
 
 pub(super) fn show_unknown(page: &mut Page, details: &Value) {

@@ -71,8 +71,11 @@ fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>,
     if let Some(statement) = &details.statement {
         return page.field("statement", statement);
     }
-    if let Some(changed) = details.change.clone().filter(|change| change.before.is_some()) {
-        change::show_change(page, changed, is_open);
+    if let Some(text) = details.entry_text() {
+        return documents::whole_text(page, &text);
+    }
+    if details.change.as_ref().is_some_and(|change| change.before.is_some()) {
+        change::show_change(page, details, is_open);
     }
     match (signed, details.new_text()) {
         (Some(TabledText::Subject(part)), _) => documents::public_part(page, part),

@@ -35,7 +35,7 @@ pub(super) async fn rows(
             rows.push(row);
             continue;
         };
-        let before = Proposal::of_text(part, marking.clone());
+        let before = Proposal::of_text(part.into_part(), marking.clone());
         if !selection.wants(&before) {
             continue;
         }

@@ -52,7 +52,7 @@ impl NewLink {
                 let failure = Failure::new(Exit::Conflict, format!("--link: {id} is not on the list any more"));
                 return Err(failure.next(format!("comity list show {id}")));
             }
-            records.extend(entry.unchecked_text().into_iter().flat_map(|part| part.subject.source_records));
+            records.extend(entry.unchecked_text().into_iter().flat_map(|text| text.into_part().subject.source_records));
             id.to_string()
         } else {
             let asked = Asked::about(format!("record {record}"), "comity import lists");

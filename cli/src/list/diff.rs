@@ -11,6 +11,8 @@ use comity_core::edtf::PartialDate;
 use comity_core::export::{Older, PublicEntry, PublicList, PublishedStatus};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Measure, MeasureId};
+use comity_core::proposal::PublicPart;
+use comity_core::whole_text::WholeText;
 use serde::Serialize;
 
 use crate::exit::Exit;
@@ -136,6 +138,11 @@ fn compare(older: &PublicList, newer: &PublicList, a: &str, b: &str) -> DiffView
     view
 }
 
+/// A merger has a line of its own, and is no amendment.
+fn voted(entry: &PublicEntry) -> Option<&PublicPart> {
+    entry.whole_text().map(WholeText::voted)
+}
+
 fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry, known: &Measures<'_>) {
     let id = after.id.to_string();
     match before {
@@ -143,11 +150,9 @@ fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry,
             let subject = super::verify::name_of(after).to_owned();
             view.added.push(Added { entry: id.clone(), subject, proposer: after.proposer.to_string() });
         }
-        Some(before) if before.public_part.is_none() && after.public_part.is_some() => {
-            view.not_annulled.push(id.clone())
-        }
-        Some(before) if before.public_part != after.public_part && after.public_part.is_some() => {
-            let json = |entry: &PublicEntry| serde_json::to_value(&entry.public_part).unwrap_or_default();
+        Some(before) if voted(before).is_none() && voted(after).is_some() => view.not_annulled.push(id.clone()),
+        Some(before) if voted(before) != voted(after) && voted(after).is_some() => {
+            let json = |entry: &PublicEntry| serde_json::to_value(voted(entry)).unwrap_or_default();
             let changed = changed_fields(&json(before), &json(after));
             view.amended.push(Amended { entry: id.clone(), changed });
         }

@@ -90,7 +90,7 @@ fn page(style: &Style, view: &Entry) -> String {
         return page.finish();
     }
     match view.unchecked_text() {
-        Some(part) => documents::public_part(&mut page, &part),
+        Some(text) => documents::whole_text(&mut page, &text),
         None => documents::unknown(&mut page, "Public part", view.public_part.as_ref()),
     }
     if !view.ties.is_empty() {

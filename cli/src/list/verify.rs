@@ -9,6 +9,7 @@ use comity_core::counted;
 use comity_core::export::{KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::network::Network;
+use comity_core::whole_text::MergedDetail;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};
 use comity_verdict::list as verdict;
@@ -190,8 +191,8 @@ fn page(style: &Style, genesis: &Genesis, verified: &VerifiedList, view: &Verifi
             page.field("measures", "none is in force");
         }
         page.fields("measures", entry.measures.iter().map(in_one_line));
-        if let Some(part) = &proved.public_part {
-            documents::subject(&mut page, &part.subject);
+        if let Some(text) = proved.whole_text() {
+            documents::whole_subject(&mut page, text);
         }
         page.fields("network", network.ties(&proved.id).iter().filter(|tie| tie.end.entry.is_some()).map(links::tie));
         text.push_str("\n\n");
@@ -255,7 +256,10 @@ struct EntryView {
     subject: String,
     subject_kind: &'static str,
     measures: Vec<Measure>,
+    /// The text that was voted.
     public_part: Option<Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    merged_details: Vec<MergedDetail>,
 }
 
 impl EntryView {
@@ -267,7 +271,8 @@ impl EntryView {
             PublishedStatus::Withheld => ("withheld", None, None),
             PublishedStatus::Merged(into) => ("merged", None, Some(into.to_string())),
         };
-        let subject = entry.public_part.as_ref().map(|part| &part.subject);
+        let text = entry.whole_text();
+        let subject = text.map(|text| &text.subject);
         let measures = entry.measures.iter().map(|(member, measure, ended)| Measure::of(*member, measure, *ended));
         Self {
             id: entry.id.to_string(),
@@ -281,7 +286,8 @@ impl EntryView {
             subject: name_of(entry).to_owned(),
             subject_kind: subject.map_or("-", |subject| subject.kind.as_str()),
             measures: measures.collect(),
-            public_part: entry.public_part.as_ref().and_then(|part| crate::wire::embedded(&canonical::to_vec(part))),
+            public_part: text.and_then(|text| crate::wire::embedded(&canonical::to_vec(text.voted()))),
+            merged_details: text.map(|text| text.merged_details().to_vec()).unwrap_or_default(),
         }
     }
 
@@ -336,7 +342,7 @@ impl VerifiedView {
 
 /// The name of an entry's subject, or why there is none.
 pub(super) fn name_of(entry: &PublicEntry) -> &str {
-    match (&entry.public_part, &entry.status) {
+    match (entry.whole_text(), &entry.status) {
         (Some(part), _) => part.subject.primary_name(),
         (None, PublishedStatus::Delisted(ground)) if !ground.annuls() => "(erased)",
         (None, _) => "(annulled and erased)",

@@ -97,7 +97,7 @@ async fn subject(node: &Node, record: &SourceRecord) -> Result<Subject, Failure>
     let unreadable = |problem: String| Failure::error(format!("{record}: the node's answer cannot be read: {problem}"));
     if let Some(entry) = record.entry() {
         let found = Entry::get(node, &entry).await.map_err(|error| asked.refused(error))?;
-        return Ok(found.text().map_err(|e| unreadable(e.to_string()))?.subject);
+        return Ok(found.text().map_err(|e| unreadable(e.to_string()))?.into_part().subject);
     }
     let found = ImportedRecord::get(node, record).await.map_err(|error| asked.refused(error))?;
     Ok(found.unchecked().map_err(|e| unreadable(e.to_string()))?.subject)

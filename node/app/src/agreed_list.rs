@@ -27,6 +27,7 @@ use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::NamedEntries;
+use comity_core::whole_text::{Lineage, WholeText};
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
 use comity_store::NationalStore;
@@ -69,10 +70,9 @@ pub struct Fields {
 #[derive(Debug, Clone)]
 pub struct EntryView {
     pub entry: Entry,
-    /// The exact bytes of its text; empty if it was erased.
+    /// The exact bytes of its voted text; empty if it was erased.
     pub text: Vec<u8>,
-    /// Its parsed text.
-    pub public_part: Option<PublicPart>,
+    pub whole_text: Option<WholeText>,
     /// If it was listed by silence: the members that acknowledged and did not vote for it.
     pub silent: Vec<MemberId>,
     /// If it was listed by silence: the members that did not acknowledge, and were not counted.
@@ -253,8 +253,7 @@ impl AgreedList {
     #[boxed]
     pub async fn entry(&self, id: &EntryId) -> Result<EntryView, AppError> {
         let entry = self.consensus.read(|list| list.entry(id).cloned()).ok_or(AppError::NotFound("entry"))?;
-        let text = self.public_bytes(entry.public_part).await?;
-        Ok(self.entry_view(entry, text))
+        self.entry_views(vec![entry]).await?.pop().ok_or(AppError::NotFound("entry"))
     }
 
     /// Entries in order of number, after `after`. `all` includes those that left the list.
@@ -298,20 +297,30 @@ impl AgreedList {
     }
 
     async fn entry_views(&self, entries: Vec<Entry>) -> Result<Vec<EntryView>, AppError> {
-        let digests: Vec<Hex32> = entries.iter().map(|entry| entry.public_part).collect();
+        // INVARIANT: an erased text is not shown, even if this node has not deleted it yet.
+        let lineages: Vec<Option<Lineage>> = self.consensus.read(|list| {
+            let mergers = list.mergers();
+            let lineage =
+                |entry: &Entry| (!list.is_without_text(&entry.id)).then(|| Lineage::of(list, &mergers, entry));
+            entries.iter().map(lineage).collect()
+        });
+        let digests: Vec<Hex32> = lineages.iter().flatten().flat_map(Lineage::texts).collect();
         let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
-        let text_of = |entry: &Entry| texts.get(&entry.public_part).map(|text| text.bytes.clone()).unwrap_or_default();
-        Ok(entries
-            .into_iter()
-            .map(|entry| (text_of(&entry), entry))
-            .map(|(text, entry)| self.entry_view(entry, text))
-            .collect())
+        let parsed = |digest| PublicPart::from_json(&texts.get(&digest)?.bytes).ok();
+        let view = |(entry, lineage): (Entry, Option<Lineage>)| {
+            let voted = lineage.as_ref().and(texts.get(&entry.public_part)).map(|text| text.bytes.clone());
+            self.entry_view(entry, voted.unwrap_or_default(), lineage.and_then(|lineage| lineage.whole_text(parsed)))
+        };
+        Ok(entries.into_iter().zip(lineages).map(view).collect())
     }
 
-    fn entry_view(&self, entry: Entry, mut text: Vec<u8>) -> EntryView {
-        if self.consensus.read(|list| list.is_without_text(&entry.id)) {
-            text.clear();
-        }
+    /// `None` if there is no such entry, or its text is erased or has not arrived.
+    pub(crate) async fn whole_text(&self, id: &EntryId) -> Result<Option<WholeText>, AppError> {
+        let entry = self.consensus.read(|list| list.entry(id).cloned());
+        Ok(self.entry_views(Vec::from_iter(entry)).await?.pop().and_then(|view| view.whole_text))
+    }
+
+    fn entry_view(&self, entry: Entry, text: Vec<u8>, whole_text: Option<WholeText>) -> EntryView {
         let last = entry.history.last().copied().unwrap_or(entry.public_leaf);
         // INVARIANT: an entry is shown as agreed only if a cosigned checkpoint includes its latest change.
         let agreed = last < self.agreed_publications();
@@ -326,15 +335,7 @@ impl AgreedList {
             })
             .unwrap_or_default();
         let later_annulment = self.consensus.read(|list| LaterAnnulment::of(list, &entry));
-        EntryView {
-            public_part: PublicPart::from_json(&text).ok(),
-            text,
-            silent,
-            absent,
-            later_annulment,
-            agreed,
-            entry,
-        }
+        EntryView { whole_text, text, silent, absent, later_annulment, agreed, entry }
     }
 
     /// The text with this digest; empty if it was erased.

@@ -219,7 +219,7 @@ impl Node {
         for view in self.agreed_list.entries(None, true, usize::MAX).await? {
             // An annulled entry has only its measures left.
             let is_annulled = self.agreed_list.consensus().read(|list| list.is_annulled(&view.entry.id));
-            let name = view.public_part.as_ref().filter(|_| !is_annulled).map_or("", |it| it.subject.primary_name());
+            let name = view.whole_text.as_ref().filter(|_| !is_annulled).map_or("", |it| it.subject.primary_name());
             let ended = match view.entry.status {
                 EntryStatus::Listed => None,
                 EntryStatus::Delisted { .. } => Some(Ended::Delisted),

@@ -307,7 +307,7 @@ impl OfficialLists {
         let (subjects, mut found) = (self.subjects().await?, BTreeMap::new());
         for view in subjects.entries.iter().filter(|view| view.entry.is_listed()) {
             let matched = subjects.groups.of(&SourceRecord::of_entry(&view.entry.id)).into_iter();
-            let named = view.public_part.iter().flat_map(|part| &part.subject.source_records);
+            let named = view.whole_text.iter().flat_map(|part| &part.subject.source_records);
             let records = matched.flat_map(|group| group.records()).chain(named).filter(|it| it.list == *list);
             found.extend(records.map(|record| (record.id.clone(), view.entry.id.clone())));
         }

@@ -1,17 +1,16 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
-use std::collections::HashSet;
-
 use comity_core::network::{Period, Relation};
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent};
 use comity_core::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
+use comity_core::whole_text::{Detail, MergedDetail, WholeText};
 use comity_core::word_runs::WordRuns;
 
 use crate::gist;
 use crate::language::{Language, plain};
-use crate::parts::{Cell, Change, Fact, Row, Run};
+use crate::parts::{Cell, Fact, Run};
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
@@ -46,6 +45,7 @@ texts! { pub(crate) struct Words {
     language: "Language of the statement", "Langue de l’exposé des motifs";
     translation: "Translation ({}), not authentic", "Traduction ({}), ne faisant pas foi";
     events: "Proceedings and other events", "Procédures et autres événements";
+    from_merged: "From a merged entry", "Repris d’une inscription fusionnée";
     role: "Role: {}", "Rôle : {}";
     attributed: "Attributed by: {}", "Attribution : {}";
 } }
@@ -114,6 +114,20 @@ impl Case {
         }
     }
 
+    /// The whole text of an entry, with what comes from a merger.
+    pub(crate) fn of_entry(language: Language, text: &WholeText) -> Self {
+        let mut case = Self::new(language, text);
+        let cell = |merged: &MergedDetail| {
+            let spelling = match &merged.detail {
+                Detail::BirthDate(date) => language.dates(*date),
+                Detail::Name(_) | Detail::Identifier(_) => merged.detail.spelling(),
+            };
+            Cell::from(spelling).note(merged.entry.to_string())
+        };
+        case.subject.extend(Fact::several(case.words.from_merged, text.merged_details().iter().map(cell)));
+        case
+    }
+
     /// A whole proposal, including the parts that are never published.
     pub(crate) fn whole(language: Language, proposal: &Proposal) -> Self {
         Self::released(language, proposal.read_body()).with_sources(language, &proposal.sources)
@@ -150,42 +164,8 @@ impl Case {
         self
     }
 
-    /// Compares two texts fact by fact, in the words in which both are shown.
-    pub(crate) fn change(
-        language: Language,
-        title: impl Into<String>,
-        before: &PublicPart,
-        after: &PublicPart,
-    ) -> Change {
-        let [before, after] = [before, after].map(|part| Self::new(language, part).lines());
-        let labels =
-            after.iter().chain(before.iter().filter(|(label, _)| !after.iter().any(|(known, _)| known == label)));
-        let values = |lines: &[(String, Vec<String>)], label: &String| {
-            lines.iter().find(|(known, _)| known == label).map(|(_, values)| values.clone()).unwrap_or_default()
-        };
-        let rows = labels.filter_map(|(label, _)| {
-            let (old, new) = (values(&before, label), values(&after, label));
-            (old != new).then(|| Row::new(label.clone(), &old, &new))
-        });
-        Change::of_rows(language, title, rows.collect())
-    }
-
-    /// The values and paragraphs that only the later text has, each after its label.
-    pub(crate) fn additions(language: Language, before: &PublicPart, after: &PublicPart) -> Vec<String> {
-        let [before, after] = [before, after].map(|part| {
-            let mut pieces = Vec::new();
-            for (label, values) in Self::new(language, part).lines() {
-                let paragraphs = values.iter().flat_map(|value| value.split("\n\n"));
-                pieces.extend(paragraphs.map(|it| fill(Words::of(language).labelled, &[&label, it.trim()])));
-            }
-            pieces
-        });
-        let before = HashSet::<String>::from_iter(before);
-        after.into_iter().filter(|piece| !before.contains(piece)).collect()
-    }
-
     /// Each fact, with its values as lines.
-    fn lines(self) -> Vec<(String, Vec<String>)> {
+    pub(crate) fn lines(self) -> Vec<(String, Vec<String>)> {
         let line = |cell: &Cell| match cell.note.as_str() {
             "" if !cell.saved.is_empty() => cell.saved.clone(),
             "" => cell.text.clone(),
@@ -359,7 +339,7 @@ mod tests {
             part.subject.gender = Some(written.to_owned());
             part
         });
-        assert_eq!(Case::change(Language::English, "x", &old, &new).rows.len(), 1);
+        assert_ne!(Case::new(Language::English, &old).lines(), Case::new(Language::English, &new).lines());
     }
 
     #[test]
@@ -367,22 +347,5 @@ mod tests {
         let unfinished = part(&["A"], &format!("{} les motifs.", Proposal::TO_BE_COMPLETED));
         let shown = &Case::new(Language::French, &unfinished).statement[0].text;
         assert!(shown.starts_with("À compléter") && shown.ends_with(": les motifs."), "{shown}");
-    }
-
-    #[test]
-    fn additions_are_the_new_values_and_paragraphs() {
-        let (old, new) = (part(&["A", "B"], "He signed."), part(&["A", "C"], "He signed.\n\nHe paid."));
-        assert_eq!(Case::additions(Language::English, &old, &new), ["Names: C (alias)", "Statement of case: He paid."]);
-    }
-
-    #[test]
-    fn a_change_has_translated_labels_and_marks_only_changed_values() {
-        let (old, new) = (part(&["A", "B"], "He signed."), part(&["A", "C"], "He signed twice."));
-        let change = Case::change(Language::French, "x", &old, &new);
-        let rows: Vec<&str> = change.rows.iter().map(|row| row.field.as_str()).collect();
-        assert_eq!(rows, ["Noms", "Exposé des motifs"]);
-        let differing: Vec<bool> = change.rows[0].before.iter().map(|value| value.differs).collect();
-        assert_eq!(differing, [false, true]);
-        assert!(Case::change(Language::English, "x", &old, &old).rows.is_empty());
     }
 }

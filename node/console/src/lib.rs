@@ -81,6 +81,7 @@ mod side_by_side;
 mod sign_in;
 mod signatures;
 mod terms;
+mod text_change;
 mod texts;
 mod time_zone;
 mod tour;

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use comity_client::answer::{Entry, ImportedRecord};
 use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
+use comity_core::list::Motion;
 use comity_core::subject::SourceRecord;
 use comity_core::word_runs::between_spaces;
 
@@ -18,6 +19,9 @@ use crate::visit::Visit;
 texts! { pub(crate) struct Words {
     legend: "In the fields that identify the subject, words that the other record lacks are highlighted.",
         "Dans les champs d’identification, les mots absents de l’autre fiche sont surlignés.";
+    merger: "The two entries", "Les deux inscriptions";
+    goes: "{}: will refer to the other entry", "{} : renverra à l’autre inscription";
+    stays: "{}: stays", "{} : inscription conservée";
     field: "Field", "Champ";
     not_given: "not given", "non renseigné";
     agrees: "Agrees", "Concordance";
@@ -54,6 +58,20 @@ impl SideBySide {
     /// Reads and compares two records, each of an official list or of the agreed one.
     pub(crate) async fn read(visit: &Visit, [a, b]: [&SourceRecord; 2]) -> Result<Self, Problem> {
         Ok(Self::new(visit.language, &[Box::pin(read(visit, a)).await?, Box::pin(read(visit, b)).await?]))
+    }
+
+    /// The entry that goes and the one that stays. `None` for any other motion, and if a text is missing.
+    pub(crate) async fn of_merger(visit: &Visit, motion: Option<&Motion>) -> Result<Option<Self>, Problem> {
+        let Some(Motion::Merge { entry, into }) = motion else { return Ok(None) };
+        let mut compared = match Self::read(visit, [entry, into].map(SourceRecord::of_entry).each_ref()).await {
+            Err(Problem::Missing) => return Ok(None),
+            compared => compared?,
+        };
+        let notes = [compared.words.goes, compared.words.stays].into_iter().zip(&compared.names);
+        for (side, (note, name)) in compared.sides.iter_mut().zip(notes) {
+            side.note = fill(note, &[name]);
+        }
+        Ok(Some(compared))
     }
 
     fn new(language: Language, records: &[Designation; 2]) -> Self {
@@ -95,7 +113,7 @@ async fn read(visit: &Visit, record: &SourceRecord) -> Result<Designation, Probl
     let Some(entry) = record.entry() else {
         return ImportedRecord::get(visit.node(), record).await?.unchecked().map_err(|_| Problem::NotMade);
     };
-    let text = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?;
+    let text = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
     Ok(Designation { reasons: vec![text.statement_of_case], ..Designation::new(record.clone(), text.subject) })
 }
 

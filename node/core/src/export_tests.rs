@@ -100,7 +100,7 @@ fn proves_the_list_at_both_depths() {
         assert_eq!(ids, ["CW-2026-0001", "CW-2026-0002"]);
         for (found, entry) in verified.list.entries().zip(history.state.entries_after(None)) {
             assert_eq!((found.proposer, &found.consents), (entry.proposer, &entry.consents));
-            let part = found.public_part.as_ref().unwrap();
+            let part = found.whole_text().unwrap().voted();
             assert!(part.subject.primary_name().starts_with("DOE, Ada"));
         }
     }

@@ -65,7 +65,6 @@ pub mod recall;
 pub mod record;
 mod record_kinds;
 pub mod release;
-pub mod retracted;
 pub mod roster;
 pub mod rpc;
 pub mod rule;
@@ -84,6 +83,7 @@ pub mod usual_marking;
 pub mod view;
 pub mod violation;
 pub mod warning;
+pub mod whole_text;
 pub mod word_runs;
 pub mod words;
 

@@ -16,7 +16,7 @@ pub use self::relation::{Relation, VOCABULARY};
 use self::tie::StatedTies;
 pub use self::tie::{End, EndStatus, Tie};
 use crate::export::{PublicEntry, PublicList, PublishedStatus};
-use crate::list::EntryId;
+use crate::list::{EntryId, Mergers};
 use crate::subject::{Link, Slug, SourceRecord, Subject};
 use crate::violation::{FieldProblem, Violations};
 
@@ -24,6 +24,7 @@ use crate::violation::{FieldProblem, Violations};
 #[derive(Debug, Default)]
 pub struct Network {
     entries: BTreeMap<EntryId, (Standing, Arc<LinkedText>)>,
+    mergers: Mergers,
     /// The entries that have each official record, after merges.
     holders: HashMap<SourceRecord, BTreeSet<EntryId>>,
     ties: BTreeMap<EntryId, Vec<Tie>>,
@@ -87,7 +88,12 @@ impl Network {
             let text = if standing == Standing::Annulled { Arc::default() } else { text };
             (id, (standing, text))
         };
-        let network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
+        let mut network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
+        for (id, (standing, _)) in &network.entries {
+            if let Standing::MergedInto(into) = standing {
+                network.mergers.add(id.clone(), into.clone());
+            }
+        }
         let mut holders: HashMap<_, BTreeSet<_>> = HashMap::new();
         for (id, (_, text)) in &network.entries {
             for record in &text.records {
@@ -140,7 +146,7 @@ impl Network {
             PublishedStatus::Merged(into) => Standing::MergedInto(into.clone()),
             _ => Standing::Delisted,
         };
-        let text = entry.public_part.as_ref().map(|part| LinkedText::of(&part.subject));
+        let text = entry.whole_text().map(|part| LinkedText::of(&part.subject));
         (entry.id.clone(), standing, text.unwrap_or_default())
     }
 
@@ -243,12 +249,9 @@ impl Network {
         matches!(self.entries.get(id), Some((Standing::Listed, _)))
     }
 
-    fn after_merges<'a>(&'a self, mut id: &'a EntryId) -> Option<&'a EntryId> {
-        // This ends: an entry is never merged into one that was merged into it.
-        while let (Standing::MergedInto(into), _) = self.entries.get(id)? {
-            id = into;
-        }
-        Some(id)
+    /// `None` if there is no such entry.
+    fn after_merges<'a>(&'a self, id: &'a EntryId) -> Option<&'a EntryId> {
+        Some(self.mergers.survivor(id)).filter(|id| self.entries.contains_key(id))
     }
 }
 

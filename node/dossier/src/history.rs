@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_core::contact::Contact;
 use comity_core::genesis::Genesis;
-use comity_core::list::{Authority, EntryId, Publication, PublishedEvent, Statement};
+use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent, Statement};
 use comity_core::network::LinkedText;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Link;
@@ -16,6 +16,7 @@ pub struct ListHistory {
     pub(crate) first_contacts: BTreeMap<MemberId, Contact>,
     pub(crate) steps: Vec<Step>,
     by_entry: BTreeMap<EntryId, Vec<Arc<EntryText>>>,
+    pub(crate) mergers: Mergers,
 }
 
 #[derive(Debug, Clone)]
@@ -61,7 +62,7 @@ impl ListHistory {
     pub fn new(genesis: &Genesis) -> Self {
         let founders = genesis.document().members.iter();
         let first_contacts = founders.filter_map(|row| Some((row.member, row.contact.clone()?))).collect();
-        Self { first_contacts, steps: Vec::new(), by_entry: BTreeMap::new() }
+        Self { first_contacts, steps: Vec::new(), by_entry: BTreeMap::new(), mergers: Mergers::default() }
     }
 
     /// Adds the next publication, with the text of its ballot unless that is erased.
@@ -80,6 +81,9 @@ impl ListHistory {
         });
         if let Some((entry, text)) = event.entry().zip(text.clone()) {
             self.by_entry.entry(entry.clone()).or_default().push(text);
+        }
+        if let PublishedEvent::Merged { entry, into } = &event {
+            self.mergers.add(entry.clone(), into.clone());
         }
         self.steps.push(Step { leaf, time: list_time, event, member, text, reasons });
     }
@@ -109,7 +113,7 @@ impl ListHistory {
     }
 
     pub(crate) fn neighbourhood(&self, entry: &EntryId) -> Neighbourhood {
-        let own = self.with_merged([entry.clone()].into());
+        let own = self.mergers.joined_with([entry]);
         let mut near = own.clone();
         let mut own_records = HashSet::new();
         let mut linked_records = HashSet::new();
@@ -129,7 +133,7 @@ impl ListHistory {
                 linking.insert(id.clone());
             }
         }
-        Neighbourhood { near: self.with_merged(near), linking }
+        Neighbourhood { near: self.mergers.joined_with(&near), linking }
     }
 
     /// Those that are known, the oldest first.
@@ -139,18 +143,5 @@ impl ListHistory {
 
     fn texts(&self) -> impl Iterator<Item = (&EntryId, &EntryText)> {
         self.steps.iter().filter_map(|step| Some((step.event.entry()?, step.text.as_deref()?)))
-    }
-
-    /// These entries, and all that merges have joined with them.
-    fn with_merged(&self, mut entries: BTreeSet<EntryId>) -> BTreeSet<EntryId> {
-        // Forwards finds those that remain, and backwards all that went into them.
-        for step in self.steps.iter().chain(self.steps.iter().rev()) {
-            if let PublishedEvent::Merged { entry, into } = &step.event
-                && (entries.contains(entry) || entries.contains(into))
-            {
-                entries.extend([entry.clone(), into.clone()]);
-            }
-        }
-        entries
     }
 }

@@ -6,6 +6,7 @@ use comity_core::contact::Contact;
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
 use comity_core::network::{Network, Standing, Tie};
 use comity_core::same_subject::Profile;
+use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
 
 use crate::facts::{Facts, addresses, measure_row, tie_row};
@@ -19,6 +20,10 @@ pub(crate) struct Replay<'a> {
     contact: Option<&'a Contact>,
     neighbourhood: Neighbourhood,
     entries: BTreeMap<&'a EntryId, EntryState<'a>>,
+    /// The entry with all that mergers ever join with it.
+    joined: BTreeSet<EntryId>,
+    /// The steps so far about one of these.
+    own_steps: Vec<&'a Step>,
 }
 
 #[derive(Default)]
@@ -39,12 +44,24 @@ impl<'a> Replay<'a> {
     /// Before the first publication.
     pub(crate) fn new(history: &'a ListHistory, entry: &'a EntryId, sender: MemberId) -> Self {
         let contact = history.first_contacts.get(&sender);
-        Self { entry, history, sender, contact, neighbourhood: history.neighbourhood(entry), entries: BTreeMap::new() }
+        Self {
+            entry,
+            history,
+            sender,
+            contact,
+            neighbourhood: history.neighbourhood(entry),
+            entries: BTreeMap::new(),
+            joined: history.mergers.joined_with([entry]),
+            own_steps: Vec::new(),
+        }
     }
 
     pub(crate) fn apply(&mut self, step: &'a Step) {
         self.contact = self.new_contact(step).or(self.contact);
         let Some(id) = step.event.entry() else { return };
+        if self.joined.contains(id) {
+            self.own_steps.push(step);
+        }
         let state = self.entries.entry(id).or_default();
         match &step.event {
             PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. } => {
@@ -135,10 +152,19 @@ impl<'a> Replay<'a> {
         Network::new(parts).ties_also_if_delisted(self.entry)
     }
 
+    /// The last one that is known of the dossier's entry.
+    fn whole_text(&self, state: &EntryState<'_>) -> Option<WholeText> {
+        if state.merged_texts.is_empty() {
+            return Some(WholeText::unmerged(state.text?.part.clone()));
+        }
+        let decisions = self.own_steps.iter().map(|step| (&step.event, step.text.as_ref().map(|it| it.part.clone())));
+        FollowedText::after(self.entry, decisions).or_else(|| Some(WholeText::unmerged(state.text?.part.clone())))
+    }
+
     /// What a dossier with these ties says at this time.
     pub(crate) fn facts(&self, ties: &[Tie], time: Timestamp) -> Facts {
         let Some(state) = self.entries.get(self.entry) else { return Facts::default() };
-        let mut facts = state.text.map(|text| Facts::of_whole_entry(&text.part)).unwrap_or_default();
+        let mut facts = self.whole_text(state).map(|text| Facts::of_whole_entry(&text)).unwrap_or_default();
         facts.add("Reasons for the delisting", state.reasons);
         facts.lines("National measures", state.measures.iter().map(|it| measure_row(it, time).map(Some)));
         facts.lines("Network", ties.iter().map(|tie| tie_row(tie).map(Some)));

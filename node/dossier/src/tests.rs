@@ -65,7 +65,7 @@ fn files(history: &History, id: &EntryId, with_sources: bool) -> Files {
         member: france(),
         contact: Some(Contact { email: Some("desk@ministry.example".into()), ..Contact::default() }),
         cover: Cover { approval, to, intended_use, marking, clearance, selected: at, approved: at, written: at },
-        entry: EntryFacts { id: id.clone(), text: entry.public_part.clone().unwrap(), history: events },
+        entry: EntryFacts { id: id.clone(), text: entry.whole_text().unwrap().voted().clone(), history: events },
         publications: &Vec::from_iter(entry.history.iter().map(|(_, publication)| publication.clone())),
         delisting: Some("Acquitted by the court.".into()),
         measures: &[],

@@ -91,7 +91,7 @@ impl Signed {
     pub fn check_proof(&self, proof: &VerifiedList) -> Result<(), Unproven> {
         let proven = proof.list.get(&self.contents.entry.id).and_then(|entry| {
             let history = entry.history.iter().map(|(_, it)| (it.list_time, it.event.clone())).collect();
-            Some(EntryFacts { id: entry.id.clone(), text: entry.public_part.clone()?, history })
+            Some(EntryFacts { id: entry.id.clone(), text: entry.whole_text()?.voted().clone(), history })
         });
         if proof.digest() != self.list() || proven.as_ref() != Some(&self.contents.entry) {
             return Err(Unproven::OtherEntry);
@@ -114,7 +114,7 @@ impl Signed {
         export: &ListExport,
     ) -> Vec<Change> {
         // The newer list may have erased the texts from which the dossier was made.
-        let own_texts = proof.entries().filter_map(|it| Some((it.texts().digests.pop()?, it.public_part.as_ref()?)));
+        let own_texts = proof.entries().filter_map(|it| Some((it.texts().digests.pop()?, it.whole_text()?.voted())));
         let own_texts = BTreeMap::from_iter(own_texts);
         let annulled = BTreeSet::from_iter(newer.entries().map(|it| it.id.clone()).filter(|id| newer.is_annulled(id)));
         let mut history = ListHistory::new(genesis);

@@ -49,7 +49,7 @@ pub use self::kept_pairs::{IndexedList, KeptPairs};
 pub use self::listed::{ANY_KIND, NameIndex};
 pub use self::pairs::candidates;
 pub use self::prose::{Fit, ProseSearch};
-pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, TEXT_MAX_CHARS, add_merged, joint_parties};
+pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, TEXT_MAX_CHARS, joint_parties};
 pub use self::search::{Found, NameSearch};
 pub use self::verdict::{Finding, Hit, Namesake, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;

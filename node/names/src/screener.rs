@@ -25,13 +25,6 @@ const OTHER_SPACES_SCORE: u8 = 97;
 /// The longest text that is searched for names.
 pub const TEXT_MAX_CHARS: usize = 2_000;
 
-/// An entry is also screened by the names, dates and identifiers of one that was merged into it.
-pub fn add_merged(subject: &mut Subject, merged: &Subject) {
-    subject.names.extend_from_slice(&merged.names);
-    subject.birth_dates.extend_from_slice(&merged.birth_dates);
-    subject.identifiers.extend_from_slice(&merged.identifiers);
-}
-
 /// Listed subjects, indexed for screening.
 pub struct Screener {
     /// Each with whether it is a former entry.

@@ -130,6 +130,9 @@ pub struct Approval {
     /// The next deadline of the open ballots that it answers. It can come long before `expire_time`.
     #[prost(message, optional, tag = "32")]
     pub ballot_due_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// While it waits: the `supplies` of the entry that it is about. Only from GetApproval.
+    #[prost(bytes = "vec", tag = "33")]
+    pub supplies: ::prost::alloc::vec::Vec<u8>,
 }
 /// One step of what the rules would do. The steps come in order.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -6100,7 +6103,7 @@ pub struct Entry {
     /// person, organization, vessel, aircraft or public_body.
     #[prost(string, tag = "9")]
     pub subject_kind: ::prost::alloc::string::String,
-    /// The text, JSON. Left out of lists. Empty if it was erased.
+    /// The text that was voted, JSON. Left out of lists. Empty if it was erased.
     #[prost(bytes = "vec", tag = "10")]
     pub public_part: ::prost::alloc::vec::Vec<u8>,
     /// The leaf in the public log that says that it was listed.
@@ -6143,6 +6146,10 @@ pub struct Entry {
     pub first_ground: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "24")]
     pub annul_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// JSON, from which comity's own clients work out the whole text: the names, dates of birth and numbers that mergers
+    /// have brought, including those that amendments have ended since. Left out of lists, and empty without a merger.
+    #[prost(bytes = "vec", tag = "25")]
+    pub supplies: ::prost::alloc::vec::Vec<u8>,
 }
 /// A link, as one of its ends sees it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -23141,6 +23148,9 @@ pub struct ApprovalItem {
     /// In a waiting set about delistings: what the rules would do with it now. Not without texts.
     #[prost(message, repeated, tag = "15")]
     pub consequences: ::prost::alloc::vec::Vec<Consequence>,
+    /// As in an approval of this one action.
+    #[prost(bytes = "vec", tag = "16")]
+    pub supplies: ::prost::alloc::vec::Vec<u8>,
 }
 /// Why an approver should look at an item.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -4,6 +4,7 @@ use askama::Template;
 use comity_core::edtf::DateRange;
 use comity_core::export::PublicEntry;
 use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::whole_text::{Detail, MergedDetail};
 use unicode_script::{Script, UnicodeScript as _};
 
 use super::contact::{Addressee, addressees};
@@ -105,7 +106,7 @@ impl<'a> EntryPage<'a> {
         standing: &Standing<'a>,
     ) -> Option<Self> {
         let (language, words) = (frame.language, frame.words);
-        let part = entry.public_part.as_ref()?;
+        let part = entry.whole_text()?;
         let subject = &part.subject;
         let primary = subject.names.iter().find(|name| name.full == subject.primary_name())?;
         let heading = name_in(subject, language).unwrap_or(primary);
@@ -125,6 +126,7 @@ impl<'a> EntryPage<'a> {
                 None => Value::own(language.term("imposes", sought.kind.as_str())),
             }),
         );
+        decided.add(words.from_merged, part.merged_details().iter().map(|merged| merged_detail(merged, language)));
 
         Some(Self {
             id: entry.id.to_string(),
@@ -148,6 +150,15 @@ impl<'a> EntryPage<'a> {
             frame: Frame { title: format!("{} – {}", heading.full, entry.id), ..frame },
         })
     }
+}
+
+/// A name, date or number, with the entry whose ballot decided on it.
+fn merged_detail(merged: &MergedDetail, language: Language) -> Value<'_> {
+    let value = match &merged.detail {
+        Detail::BirthDate(date) => Value::own(language.range(date)),
+        Detail::Name(_) | Detail::Identifier(_) => Value::record(merged.detail.spelling()),
+    };
+    value.noted(merged.entry.to_string())
 }
 
 /// Whether anything distinguishes the subject from others with the same name. The number of a forged document does not.

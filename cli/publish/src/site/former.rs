@@ -54,11 +54,9 @@ impl<'a> FormerPage<'a> {
         let left_on = if is_merged { language.term("event", "merged") } else { words.left_on.into() };
         facts.add(left_on, left.map(|(_, publication)| Value::own(language.day(publication.list_time))));
         // An entry that was merged is annulled with the entry that it was merged into.
-        let merged_into = |entry: &&'a PublicEntry| match &entry.status {
-            PublishedStatus::Merged(into) if is_annulled => site.proven.list().list.get(into),
-            _ => None,
-        };
-        for (leaf, publication) in std::iter::successors(Some(entry), merged_into).flat_map(|it| &it.history) {
+        let list = &site.proven.list().list;
+        let survivor = list.get(list.mergers().survivor(&entry.id)).filter(|_| is_annulled);
+        for (leaf, publication) in &survivor.unwrap_or(entry).history {
             let PublishedEvent::Delisted { ground, .. } = publication.event else { continue };
             let why = language.term("ground", ground.as_str());
             if left.is_some_and(|(first, _)| first == leaf) {

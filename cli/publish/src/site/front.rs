@@ -43,7 +43,7 @@ impl<'a> FrontPage<'a> {
         let (states, mut kinds) = (by_state::states(site, language), BTreeMap::new());
         let mut counts = vec![0; states.len()];
         for entry in site.entries.iter().filter(|entry| entry.status == PublishedStatus::Listed) {
-            let Some(part) = &entry.public_part else { continue };
+            let Some(part) = entry.whole_text() else { continue };
             *kinds.entry(part.subject.kind.as_str()).or_default() += 1;
             counts
                 .iter_mut()

@@ -70,7 +70,7 @@ impl<'a> ListPage<'a> {
     fn letter_page(mut self, folder: &str, letter_page: &LetterPage<'a>, back: Link) -> Self {
         let language = self.frame.language;
         let row = |entry: &&'a PublicEntry| {
-            let subject = &entry.public_part.as_ref()?.subject;
+            let subject = &entry.whole_text()?.subject;
             let countries: Vec<&str> =
                 countries_of(entry).into_iter().map(|country| language.country(country)).collect();
             Some(Row {

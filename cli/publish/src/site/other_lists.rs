@@ -7,6 +7,7 @@ use comity_core::citation::{KnownList, official_number};
 use comity_core::export::PublicEntry;
 use comity_core::list::PublishedEvent;
 use comity_core::subject::{SourceRecord, Subject};
+use comity_core::whole_text::WholeText;
 
 use super::facts::{Fact, Facts, Value};
 use super::words::{Language, order_of};
@@ -49,7 +50,12 @@ pub(super) fn citations(proven: &Proven, entry: &PublicEntry, language: Language
     let with_text =
         publications.filter(|it| matches!(it.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }));
     let earlier = proven.earlier_texts(entry);
-    let texts = entry.public_part.iter().chain(earlier.iter().rev()).map(|part| listings(&part.subject, language));
+    let texts = entry
+        .whole_text()
+        .map(WholeText::voted)
+        .into_iter()
+        .chain(earlier.iter().rev())
+        .map(|part| listings(&part.subject, language));
     let newest_first = Vec::from_iter(texts.zip(with_text.map(|publication| publication.list_time)));
     let mut citations = Vec::new();
     for (authority, listing) in newest_first.first().into_iter().flat_map(|(present, _)| present) {

@@ -19,7 +19,7 @@ pub(super) fn in_full(entry: &PublicEntry, language: Language) -> String {
 }
 
 fn line(entry: &PublicEntry, language: Language, details: impl Fn(&SubjectEvent) -> String) -> String {
-    let events = entry.public_part.iter().flat_map(|part| SubjectEvent::in_order(&part.events));
+    let events = entry.whole_text().into_iter().flat_map(|part| SubjectEvent::in_order(&part.events));
     let written =
         events.map(|event| format!("{} ({})", language.term("subject_event", event.kind.as_str()), details(event)));
     Vec::from_iter(written).join(" · ")

@@ -95,7 +95,7 @@ pub(crate) fn index(site: &Site<'_>) -> String {
 fn reasons<'a>(site: &Site<'a>) -> BTreeMap<&'a str, BTreeSet<&'a EntryId>> {
     let mut reasons: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for entry in site.entries.iter().filter(|entry| entry.status == PublishedStatus::Listed) {
-        let Some(part) = &entry.public_part else { continue };
+        let Some(part) = entry.whole_text() else { continue };
         let texts = part.translations.iter().map(|it| &it.statement_of_case).chain([&part.statement_of_case]);
         for paragraph in texts.flat_map(|text| text.split("\n\n")) {
             reasons.entry(paragraph).or_default().insert(&entry.id);
@@ -113,7 +113,7 @@ fn events<'a>(site: &Site<'a>) -> BTreeMap<&'a EntryId, [String; 3]> {
 fn forged_numbers<'a>(site: &Site<'a>) -> BTreeMap<String, Vec<&'a str>> {
     let listed = site.proven.list().list.entries().filter(|entry| entry.status == PublishedStatus::Listed);
     let of_entries = listed.filter_map(|entry| {
-        let documents = entry.public_part.as_ref()?.subject.identifiers.iter();
+        let documents = entry.whole_text()?.subject.identifiers.iter();
         let numbers: Vec<&str> = documents.filter(|one| one.is_forged()).map(|one| one.value.as_str()).collect();
         (!numbers.is_empty()).then(|| (entry.id.to_string(), numbers))
     });
@@ -133,7 +133,7 @@ fn row<'a>(site: &Site<'a>, entry: &'a PublicEntry, places: &BTreeMap<&str, usiz
         let names = Vec::from_iter(site.name_of(&entry.id));
         return Some(Row(id, standing, names, vec![], vec![], vec![], vec![], vec![], &[]));
     }
-    let part = entry.public_part.as_ref()?;
+    let part = entry.whole_text()?;
     let subject = &part.subject;
     let others = subject.names.iter().filter(|name| name.kind != NameKind::Primary).map(|name| name.full.as_str());
     let states: BTreeSet<String> = states_in_force(entry, site.now).map(|member| member.to_string()).collect();

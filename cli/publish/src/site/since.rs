@@ -10,6 +10,7 @@ use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{CountryCode, SourceRecord};
+use comity_core::whole_text::WholeText;
 use comity_core::{MemberId, Timestamp};
 use comity_design::StateTable;
 
@@ -71,7 +72,8 @@ impl Since {
         let by_time =
             list.entries().filter(|entry| !entry.measures.is_empty() && changes_by_time(proven, entry, then, now));
         entries.extend(by_time.map(|entry| entry.id.clone()));
-        add_merged(&mut entries, list.entries());
+        // Entries that were merged are named on each other's pages.
+        let entries = list.mergers().joined_with(&entries);
 
         let concerned: Vec<&PublicEntry> = entries.iter().filter_map(|id| list.get(id)).collect();
         let mut since = Self {
@@ -94,17 +96,17 @@ impl Since {
             since.states.extend(members_of(entry));
             since.changes_page_starts.extend(entry.history.iter().map(|(leaf, _)| first_on_page(*leaf)));
             let earlier = proven.earlier_texts(entry);
-            for part in earlier.iter().chain(&entry.public_part) {
+            for part in earlier.iter().chain(entry.whole_text().map(WholeText::voted)) {
                 since.add_text(part, amended.contains(&entry.id));
             }
         }
         for former in list.entries().filter(|entry| entry.status != PublishedStatus::Listed) {
-            let mut records = former.public_part.iter().flat_map(|part| &part.subject.source_records);
+            let mut records = former.whole_text().into_iter().flat_map(|part| &part.subject.source_records);
             if records.any(|record| since.records.contains(record)) {
                 since.relisted.insert(former.id.clone());
             }
         }
-        add_merged(&mut since.relisted, list.entries());
+        since.relisted = list.mergers().joined_with(&since.relisted);
         Some(since)
     }
 
@@ -200,24 +202,4 @@ fn changes_by_time(proven: &Proven, entry: &PublicEntry, then: Timestamp, now: T
         entry.measures.iter().any(|(_, measure, ended)| stands(measure, *ended, then) != stands(measure, *ended, now));
     let since = |at| proven.now(entry).and_then(|standing| last_change_day(&standing, at));
     stands_otherwise || since(then) != since(now)
-}
-
-/// Adds the entries that were merged with one of these, in either direction, because each is named on the other's page.
-fn add_merged<'a>(entries: &mut BTreeSet<EntryId>, all: impl Iterator<Item = &'a PublicEntry>) {
-    let merged = all.filter_map(|entry| match &entry.status {
-        PublishedStatus::Merged(into) => Some((&entry.id, into)),
-        _ => None,
-    });
-    let merged: Vec<_> = merged.collect();
-    loop {
-        let known = entries.len();
-        for (gone, into) in &merged {
-            if entries.contains(*gone) || entries.contains(*into) {
-                entries.extend([(*gone).clone(), (*into).clone()]);
-            }
-        }
-        if entries.len() == known {
-            return;
-        }
-    }
 }

@@ -111,7 +111,7 @@ pub(super) fn members_of(entry: &PublicEntry) -> BTreeSet<MemberId> {
 
 /// The countries of an entry's nationalities and addresses.
 pub(super) fn countries_of(entry: &PublicEntry) -> BTreeSet<CountryCode> {
-    entry.public_part.iter().flat_map(countries_in).collect()
+    entry.whole_text().into_iter().flat_map(|text| countries_in(text)).collect()
 }
 
 pub(super) fn countries_in(part: &PublicPart) -> impl Iterator<Item = CountryCode> {

@@ -79,7 +79,7 @@ fn sheets<'a>(site: &'a Site<'a>, language: Language) -> Vec<Sheet<'a>> {
     let about = about.map(|(what, text)| vec![Cell::own(what), Cell::own(text)]);
     let sheet = |name, columns: &[(&'static str, u8)], rows: RowsOf| {
         let rows_of = move |entry: &'a PublicEntry| -> Vec<Vec<Cell<'a>>> {
-            let name = entry.public_part.as_ref().map_or("", |part| part.subject.primary_name());
+            let name = entry.whole_text().map_or("", |part| part.subject.primary_name());
             let first = || [Cell::text(entry.id.to_string()), Cell::text(name)];
             let rows = if entry.status == PublishedStatus::Listed { rows(site, entry, language) } else { Vec::new() };
             rows.into_iter().map(|cells| first().into_iter().chain(cells).collect()).collect()
@@ -152,7 +152,7 @@ fn entries_by_states<'a>(site: &'a Site<'a>, language: Language, states: &'a [(M
 }
 
 fn entry<'e>(site: &Site<'_>, entry: &'e PublicEntry, language: Language) -> Vec<Vec<Cell<'e>>> {
-    let Some(part) = &entry.public_part else { return Vec::new() };
+    let Some(part) = entry.whole_text() else { return Vec::new() };
     let subject = &part.subject;
     let born = match subject.birth_dates.as_slice() {
         [date] if date.to.is_none() => day(date.from, language),
@@ -176,7 +176,7 @@ fn entry<'e>(site: &Site<'_>, entry: &'e PublicEntry, language: Language) -> Vec
 }
 
 fn names<'e>(_: &Site<'_>, entry: &'e PublicEntry, language: Language) -> Vec<Vec<Cell<'e>>> {
-    let names = entry.public_part.iter().flat_map(|part| &part.subject.names);
+    let names = entry.whole_text().into_iter().flat_map(|part| &part.subject.names);
     let row = |name| {
         let NameRow { full, which, written_in, quality, .. } = NameRow::new(name, language);
         vec![Cell::text(full), Cell::own(which), Cell::own(written_in), Cell::own(quality)]
@@ -189,12 +189,12 @@ fn noted(value: Value<'_>) -> [Cell<'_>; 2] {
 }
 
 fn identifiers<'e>(_: &Site<'_>, entry: &'e PublicEntry, language: Language) -> Vec<Vec<Cell<'e>>> {
-    let identifiers = entry.public_part.iter().flat_map(|part| &part.subject.identifiers);
+    let identifiers = entry.whole_text().into_iter().flat_map(|part| &part.subject.identifiers);
     identifiers.map(|one| noted(identifier(one, language)).into()).collect()
 }
 
 fn addresses<'e>(_: &Site<'_>, entry: &'e PublicEntry, language: Language) -> Vec<Vec<Cell<'e>>> {
-    let addresses = entry.public_part.iter().flat_map(|part| &part.subject.addresses);
+    let addresses = entry.whole_text().into_iter().flat_map(|part| &part.subject.addresses);
     addresses.map(|one| noted(address(one, language)).into_iter().rev().collect()).collect()
 }
 

@@ -24,4 +24,5 @@ mod site;
 // The tests with real nodes use it, too.
 #[path = "../support/mod.rs"]
 mod support;
+mod tenth_edition;
 mod withheld;

@@ -85,8 +85,8 @@ pub(super) async fn once(
     }
     if let [first, ..] = proven.lacking_merged().as_slice() {
         session.output.note(&format!(
-            "warning: the files of this edition lack names or numbers of merged entries, so banks that load them miss \
-             those. Publish with --edition {}, or amend {first} with them",
+            "warning: the files of this edition lack names or numbers of merged entries, or do not mark them as weak or \
+             forged, as in {first}. Banks that load them screen wrongly. Publish with --edition {}",
             Edition::NEWEST.number()
         ));
     }
@@ -132,10 +132,10 @@ pub(super) async fn once(
     })?;
     if choice.is_raised_for_site {
         session.output.note(&format!(
-            "warning: the folder now has edition {}, because it has a site. comity 0.5.0 screens against it, but \
-             cannot verify it, and older versions refuse it. For those who have 0.5.0, publish a second folder:  {}",
+            "warning: the folder now has edition {}, because it has a site. comity 0.5.0 and 0.6.0 screen against it, \
+             but cannot verify it, and older versions refuse it. For those who verify it, publish a second folder:  {}",
             choice.edition.number(),
-            for_older_readers(Edition::PREVIOUS.number())
+            for_older_readers(options.edition.unwrap_or(Edition::PREVIOUS).number())
         ));
     }
     // Update the cache last, so that it does not delay the publication.

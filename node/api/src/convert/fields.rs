@@ -108,6 +108,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         outcome,
         outcome_code: outcome_code.map(raw_code),
         obstacles: Vec::new(),
+        supplies: Vec::new(),
         details: if whole { a.payload } else { Vec::new() },
         to_sign,
         signatures_needed,

@@ -21,7 +21,8 @@ pub(crate) const fn entry_status(status: &EntryStatus) -> &'static str {
 
 pub(crate) fn entry(view: EntryView, whole: bool) -> v1::Entry {
     let e = view.entry;
-    let subject = view.public_part.map(|p| p.subject);
+    let subject = view.whole_text.as_ref().map(|text| &text.subject);
+    let supplies = view.whole_text.as_ref().filter(|_| whole).map(|text| text.supplies().to_bytes());
     let (ground, merged_into, end_time) = match &e.status {
         EntryStatus::Listed => (String::new(), String::new(), None),
         EntryStatus::Delisted { ground, at } => (ground.to_string(), String::new(), time(*at)),
@@ -37,9 +38,10 @@ pub(crate) fn entry(view: EntryView, whole: bool) -> v1::Entry {
         absent: names(view.absent),
         list_time: time(e.listed_at),
         agreed: view.agreed,
-        subject: subject.as_ref().map(|s| s.primary_name().to_owned()).unwrap_or_default(),
+        subject: subject.map(|s| s.primary_name().to_owned()).unwrap_or_default(),
         subject_kind: subject.map(|s| s.kind.as_str().to_owned()).unwrap_or_default(),
         public_part: if whole { view.text } else { Vec::new() },
+        supplies: supplies.unwrap_or_default(),
         public_leaf: e.public_leaf,
         status: entry_status(&e.status).to_owned(),
         ground,

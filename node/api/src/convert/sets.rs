@@ -54,6 +54,7 @@ pub(crate) fn approval_item(item: ItemView) -> v1::ApprovalItem {
         id: item.id,
         state: state.into(),
         details: item.details,
+        supplies: item.supplies,
         attention: item.attention.iter().map(attention).collect(),
         to_sign,
         tabled: tabled.flatten(),

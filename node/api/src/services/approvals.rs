@@ -136,6 +136,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let warnings = answer.warnings.get_or_insert_default();
         (warnings.superseded, warnings.gone) = (is_superseded, gone.iter().map(ToString::to_string).collect());
         answer.details = canonical::to_vec(&details);
+        answer.supplies = details.supplies.to_bytes();
         answer.obstacles = details.reaches.into_iter().map(obstacles).collect();
         Ok(Response::new(answer))
     }

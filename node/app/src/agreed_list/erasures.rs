@@ -58,7 +58,7 @@ impl AgreedList {
         self.consensus.erase_text(digest).await.map(drop)
     }
 
-    /// Only an earlier text shows that an amendment has removed what a merged entry still has.
+    /// Only an earlier text shows that an amendment has removed or weakened what a merged entry still has.
     pub(crate) async fn ensure_erasure_brings_nothing_back(&self, motion: &Motion) -> Result<(), AppError> {
         let Motion::EraseTexts { entry, count } = motion else { return Ok(()) };
         let mut erased = self.consensus.read(|list| list.entry_texts(entry)).digests;
@@ -71,15 +71,15 @@ impl AgreedList {
             let id = &named.id;
             let advice = if named.status == EntryStatus::Listed {
                 format!(
-                    "First add it to {id} by one amendment and remove it by another. Then erase only the texts before \
-                     those two (--up-to)"
+                    "First add it to {id} by one amendment, and remove or mark it by another. Then erase only the \
+                     texts before those two (--up-to)"
                 )
             } else {
                 format!("Once all measures on {id} have ended, erase all its texts (--all)")
             };
             let problem = format!(
-                "a merged entry keeps a name, date or number that an amendment has removed. Without these texts, \
-                 banks would screen for it again. {advice}"
+                "a merged entry keeps a name, date or number that an amendment has removed, made weak or marked as \
+                 forged. Without these texts, banks would screen for it again. {advice}"
             );
             return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
@@ -91,13 +91,14 @@ impl AgreedList {
         let Motion::EraseTexts { entry, count } = motion else { return Ok(Vec::new()) };
         let (texts, count, mut found) =
             (self.consensus.read(|list| list.entry_texts(entry)), *count as usize, Vec::new());
-        let kept = self.entry(entry).await?.public_part.filter(|_| count <= texts.superseded());
+        let kept = self.whole_text(entry).await?.filter(|_| count <= texts.superseded());
         let network = self.network().await?;
         for (number, digest) in (1..).zip(texts.digests).take(count).skip(texts.erased) {
             let ballot = self.consensus.read(|list| Some(list.ballots().find(|it| it.public_part == digest)?.id));
             let part = PublicPart::from_json(&self.public_bytes(digest).await?);
             // A text that has not arrived may say anything.
-            let lost = part.map_or_else(|_| vec!["…".to_owned()], |part| part.lost_by_erasure(kept.as_ref(), &network));
+            let lost =
+                part.map_or_else(|_| vec!["…".to_owned()], |part| part.lost_by_erasure(kept.as_deref(), &network));
             found.extend(ballot.map(|ballot| Attention::ErasesText { entry: entry.clone(), number, ballot, lost }));
         }
         Ok(found)

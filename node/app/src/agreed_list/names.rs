@@ -1,15 +1,15 @@
 //! The names of the list's subjects in memory, so that a search reads no texts.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
+use comity_core::list::{Entry, EntryId, EntryStatus, ListState, Mergers};
 use comity_core::proposal::PublicPart;
-use comity_core::retracted::MergedEntry;
 use comity_core::same_subject::{Decision, Profile};
 use comity_core::subject::{SourceRecord, Subject};
+use comity_core::whole_text::Lineage;
 use comity_names::NameIndex;
 use tokio::sync::Mutex;
 
@@ -40,8 +40,7 @@ pub(crate) struct NamedEntry {
     pub(crate) id: EntryId,
     pub(crate) status: EntryStatus,
     pub(crate) text: Hex32,
-    /// By number, each with its last text.
-    merged: Vec<(MergedEntry, Hex32)>,
+    lineage: Lineage,
 }
 
 impl KeptNames {
@@ -65,15 +64,9 @@ impl KeptNames {
 
 /// INVARIANT: an entry whose text is erased is never found, even if this node has not deleted that yet.
 fn entries(list: &ListState) -> Vec<NamedEntry> {
-    let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
-    // Only their histories need to be read.
-    let merged = all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. }));
-    let survivors: HashSet<&EntryId> = merged.filter_map(|entry| Some(&list.after_mergers(&entry.id)?.id)).collect();
-    let named = all().map(|entry| match survivors.contains(&entry.id) {
-        true => NamedEntry::with_merged(list, entry),
-        false => NamedEntry::alone(entry),
-    });
-    named.collect()
+    let mergers = list.mergers();
+    let all = list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
+    all.map(|entry| NamedEntry::of(list, &mergers, entry)).collect()
 }
 
 async fn parts(consensus: &Consensus, digests: &[Hex32]) -> Result<HashMap<Hex32, PublicPart>, InternalError> {
@@ -88,12 +81,12 @@ impl AgreedNames {
     async fn read(consensus: &Consensus, all: Vec<NamedEntry>) -> Result<Self, InternalError> {
         let mut names = Self::default();
         for step in all.chunks(ENTRIES_PER_STEP) {
-            let digests: Vec<Hex32> = step.iter().flat_map(NamedEntry::texts).collect();
+            let digests: Vec<Hex32> = step.iter().flat_map(|entry| entry.lineage.texts()).collect();
             let parts = parts(consensus, &digests).await?;
             names.missing.extend(digests.into_iter().filter(|digest| !parts.contains_key(digest)));
             for (entry, mut subject) in step.iter().filter_map(|entry| Some((entry, entry.subject_in(&parts)?))) {
                 names.index.add(&subject);
-                let merged = entry.merged.iter().filter_map(|(_, text)| parts.get(text));
+                let merged = entry.lineage.merged_texts().iter().filter_map(|text| parts.get(text));
                 subject.source_records.extend(merged.flat_map(|part| part.subject.source_records.clone()));
                 let profile = (entry.status == EntryStatus::Listed).then(|| Profile::of_subject(&entry.id, &subject));
                 let is_delisted = matches!(entry.status, EntryStatus::Delisted { .. });
@@ -109,15 +102,6 @@ impl AgreedNames {
         self.all.len() - self.indexed.len()
     }
 
-    /// The subjects of the entries into which others were merged, as they are screened.
-    pub(crate) async fn with_merged(&self, consensus: &Consensus) -> Result<HashMap<EntryId, Subject>, InternalError> {
-        let mut subjects = HashMap::new();
-        for entry in self.all.iter().filter(|entry| !entry.merged.is_empty()) {
-            subjects.extend(entry.subject(consensus).await?.map(|subject| (entry.id.clone(), subject)));
-        }
-        Ok(subjects)
-    }
-
     /// The profiles of the entries that are on the list.
     pub(crate) fn profiles(&self) -> impl Iterator<Item = &Profile> {
         self.indexed.iter().filter_map(|(_, profile)| profile.as_ref())
@@ -131,13 +115,13 @@ impl AgreedNames {
     /// Makes decisions about merged entries count for the entries that they were merged into.
     pub(crate) fn for_survivors(&self, mut decisions: Vec<Decision>) -> Vec<Decision> {
         let merged = self.all.iter().filter_map(|entry| match &entry.status {
-            EntryStatus::Merged { into, .. } => Some((&entry.id, into)),
+            EntryStatus::Merged { into, .. } => Some((entry.id.clone(), into.clone())),
             EntryStatus::Listed | EntryStatus::Delisted { .. } => None,
         });
-        let merged: HashMap<&EntryId, &EntryId> = merged.collect();
+        let mergers: Mergers = merged.collect();
         for record in decisions.iter_mut().flat_map(|decision| [&mut decision.a, &mut decision.b]) {
-            while let Some(into) = record.entry().and_then(|entry| merged.get(&entry)) {
-                *record = SourceRecord::of_entry(into);
+            if let Some(entry) = record.entry() {
+                *record = SourceRecord::of_entry(mergers.survivor(&entry));
             }
         }
         decisions.retain(|decision| decision.a != decision.b);
@@ -146,31 +130,14 @@ impl AgreedNames {
 }
 
 impl NamedEntry {
-    fn alone(entry: &Entry) -> Self {
-        Self { id: entry.id.clone(), status: entry.status.clone(), text: entry.public_part, merged: Vec::new() }
+    pub(super) fn of(list: &ListState, mergers: &Mergers, entry: &Entry) -> Self {
+        let lineage = Lineage::of(list, mergers, entry);
+        Self { id: entry.id.clone(), status: entry.status.clone(), text: entry.public_part, lineage }
     }
 
-    pub(crate) fn with_merged(list: &ListState, entry: &Entry) -> Self {
-        let mut named = Self::alone(entry);
-        for merged in list.merged_entries(&entry.id) {
-            named.merged.extend(list.entry(&merged.id).map(|gone| (merged, gone.public_part)));
-        }
-        named.merged.sort_by_key(|(merged, _)| merged.id.clone());
-        named
-    }
-
-    fn texts(&self) -> Vec<Hex32> {
-        let mut texts = vec![self.text];
-        for (merged, text) in &self.merged {
-            texts.push(*text);
-            texts.extend(merged.amended.as_flattened().iter().map(|text| text.digest));
-        }
-        texts
-    }
-
-    /// Whether a detail that an amendment has removed would come back from a merged entry without these texts.
+    /// Whether a merged entry would undo an amendment without these texts.
     pub(crate) async fn needs(&self, consensus: &Consensus, texts: &[Hex32]) -> Result<bool, InternalError> {
-        let mut parts = parts(consensus, &self.texts()).await?;
+        let mut parts = self.parts(consensus).await?;
         let with_them = self.subject_in(&parts);
         parts.retain(|digest, _| !texts.contains(digest));
         Ok(self.subject_in(&parts).is_some_and(|without| Some(without) != with_them))
@@ -178,27 +145,14 @@ impl NamedEntry {
 
     /// As it was indexed.
     pub(crate) async fn subject(&self, consensus: &Consensus) -> Result<Option<Subject>, InternalError> {
-        Ok(self.subject_in(&parts(consensus, &self.texts()).await?))
-    }
-
-    /// What each merged entry supplies.
-    pub(crate) async fn supplied(&self, consensus: &Consensus) -> Result<Vec<Subject>, InternalError> {
-        if self.merged.is_empty() {
-            return Ok(Vec::new());
-        }
-        Ok(self.supplied_in(&parts(consensus, &self.texts()).await?).collect())
+        Ok(self.subject_in(&self.parts(consensus).await?))
     }
 
     pub(super) fn subject_in(&self, parts: &HashMap<Hex32, PublicPart>) -> Option<Subject> {
-        let mut subject = parts.get(&self.text)?.subject.clone();
-        self.supplied_in(parts).for_each(|merged| comity_names::add_merged(&mut subject, &merged));
-        Some(subject)
+        Some(self.lineage.whole_text(|digest| parts.get(&digest).cloned())?.screened_subject())
     }
 
-    fn supplied_in(&self, parts: &HashMap<Hex32, PublicPart>) -> impl Iterator<Item = Subject> {
-        self.merged.iter().filter_map(|(merged, text)| {
-            let retracted = merged.retracted(|text| Some(&parts.get(&text.digest)?.subject));
-            Some(retracted.left_of(&parts.get(text)?.subject))
-        })
+    async fn parts(&self, consensus: &Consensus) -> Result<HashMap<Hex32, PublicPart>, InternalError> {
+        parts(consensus, &Vec::from_iter(self.lineage.texts())).await
     }
 }

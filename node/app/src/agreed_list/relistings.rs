@@ -28,7 +28,7 @@ impl AgreedList {
     pub(super) async fn note_relistings_of_erased(&self, text: Hex32) -> Result<(), AppError> {
         let named = self.consensus.read(|list| {
             let entry = list.entries_after(None).find(|entry| entry.public_part == text)?;
-            Some(NamedEntry::with_merged(list, entry))
+            Some(NamedEntry::of(list, &list.mergers(), entry))
         });
         let Some(named) = named else { return Ok(()) };
         let Some(subject) = named.subject(&self.consensus).await? else { return Ok(()) };
@@ -39,7 +39,7 @@ impl AgreedList {
     pub(crate) async fn note_relistings_of_annulled(&self, id: &EntryId, texts: &[PublicText]) -> Result<(), AppError> {
         let parts = texts.iter().filter_map(|text| Some((text.digest(), PublicPart::from_json(&text.bytes).ok()?)));
         let parts = HashMap::from_iter(parts);
-        let named = self.consensus.read(|list| Some(NamedEntry::with_merged(list, list.entry(id)?)));
+        let named = self.consensus.read(|list| Some(NamedEntry::of(list, &list.mergers(), list.entry(id)?)));
         let Some(subject) = named.and_then(|named| named.subject_in(&parts)) else { return Ok(()) };
         self.note_entries_like(id, &subject).await
     }

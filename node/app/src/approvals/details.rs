@@ -153,6 +153,13 @@ impl Approvals {
             details.public_part = PublicPart::from_json(&text).ok();
             details.statement = Statement::from_json(&text).ok().map(|s| s.statement);
         }
+        // A decided approval shows the texts that were voted.
+        let entry = self.agreed_list.consensus().read(|list| Some(shown.entry(list)?.id.clone()));
+        if let Some(entry) = entry.filter(|_| shown.closed.is_none())
+            && let Some(text) = self.agreed_list.whole_text(&entry).await?
+        {
+            details.supplies = text.supplies().clone();
+        }
         Ok(details)
     }
 

@@ -53,6 +53,8 @@ pub struct ItemView {
     pub state: ItemState,
     /// The JSON of its `Details`. Empty without texts.
     pub details: Vec<u8>,
+    /// The JSON of their `supplies`.
+    pub supplies: Vec<u8>,
     /// The proposal of the ballot whose text is in `details`.
     pub tabled_proposal: Option<RecordId>,
     pub attention: Vec<Attention>,
@@ -166,20 +168,24 @@ impl Approvals {
                     _ => None,
                 };
             }
-            let (details, tabled_proposal) = if query.without_texts {
-                (Vec::new(), None)
+            let (details, supplies, tabled_proposal) = if query.without_texts {
+                (Vec::new(), Vec::new(), None)
             } else {
                 // The reader is cleared for every version that the set names.
                 let draft = item.proposal.as_ref().filter(|_| !item.has_changed && shown.is_as_requested());
                 let mut details = self.details(person, Shown { draft, ..shown }, &records).await?;
                 self.futility_of_item(person, shown, &item).await?.add_to_details(&mut details);
-                (canonical::to_vec(&details), details.motion.and_then(|motion| motion.proposal()))
+                (
+                    canonical::to_vec(&details),
+                    details.supplies.to_bytes(),
+                    details.motion.and_then(|motion| motion.proposal()),
+                )
             };
             let to_sign = match item.prepared().filter(|_| is_to_sign) {
                 Some(prepared) => Some(self.to_sign(prepared.clone()).await?),
                 None => None,
             };
-            bytes += ITEM_BYTES + details.len() + to_sign.as_ref().map_or(0, size_of_command);
+            bytes += ITEM_BYTES + details.len() + supplies.len() + to_sign.as_ref().map_or(0, size_of_command);
             let has_effect =
                 set.class() == BallotClass::Delistings && item.prepared().is_some() && !query.without_texts;
             page.push(ItemView {
@@ -191,6 +197,7 @@ impl Approvals {
                 draft: item.proposal.zip(item.author).map(|(draft, author)| (draft.title, draft.marking, author)),
                 state: item.state,
                 details,
+                supplies,
                 tabled_proposal,
                 attention: attention.remove(&item.number).unwrap_or_default(),
                 to_sign,

@@ -46,7 +46,7 @@ impl<'a> Shown<'a> {
     }
 
     /// The entry that it or its ballot is about.
-    fn entry(self, list: &ListState) -> Option<&Entry> {
+    pub(super) fn entry(self, list: &ListState) -> Option<&Entry> {
         let about = self.action.about();
         list.entry(about.entry.as_ref().or_else(|| list.ballot(&about.ballot?)?.motion.entry())?)
     }

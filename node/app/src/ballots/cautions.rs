@@ -6,9 +6,10 @@ use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
-use comity_core::list::{Choice, Delisting, EntryId, Measure, Motion, origins};
+use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Profile;
+use comity_core::whole_text::Amendment;
 
 use crate::ballots::listed_already::record;
 use crate::ballots::proposals::{proposal_of, tabled_by};
@@ -98,7 +99,7 @@ impl Ballots {
     }
 
     fn merged_into(&self, entry: &EntryId) -> Vec<EntryId> {
-        self.consensus.read(|list| origins(list, entry).0).into_iter().filter(|id| id != entry).collect()
+        self.consensus.read(ListState::mergers).merged_into(entry).into_iter().cloned().collect()
     }
 
     /// The cautions of each command, in the same order.
@@ -221,18 +222,24 @@ impl Ballots {
                 found.push(Attention::DelistedBefore { entry, ground });
             }
             let Some((Motion::Amend { entry, .. }, part)) = motion else { continue };
-            let Some(text) = self.consensus.read(|list| Some(list.entry(entry)?.public_part)) else { continue };
-            let Ok(present) = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?) else { continue };
-            let network = self.agreed_list.network().await?;
-            let removed = present.lost_in(part, &network);
-            let removed_before = self.agreed_list.removed_from(entry, &present, &network).await?;
-            let restored = removed_before.restored_by(part, &present, &network);
-            found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
-            let for_merged = self.cautions_for_merged(entry, &present.subject, &part.subject).await?;
-            found.extend(part.outdated_translations(&[present]));
-            found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
-            found.extend(for_merged);
+            if let Some(present) = self.agreed_list.whole_text(entry).await? {
+                found.extend(self.cautions_of_amendment(entry, &Amendment::new(present, (*part).clone())).await?);
+            }
         }
+        Ok(found)
+    }
+
+    async fn cautions_of_amendment(&self, entry: &EntryId, amendment: &Amendment) -> Result<Vec<Attention>, AppError> {
+        let (before, after) = (amendment.before(), amendment.after());
+        let network = self.agreed_list.network().await?;
+        let restored =
+            self.agreed_list.removed_from(entry, before, &network).await?.restored_by(after, before, &network);
+        let mut found = Vec::new();
+        found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
+        found.extend(after.outdated_translations(std::slice::from_ref(before.voted())));
+        let removed = before.lost_in(after, &network);
+        found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
+        found.extend(self.cautions_for_merged(entry, amendment).await?);
         Ok(found)
     }
 

@@ -46,7 +46,7 @@ impl Ballots {
         let own = record("proposal", id.to_string())?;
         let mut profiles = vec![Profile::of_part(own.clone(), part)];
         for view in self.agreed_list.entries(None, false, usize::MAX).await? {
-            profiles.extend(view.public_part.as_ref().map(|part| Profile::of_entry(&view.entry.id, part)));
+            profiles.extend(view.whole_text.as_ref().map(|part| Profile::of_entry(&view.entry.id, part)));
         }
         for view in self.ballots(true, None, usize::MAX).await? {
             let lists = matches!(view.ballot.motion, Motion::List { proposal } if proposal != id);

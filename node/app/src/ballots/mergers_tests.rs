@@ -94,9 +94,8 @@ async fn an_amendment_says_what_banks_will_find_of_a_merged_entry() {
     assert_eq!(found[1..], [ends, goes_on]);
 
     table(&node, draft(&node, &["Ivo Dorn"]).await, Some(entry.clone())).await;
-    let screened = node.agreed_list.names().await.unwrap().with_merged(node.agreed_list.consensus()).await.unwrap();
-    let names = Vec::from_iter(screened[&entry].names.iter().map(|name| name.full.as_str()));
-    assert_eq!(names, ["Ivo Dorn", "QUAR, Nadim", "Ivo Dorn"]);
+    let text = node.agreed_list.whole_text(&entry).await.unwrap().unwrap();
+    assert_eq!(Vec::from_iter(text.subject.names.iter().map(|name| &name.full)), ["Ivo Dorn", "QUAR, Nadim"]);
 }
 
 #[tokio::test]
@@ -106,18 +105,38 @@ async fn a_merger_says_that_it_brings_a_removed_name_back() {
     let goes = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
     table(&node, draft(&node, &["Ivo Dorn"]).await, Some(entry.clone())).await;
     let found = cautions(&node, &ask_merger(&node, &goes, &entry).await.unwrap()).await;
-    let Attention::Restores { restored, .. } = &found[1] else { panic!("{found:?}") };
+    let Attention::Restores { restored, .. } = &found[0] else { panic!("{found:?}") };
     assert!(restored.concat().contains("Tarek Olm"), "{restored:?}");
-    assert_eq!(found[2], Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] });
+    assert_eq!(found[1], Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] });
 }
 
 #[tokio::test]
-async fn a_name_that_is_made_weak_goes_on_hitting_from_a_merged_entry() {
+async fn a_name_that_is_made_weak_becomes_so_in_the_merged_entry_and_its_proof_is_not_erased() {
     let node = TestNode::with_rules(4).await;
     let entry = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
     merge(&node, &listed(&node, &["Tarek Olm"]).await, &entry).await;
     let found = cautions(&node, &ask_amendment(&node, &entry, &["Ivo Dorn", "Tarek Olm?"]).await.unwrap()).await;
-    assert_eq!(found.last(), Some(&Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] }));
+    let ends = Attention::ScreeningEnds { entry: entry.clone(), details: vec!["Tarek Olm".into()] };
+    assert_eq!(found.last(), Some(&ends));
+
+    table(&node, draft(&node, &["Ivo Dorn", "Tarek Olm?"]).await, Some(entry.clone())).await;
+    let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
+    let refusal = node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Old.".into()).await.err().unwrap();
+    assert!(refusal.to_string().contains("made weak"), "{refusal}");
+}
+
+#[tokio::test]
+async fn an_approval_compares_the_whole_texts_and_keeps_the_voted_ones_in_its_json() {
+    let node = TestNode::with_rules(4).await;
+    let entry = listed(&node, &["Ivo Dorn"]).await;
+    merge(&node, &listed(&node, &["Tarek Olm"]).await, &entry).await;
+    let view = node.approvals.ask(ask_amendment(&node, &entry, &["Ivo Dorn", "Abu Ivo"]).await.unwrap()).await.unwrap();
+    assert_eq!(view.warnings.cautions, [Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] }]);
+
+    let details = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details;
+    let amendment = details.amendment().unwrap();
+    assert_eq!([amendment.before(), amendment.after()].map(|text| text.subject.names.len()), [2, 3]);
+    assert!(!json!(details).to_string().contains("Tarek Olm"));
 }
 
 #[tokio::test]

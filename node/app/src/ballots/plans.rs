@@ -125,7 +125,7 @@ impl Ballots {
             let in_force = self.consensus.read(|list| list.rules_version());
             return Err(Refusal::RulesTooOld { what, needed, in_force }.into());
         }
-        Ok(self.ensure_amendment_clears_nobody(&proposal.subject, amends).await?)
+        Ok(self.ensure_amendment_clears_nobody(&part, amends).await?)
     }
 
     /// INVARIANT: an amendment does not undo another one unless a person has seen that.

@@ -12,6 +12,7 @@ use comity_core::same_subject::Profile;
 use comity_core::usual_marking::UsualMarking;
 use comity_core::{RecordId, VersionId, sha256};
 
+use crate::agreed_list::EntriesAmong;
 use crate::ballots::Ballots;
 use crate::ballots::duplicates::{Duplicates, duplicates};
 use crate::ballots::last_comparison::Comparison;
@@ -77,16 +78,21 @@ impl Ballots {
         let Listings { entries, mut ballots } = others;
         let answered: BTreeSet<BallotId> = listings.iter().filter_map(|item| Some(item.ballot.as_ref()?.id)).collect();
         ballots.retain(|(ballot, _)| !answered.contains(ballot));
-        let digests: Vec<Hex32> = entries.iter().map(|it| it.1).chain(ballots.iter().map(|it| it.1)).collect();
+        let ids = entries.into_iter().map(|(entry, _)| entry).collect();
+        let among = EntriesAmong { listed: true, unlisted: false, ids, named: None, with_own_measure: false };
+        let entries = self.agreed_list.entries_among(&among, None, usize::MAX).await?;
+        let digests: Vec<Hex32> = ballots.iter().map(|(_, text)| *text).collect();
         let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
         let own: Vec<(usize, PublicPart)> =
             listings.iter().filter_map(|item| Some((item.number, item.part.clone()?))).collect();
-        let is_complete = texts.len() == digests.len() && own.len() == listings.len();
+        let is_complete = entries.iter().all(|view| view.whole_text.is_some())
+            && texts.len() == digests.len()
+            && own.len() == listings.len();
         let compare = move || {
             let part_of = |digest: &Hex32| PublicPart::from_json(&texts.get(digest)?.bytes).ok();
             let name = |part: &PublicPart| part.subject.primary_name().to_owned();
             let mut subjects = Vec::new();
-            for (entry, part) in entries.into_iter().filter_map(|(entry, digest)| Some((entry, part_of(&digest)?))) {
+            for (entry, part) in entries.into_iter().filter_map(|view| Some((view.entry.id, view.whole_text?))) {
                 subjects
                     .push((Profile::of_entry(&entry, &part), Attention::ListedAlready { entry, name: name(&part) }));
             }

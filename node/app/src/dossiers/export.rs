@@ -76,7 +76,7 @@ impl Dossiers {
             },
             entry: EntryFacts {
                 id: selection.entry.clone(),
-                text: view.public_part.ok_or(AppError::NotFound("entry"))?,
+                text: view.whole_text.ok_or(AppError::NotFound("entry"))?.voted().clone(),
                 history: published.iter().map(|it| (it.list_time, it.event.clone())).collect(),
             },
             publications: &published,

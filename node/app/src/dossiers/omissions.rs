@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::LinkTarget;
 use comity_core::dossier::{Omission, Selection, WhyOmitted};
-use comity_core::list::{EntryId, EntryStatus, ListState, origins_by};
+use comity_core::list::origins_by;
 use comity_core::news::may_precede;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
@@ -131,7 +131,7 @@ impl Dossiers {
         requested: Timestamp,
         other: &OtherLinks,
     ) -> Result<Vec<OmittedRecord>, AppError> {
-        let entry = self.consensus.read(|list| with_successors(list, &selection.entry).pop());
+        let entry = self.consensus.read(|list| Some(list.after_mergers(&selection.entry)?.id.clone()));
         let entry = LinkTarget::Entry(entry.unwrap_or_else(|| selection.entry.clone()));
         let related = self.records.related(person, &entry, None).await?;
         let on_entry = self.linking_to(related.targets.iter().cloned().collect()).await?;
@@ -222,13 +222,4 @@ impl Dossiers {
 
 fn records_among(links: &[LinkTarget]) -> impl Iterator<Item = RecordId> {
     links.iter().filter_map(|link| if let LinkTarget::Record(id) = link { Some(*id) } else { None })
-}
-
-/// An entry, and in their order those into which it was merged.
-pub(crate) fn with_successors(list: &ListState, entry: &EntryId) -> Vec<EntryId> {
-    let merged_into = |id: &EntryId| match &list.entry(id)?.status {
-        EntryStatus::Merged { into, .. } => Some(into.clone()),
-        EntryStatus::Listed | EntryStatus::Delisted { .. } => None,
-    };
-    std::iter::successors(Some(entry.clone()), merged_into).collect()
 }

@@ -7,7 +7,6 @@ use comity_core::document::LinkTarget;
 use comity_core::list::{CaseId, ListState, origins};
 use comity_names::Fit;
 
-use crate::dossiers::omissions::with_successors;
 use crate::error::AppError;
 use crate::holdings::{Compared, Holding};
 use crate::node::Node;
@@ -51,7 +50,7 @@ fn of_same_case(list: &ListState, subject: &LinkTarget) -> Vec<LinkTarget> {
         LinkTarget::Entry(entry) => Some(entry.clone()),
         LinkTarget::Record(proposal) => CaseId::Proposal(*proposal).find(list).0,
     };
-    let last = entry.and_then(|entry| with_successors(list, &entry).pop());
+    let last = entry.and_then(|entry| Some(list.after_mergers(&entry)?.id.clone()));
     let (entries, proposals) = last.map(|entry| origins(list, &entry)).unwrap_or_default();
     let others = entries.into_iter().map(LinkTarget::Entry).chain(proposals.into_iter().map(LinkTarget::Record));
     others.chain([subject.clone()]).collect()

@@ -42,10 +42,9 @@ impl OfficialLists {
             bases.entry(basis.entry.as_ref()).or_default().push(basis);
         }
         let network = self.agreed_list.network().await?;
-        let with_merged = subjects.names.with_merged(&self.consensus).await?;
         let mut gaps = Vec::new();
         for view in subjects.entries.iter().chain(former) {
-            let (entry, Some(part)) = (&view.entry, &view.public_part) else { continue };
+            let (entry, Some(part)) = (&view.entry, &view.whole_text) else { continue };
             let histories = self.histories_of(subjects, entry, part).await?;
             let removed = match entry.is_listed() && !histories.is_empty() {
                 true => self.agreed_list.removed_from(&entry.id, part, &network).await?,
@@ -55,7 +54,6 @@ impl OfficialLists {
             let sources = EntrySources {
                 entry,
                 part,
-                with_merged: with_merged.get(&entry.id),
                 tabled: self.written_at(entry, has_changed).await?,
                 histories: &histories,
                 strangers: &self.strangers_of(subjects, part, &histories).await?,

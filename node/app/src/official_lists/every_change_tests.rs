@@ -159,7 +159,7 @@ pub(super) async fn listed_by(state: &str, record: &Designation) -> (TestNode, E
 }
 
 async fn text_of(node: &TestNode, entry: &EntryId) -> PublicPart {
-    node.agreed_list.entry(entry).await.unwrap().public_part.unwrap()
+    node.agreed_list.entry(entry).await.unwrap().whole_text.unwrap().into_part()
 }
 
 async fn amend(node: &TestNode, entry: &EntryId, change: impl FnOnce(&mut PublicPart)) {

@@ -111,7 +111,7 @@ async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() 
     adopt(&node, asked).await;
     assert_eq!(gaps(&node).await, []);
     let subjects = node.official_lists.subjects().await.unwrap();
-    let subject = &subjects.entries[0].public_part.as_ref().unwrap().subject;
+    let subject = &subjects.entries[0].whole_text.as_ref().unwrap().subject;
     assert_eq!((subject.primary_name(), json!(subject.birth_dates)), ("VERIK, Tolane", json!(["1958-11-22"])));
 }
 

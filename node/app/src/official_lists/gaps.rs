@@ -119,7 +119,7 @@ impl OfficialLists {
         let partial = BTreeSet::from_iter(lists.iter().filter(|it| it.is_partial()).map(|it| it.newest.list.clone()));
         let former = self.former_with_measures(now).await?;
         let survey = move || {
-            let with_text = Vec::from_iter(former.iter().filter_map(|it| Some((&it.entry, it.public_part.as_ref()?))));
+            let with_text = Vec::from_iter(former.iter().filter_map(|it| Some((&it.entry, it.whole_text.as_deref()?))));
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
             let (whose, retired, partial) = (&of_lists, &subjects.retired, &partial);

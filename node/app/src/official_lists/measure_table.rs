@@ -44,7 +44,7 @@ impl OfficialLists {
         for view in surveyed.subjects.entries.iter().chain(&surveyed.former) {
             let entry = &view.entry;
             let records = bases.get(&Some(&entry.id)).map_or(&[][..], |basis| &basis.records);
-            let part = view.public_part.as_ref().filter(|_| !records.is_empty());
+            let part = view.whole_text.as_ref().filter(|_| !records.is_empty());
             let histories = match part {
                 Some(part) => self.histories_of(&surveyed.subjects, entry, part).await?,
                 None => Vec::new(),
@@ -67,7 +67,7 @@ impl OfficialLists {
                 let gap = gaps.get(&Some(&entry.id)).into_iter().flatten().find(|(gap, _)| is_about_it(gap));
                 table.push(ComparedMeasure {
                     entry: entry.id.clone(),
-                    subject: view.public_part.as_ref().map_or("", |part| part.subject.primary_name()).to_owned(),
+                    subject: view.whole_text.as_ref().map_or("", |part| part.subject.primary_name()).to_owned(),
                     measure: measure.clone(),
                     listed: ListedMeasure::of_measure(measure, &sources, &BTreeSet::new(), &GivenParts::default()),
                     gap: gap.map(|(gap, is_dismissed)| (gap.id, *is_dismissed)),

@@ -50,7 +50,7 @@ impl OfficialLists {
             }
         };
         for view in &subjects.entries {
-            view.public_part.iter().for_each(|part| look_at(LinkTarget::Entry(view.entry.id.clone()), &part.subject));
+            view.whole_text.iter().for_each(|part| look_at(LinkTarget::Entry(view.entry.id.clone()), &part.subject));
         }
         let tabled: Vec<RecordId> = self.consensus.read(|list| {
             let own = list.open_ballots().filter(|ballot| ballot.proposer == self.members.member());

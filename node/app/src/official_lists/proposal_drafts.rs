@@ -84,7 +84,7 @@ impl OfficialLists {
         marking: &Marking,
     ) -> Result<Option<Proposal>, AppError> {
         let Some(view) = surveyed.entry(entry) else { return Ok(None) };
-        let Some(present) = &view.public_part else { return Ok(None) };
+        let Some(present) = &view.whole_text else { return Ok(None) };
         let histories = self.histories_of(&surveyed.subjects, &view.entry, present).await?;
         let sources = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
         let part = without_details(entry, present, &sources, &closed.iter().copied().collect());

@@ -67,7 +67,7 @@ impl OfficialLists {
             let known: HashMap<_, _> = names.indexed.iter().map(|(entry, profile)| (entry.text, profile)).collect();
             let agreed = entries.iter().filter_map(|view| match known.get(&view.entry.public_part) {
                 Some(Some(profile)) => Some(profile.clone()),
-                _ => Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)),
+                _ => Some(Profile::of_entry(&view.entry.id, view.whole_text.as_ref()?)),
             });
             let agreed = agreed.collect();
             Arc::new(join(&joined.imported, agreed, decisions.clone()).await?)

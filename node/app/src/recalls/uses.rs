@@ -13,7 +13,6 @@ use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::StoredRecord;
 
 use crate::ballots::erased::is_erased_by_motion;
-use crate::dossiers::omissions::with_successors;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
 use crate::records::view::RecordView;
@@ -219,8 +218,8 @@ fn use_by_list(list: &ListState, target: &LinkTarget) -> Option<ErasureObstacle>
 }
 
 fn use_by_entry(list: &ListState, entry: &EntryId) -> Option<ErasureObstacle> {
-    let entry = with_successors(list, entry).pop()?;
-    list.entry(&entry)?.is_listed().then_some(ErasureObstacle::ListedEntry { entry })
+    let entry = list.after_mergers(entry).filter(|entry| entry.is_listed())?;
+    Some(ErasureObstacle::ListedEntry { entry: entry.id.clone() })
 }
 
 fn use_by_ballot(list: &ListState, ballot: &Ballot) -> Option<ErasureObstacle> {

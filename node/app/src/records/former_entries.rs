@@ -110,8 +110,10 @@ impl Records {
             };
             let Some(ReadBody::Proposal(body)) = body else { continue };
             let merge = |subject: &mut Subject| {
-                comity_names::add_merged(subject, &body.subject);
-                subject.source_records.extend(body.subject.source_records.clone());
+                subject.names.extend_from_slice(&body.subject.names);
+                subject.birth_dates.extend_from_slice(&body.subject.birth_dates);
+                subject.identifiers.extend_from_slice(&body.subject.identifiers);
+                subject.source_records.extend_from_slice(&body.subject.source_records);
             };
             subjects.entry(entry).and_modify(merge).or_insert_with(|| body.subject.clone());
         }

@@ -13,6 +13,7 @@ use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
 use comity_core::network::are_numbered;
 use comity_core::outcome::Outcome;
 use comity_core::proposal::PublicPart;
+use comity_core::whole_text::Supplies;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -128,6 +129,11 @@ impl Approval {
             && (self.consequences.is_refused() || self.details.as_ref().is_some_and(is_overtaken))
     }
 
+    /// The motion that it tables or answers, while it waits.
+    pub fn pending_motion(&self) -> Option<&Motion> {
+        self.act.as_ref().filter(|_| self.state == ApprovalState::Pending)?.motion.as_ref()
+    }
+
     /// What it takes back from one party. `None` for any other action, and without details.
     pub fn take_back(&self) -> Option<&TakeBack> {
         match &self.details.as_ref()?.action {
@@ -240,7 +246,8 @@ impl TryFrom<v1::Approval> for Approval {
 
     fn try_from(approval: v1::Approval) -> Result<Self, CallError> {
         let has_outcome = approval.outcome_code.is_some() || !approval.outcome.is_empty();
-        let (state, details) = (approval.state().into(), read_details(&approval.details, approval.obstacles));
+        let (state, details) =
+            (approval.state().into(), read_details(&approval.details, &approval.supplies, approval.obstacles));
         Ok(Self {
             id: parse("id", &approval.id)?,
             kind: approval.kind.parse().ok(),
@@ -276,8 +283,8 @@ impl TryFrom<v1::Approval> for Approval {
     }
 }
 
-fn read_details(json: &[u8], obstacles: Vec<v1::ApprovalObstacles>) -> Option<Details> {
-    let mut details = Details::from_json(json)?;
+pub(super) fn read_details(json: &[u8], supplies: &[u8], obstacles: Vec<v1::ApprovalObstacles>) -> Option<Details> {
+    let mut details = Details { supplies: Supplies::from_bytes(supplies)?, ..Details::from_json(json)? };
     for (reached, obstacles) in details.reaches.iter_mut().zip(obstacles) {
         let raw = |code: v1::Code| RawCode { code: code.code, arguments: code.arguments };
         reached.missing_codes = obstacles.codes.into_iter().map(raw).collect();

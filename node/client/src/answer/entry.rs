@@ -5,6 +5,7 @@ use comity_core::list::{BallotId, EntryId, Ground};
 use comity_core::network::{End, EndStatus, Period, Relation, Tie};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
+use comity_core::whole_text::{MergedDetail, Supplies, WholeText};
 use comity_core::{MemberId, RecordId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -66,9 +67,12 @@ pub struct Entry {
     pub measures: Vec<Measure>,
     /// How many measures are in force now.
     pub measures_in_force: usize,
-    /// The text. Not in lists, and missing if the listing was annulled.
+    /// The text that was voted. Not in lists, and missing if the listing was annulled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_part: Option<Value>,
+    /// What the entry has beyond that text, because others were merged into it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub merged_details: Vec<MergedDetail>,
     /// The leaf of its listing in the public log.
     pub public_leaf: u64,
     /// The leaves about it in the public log. Not in lists.
@@ -82,6 +86,8 @@ pub struct Entry {
     pub names_annulled: Vec<EntryId>,
     #[serde(skip)]
     bytes: Vec<u8>,
+    #[serde(skip)]
+    supplies: Supplies,
 }
 
 states! {
@@ -194,23 +200,26 @@ impl Entry {
         self.status == EntryStatus::Listed
     }
 
-    /// The text, checked by the rules for public parts.
-    pub fn text(&self) -> Result<PublicPart, Violations> {
-        PublicPart::from_json(&self.bytes)
+    /// The whole text. The voted one is checked by the rules for public parts.
+    pub fn text(&self) -> Result<WholeText, Violations> {
+        Ok(WholeText::new(PublicPart::from_json(&self.bytes)?, self.supplies.clone()))
     }
 
-    /// Identifies the text that was read.
+    /// Identifies the voted text that was read.
     pub fn text_sha256(&self) -> canonical::Hex32 {
         canonical::Hex32(comity_core::sha256(&self.bytes))
     }
 
     /// The text, even if it breaks a rule. `None` if it is missing or has another form.
-    pub fn unchecked_text(&self) -> Option<PublicPart> {
-        canonical::from_slice(&self.bytes).ok()
+    pub fn unchecked_text(&self) -> Option<WholeText> {
+        Some(WholeText::new(canonical::from_slice(&self.bytes).ok()?, self.supplies.clone()))
     }
 
     pub(crate) fn read(entry: v1::Entry) -> Result<Self, CallError> {
         let measures: Vec<Measure> = entry.measures.into_iter().map(Measure::read).collect::<Result<_, _>>()?;
+        let supplies = Supplies::from_bytes(&entry.supplies).ok_or(CallError::InvalidAnswer { field: "supplies" })?;
+        let voted = (!supplies.is_empty()).then(|| canonical::from_slice(&entry.public_part).ok()).flatten();
+        let whole = voted.map(|voted| WholeText::new(voted, supplies.clone()));
         Ok(Self {
             id: parse("id", &entry.id)?,
             status: EntryStatus::from_word(&entry.status),
@@ -237,7 +246,9 @@ impl Entry {
             history: entry.history,
             ties: entry.ties.into_iter().map(tie).collect::<Result<_, _>>()?,
             names_annulled: parse_all("names_annulled", &entry.names_annulled)?,
+            merged_details: whole.map(|text| text.merged_details().to_vec()).unwrap_or_default(),
             bytes: entry.public_part,
+            supplies,
         })
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, Mergers};
 use comity_core::network::{End, EndStatus};
 
 use super::entry::Entry;
@@ -15,18 +15,21 @@ const MERGES_MAX: usize = 20;
 impl Entry {
     /// For those of these numbers that exist, the entry that each stands for now. A recipient's node has no list, and knows none.
     pub async fn ends(node: &Node, numbers: Vec<EntryId>) -> Result<BTreeMap<EntryId, End>, CallError> {
-        let numbers = numbers.into_iter().filter(|_| node.row().voting);
-        let (mut open, mut ends) = (BTreeMap::from_iter(numbers.map(|it| (it.clone(), it))), BTreeMap::new());
+        let mut found = BTreeMap::new();
+        let mut mergers = Mergers::default();
+        let mut wanted = if node.row().voting { numbers.clone() } else { Vec::new() };
         for _ in 0..MERGES_MAX {
-            let found = Self::several(node, &Vec::from_iter(open.values().cloned())).await?;
-            for (number, now) in std::mem::take(&mut open) {
-                match found.iter().find(|entry| entry.id == now) {
-                    Some(Self { merged_into: Some(into), .. }) => open.extend([(number, into.clone())]),
-                    entry => ends.extend(entry.map(|entry| (number, entry.end()))),
+            for entry in Self::several(node, &std::mem::take(&mut wanted)).await? {
+                if let Some(into) = &entry.merged_into {
+                    mergers.add(entry.id.clone(), into.clone());
+                    wanted.push(into.clone());
+                } else {
+                    found.insert(entry.id.clone(), entry.end());
                 }
             }
         }
-        Ok(ends)
+        let end_of = |number: &EntryId| Some((number.clone(), found.get(mergers.survivor(number))?.clone()));
+        Ok(numbers.iter().filter_map(end_of).collect())
     }
 
     fn end(&self) -> End {

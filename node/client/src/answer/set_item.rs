@@ -143,7 +143,7 @@ impl SetItem {
             outcome: has_outcome.then(|| Coded::read(item.outcome_code, item.outcome)),
             attention: item.attention.into_iter().map(|it| Coded::read(it.code, it.message)).collect(),
             consequences: Consequences::read(item.consequences),
-            details: Details::from_json(&item.details),
+            details: super::approval::read_details(&item.details, &item.supplies, Vec::new()),
             details_json: embedded(&item.details),
             command: item.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),
             signed_by: item.signed_by,

@@ -76,6 +76,11 @@ impl Row {
         };
         Self { field, before: side(before, after), after: side(after, before) }
     }
+
+    pub(crate) fn unchanged(field: String, values: &[String]) -> Self {
+        let side = || values.iter().map(|text| Value { runs: Run::of(text, &[]), differs: false }).collect();
+        Self { field, before: side(), after: side() }
+    }
 }
 
 /// Adds a sentence with the meaning above each policy that a form wrote.

@@ -15,6 +15,7 @@ use crate::policy_preview::{GainedRecords, PolicyPreview};
 use crate::proposal::PublicPart;
 use crate::reached::Reached;
 use crate::record::{RecordId, RecordKind};
+use crate::whole_text::{Amendment, Supplies, WholeText};
 
 /// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,6 +68,10 @@ pub struct Details {
     /// For an erasure that waits: what it will not remove.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remains: Vec<Remainder>,
+    /// What mergers have brought to the entry that it is about, while it waits. It travels beside the JSON, which
+    /// released readers must still understand.
+    #[serde(skip)]
+    pub supplies: Supplies,
 }
 
 impl Details {
@@ -89,6 +94,7 @@ impl Details {
             suspended: Vec::new(),
             dossiers: Vec::new(),
             remains: Vec::new(),
+            supplies: Supplies::default(),
         }
     }
 
@@ -113,6 +119,19 @@ impl Details {
     pub fn lacks_text(&self) -> bool {
         let about = self.action.about();
         (about.ballot.is_some() || about.entry.is_some()) && self.public_part.is_none() && self.statement.is_none()
+    }
+
+    /// What it changes in an entry, if it tables an amendment or answers one.
+    pub fn amendment(&self) -> Option<Amendment> {
+        let (before, tabled) = self.change.as_ref()?.public_parts();
+        Some(Amendment::new(WholeText::new(before?, self.supplies.clone()), tabled?))
+    }
+
+    /// The text of the entry that it acts on without a ballot, as a measure or a review does.
+    pub fn entry_text(&self) -> Option<WholeText> {
+        let about = self.action.about();
+        let voted = self.public_part.clone().filter(|_| about.ballot.is_none() && about.records.is_empty())?;
+        Some(WholeText::new(voted, self.supplies.clone()))
     }
 
     /// The text that is tabled, or that of the ballot or entry that is acted on.

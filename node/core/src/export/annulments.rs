@@ -14,9 +14,7 @@ use crate::export::format::ExportedAnnulments;
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
 use crate::genesis::Genesis;
-use crate::list::{
-    Authority, Decided, EntryId, EntryStatus, ListState, Publication, PublishedEvent, PublishedProcedure,
-};
+use crate::list::{Authority, Decided, EntryId, ListState, Publication, PublishedEvent, PublishedProcedure};
 
 /// The leaves of the public log after the first `agreed` ones that annul entries among those, and the leaves that are needed to check them:
 /// the merges and delistings that lead to them, and changes of members, keys and rules. In order.
@@ -35,14 +33,15 @@ pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
     if annulled.is_empty() {
         return Vec::new();
     }
+    let mergers = state.mergers();
     let agreed_entries = state.entries_after(None).filter(|entry| entry.public_leaf < agreed);
-    let of_agreed_entries: BTreeSet<&EntryId> = agreed_entries.map(|entry| after_merges(state, &entry.id)).collect();
+    let of_agreed_entries: BTreeSet<&EntryId> = agreed_entries.map(|entry| mergers.survivor(&entry.id)).collect();
     annulled.retain(|entry| of_agreed_entries.contains(entry));
 
     // From the newest to the oldest, because a leaf is needed only for later ones.
     let (mut leaves, mut changed_keys) = (Vec::new(), BTreeSet::new());
     for (leaf, Publication { event, .. }) in later.iter().rev() {
-        let annulment = event.entry().and_then(|entry| annulled.get(after_merges(state, entry)));
+        let annulment = event.entry().and_then(|entry| annulled.get(mergers.survivor(entry)));
         let is_needed = match event {
             PublishedEvent::Listed { .. } | PublishedEvent::Merged { .. } | PublishedEvent::Delisted { .. } => {
                 annulment.is_some()
@@ -75,15 +74,6 @@ pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
     }
     leaves.reverse();
     leaves
-}
-
-/// The entry that stands for this one's subject now.
-fn after_merges<'a>(state: &'a ListState, mut id: &'a EntryId) -> &'a EntryId {
-    // This ends: an entry is never merged into one that was merged into it.
-    while let Some(EntryStatus::Merged { into, .. }) = state.entry(id).map(|entry| &entry.status) {
-        id = into;
-    }
-    id
 }
 
 /// Another member than an entry's proposer can use reverse silence only after all measures have ended.

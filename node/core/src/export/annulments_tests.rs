@@ -61,7 +61,7 @@ fn an_annulled_entry_is_withheld_and_nothing_else_changes() {
     let (before, after) =
         (verify(&agreed, &export(&agreed, &agreed, Depth::Public)).unwrap(), verify(&now, &file).unwrap());
     let entry = after.list.get(&mistaken).unwrap();
-    assert_eq!((&entry.status, &entry.public_part), (&PublishedStatus::Withheld, &None));
+    assert_eq!((&entry.status, entry.whole_text()), (&PublishedStatus::Withheld, None));
     assert_eq!((after.list.get(&other), after.list.entries().len()), (before.list.get(&other), 2));
     assert_eq!(
         (after.root, after.list.list_time(), &after.voters),

@@ -7,11 +7,12 @@ use crate::export::format::ExportedText;
 use crate::export::unproven::UnprovenExport;
 use crate::genesis::Genesis;
 use crate::list::{
-    Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Publication, PublishedEvent, Refusal,
+    Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Mergers, Publication, PublishedEvent, Refusal,
 };
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::timestamp::Timestamp;
+use crate::whole_text::{FollowedText, WholeText};
 
 /// The status of an entry according to the public log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,8 +44,7 @@ pub struct PublicEntry {
     pub silent: Vec<MemberId>,
     /// In list time.
     pub list_time: Timestamp,
-    /// The present text. `None` if an annulment or a motion has erased it.
-    pub public_part: Option<PublicPart>,
+    text: FollowedText,
     /// Members' measures, each with its end if it has ended.
     pub measures: Vec<(MemberId, Measure, Option<PartialDate>)>,
     /// The publications about it, each with its leaf.
@@ -52,6 +52,11 @@ pub struct PublicEntry {
 }
 
 impl PublicEntry {
+    /// The present text. `None` if an annulment or a motion has erased it.
+    pub const fn whole_text(&self) -> Option<&WholeText> {
+        self.text.whole()
+    }
+
     /// The texts that it has had.
     pub fn texts(&self) -> EntryTexts {
         EntryTexts::of(self.history.iter().map(|(_, publication)| publication))
@@ -80,6 +85,7 @@ pub struct PublicList {
     numbers: BTreeMap<i16, u32>,
     ballots: BTreeSet<BallotId>,
     entries: BTreeMap<EntryId, PublicEntry>,
+    mergers: Mergers,
     /// The leaves whose texts are missing, in order.
     erased: Vec<(u64, EntryId)>,
 }
@@ -95,6 +101,7 @@ impl PublicList {
             numbers: BTreeMap::new(),
             ballots: BTreeSet::new(),
             entries: BTreeMap::new(),
+            mergers: Mergers::default(),
             erased: Vec::new(),
         }
     }
@@ -123,6 +130,10 @@ impl PublicList {
         self.entries.values()
     }
 
+    pub const fn mergers(&self) -> &Mergers {
+        &self.mergers
+    }
+
     /// Applies the next publication. Time must not go back, the numbers of a year must have no gaps, a ballot is published only once, and
     /// entries that are off the list do not change, except by an annulment.
     ///
@@ -144,8 +155,8 @@ impl PublicList {
         self.list_time = publication.list_time;
         let part = text.and_then(|text| PublicPart::from_json(text.text.as_bytes()).ok());
         match &publication.event {
-            PublishedEvent::Listed { entry } => self.listed(entry, publication, part.clone())?,
-            PublishedEvent::Amended { entry } => self.on_the_list(entry)?.public_part = part.clone(),
+            PublishedEvent::Listed { entry } => self.listed(entry, publication, part)?,
+            PublishedEvent::Amended { entry } => self.on_the_list(entry)?.text.replace(part),
             PublishedEvent::Delisted { entry, ground } => {
                 let may_follow = matches!(&publication.by, Authority::Ballot(it) if it.rules_version >= 4);
                 let status = PublishedStatus::Delisted(*ground);
@@ -162,9 +173,14 @@ impl PublicList {
                 let gone = self.on_the_list(entry)?;
                 gone.status = PublishedStatus::Merged(into.clone());
                 let measures = std::mem::take(&mut gone.measures);
+                let text = gone.whole_text().cloned();
                 let stays = self.on_the_list(into)?;
+                if let Some(text) = text {
+                    stays.text.merge(entry, &text);
+                }
                 stays.measures.extend(measures);
                 stays.history.push((leaf, publication.clone()));
+                self.mergers.add(entry.clone(), into.clone());
             }
             PublishedEvent::MeasureAttached { entry, measure } => {
                 let member = member_of(publication)?;
@@ -226,7 +242,7 @@ impl PublicList {
         let ids: Vec<EntryId> = self.entries.keys().filter(|id| self.is_annulled(id)).cloned().collect();
         for id in ids.iter().chain([annulled]) {
             if let Some(entry) = self.entries.get_mut(id) {
-                entry.public_part = None;
+                entry.text = FollowedText::default();
             }
         }
     }
@@ -245,6 +261,8 @@ impl PublicList {
         if *id != expected {
             return Err(format!("the next number is {expected}"));
         }
+        let mut text = FollowedText::default();
+        text.replace(part);
         let entry = PublicEntry {
             id: id.clone(),
             status: PublishedStatus::Listed,
@@ -252,7 +270,7 @@ impl PublicList {
             consents: decided.consents.iter().map(|consent| consent.member).collect(),
             silent: decided.silent.iter().map(|consent| consent.member).collect(),
             list_time: publication.list_time,
-            public_part: part,
+            text,
             measures: Vec::new(),
             history: Vec::new(),
         };
@@ -276,7 +294,7 @@ impl PublicList {
     /// Whether the last text of an entry, or of the one that it was merged into, is erased. The rules keep the texts of
     /// merged entries and the statement of the delisting even then.
     pub fn is_wholly_erased(&self, id: &EntryId) -> bool {
-        self.after_merges(id).is_some_and(|entry| entry.public_part.is_none())
+        self.after_merges(id).is_some_and(|entry| entry.whole_text().is_none())
     }
 
     fn status_after_merges(&self, id: &EntryId) -> Option<&PublishedStatus> {
@@ -284,25 +302,13 @@ impl PublicList {
     }
 
     fn after_merges(&self, id: &EntryId) -> Option<&PublicEntry> {
-        let mut entry = self.entries.get(id)?;
-        while let PublishedStatus::Merged(into) = &entry.status {
-            entry = self.entries.get(into)?;
-        }
-        Some(entry)
+        self.entries.get(self.mergers.survivor(id))
     }
 
     /// Whether a member proposed an entry and all entries that were merged into it.
     pub(super) fn has_proposed_all_of(&self, id: &EntryId, member: MemberId) -> bool {
-        let stands_for = |entry: &PublicEntry| {
-            let mut at = entry;
-            // There are no circles of merged entries.
-            while let PublishedStatus::Merged(into) = &at.status {
-                let Some(next) = self.entries.get(into) else { break };
-                at = next;
-            }
-            at.id == *id
-        };
-        self.entries.values().filter(|entry| entry.proposer != member).all(|entry| !stands_for(entry))
+        let all = self.mergers.merged_into(id).into_iter().chain([id]);
+        all.filter_map(|id| self.entries.get(id)).all(|entry| entry.proposer == member)
     }
 
     /// Checks that texts are missing only if they were erased, and that none is there that is withheld or that a

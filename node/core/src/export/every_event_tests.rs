@@ -184,7 +184,7 @@ fn everything_that_is_published_is_proved_at_both_depths() {
             let found = verified.list.get(&entry.id).unwrap();
             assert_eq!(found.history.iter().map(|(leaf, _)| *leaf).collect::<Vec<_>>(), entry.history, "{}", entry.id);
             assert_eq!(found.measures.len(), entry.measures.len());
-            assert_eq!(found.public_part.is_none(), history.state.is_annulled(&entry.id), "{}", entry.id);
+            assert_eq!(found.whole_text().is_none(), history.state.is_annulled(&entry.id), "{}", entry.id);
         }
     }
     let first = history.state.entries_after(None).next().unwrap();
@@ -438,7 +438,7 @@ fn every_earlier_position_is_proven_with_the_annulments_since() {
         let verified = verify(&HISTORY.export_agreed_at(&earlier, Depth::Public, &cosigners())).unwrap();
         assert_eq!(verified.size, earlier.state.public_log().size());
         for entry in verified.list.entries() {
-            assert_eq!(entry.public_part.is_none(), HISTORY.state.is_annulled(&entry.id), "{} at {size}", entry.id);
+            assert_eq!(entry.whole_text().is_none(), HISTORY.state.is_annulled(&entry.id), "{} at {size}", entry.id);
         }
         withheld.insert(verified.list.withheld().count());
         if earlier.state.entries_after(None).any(|entry| earlier.state.is_annulled(&entry.id)) {

@@ -17,17 +17,15 @@ use crate::gaps::withdrawn::withdrawn_details;
 use crate::list::{AttachedMeasure, Entry, Measure};
 use crate::member::MemberId;
 use crate::network::Network;
-use crate::proposal::PublicPart;
-use crate::subject::{Slug, SourceRecord, Subject};
+use crate::subject::{Slug, SourceRecord};
 use crate::timestamp::Timestamp;
+use crate::whole_text::WholeText;
 
 /// An entry that is listed, or that has a measure in force, and what it is compared with.
 #[derive(Debug, Clone, Copy)]
 pub struct EntrySources<'a> {
     pub entry: &'a Entry,
-    pub part: &'a PublicPart,
-    /// Its subject with what merged entries add, if there are any.
-    pub with_merged: Option<&'a Subject>,
+    pub part: &'a WholeText,
     /// When its present text was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
     /// Of all records of its subject.
@@ -54,8 +52,7 @@ impl EntrySources<'_> {
         let mut gaps = self.remaining_changes();
         if entry.is_listed() {
             gaps.extend(missing_details(&entry.id, part, histories, whose, self.removed));
-            gaps.extend(withdrawn_details(&entry.id, &part.subject, histories, whose, self.unread));
-            gaps.extend(self.withdrawn_from_merged());
+            gaps.extend(self.withdrawn());
             keep_corrections(&mut gaps);
             self.hold_back_details_of_others(&mut gaps);
             gaps.extend(new_at_source(&entry.id, part, self.tabled, histories, whose));
@@ -69,14 +66,15 @@ impl EntrySources<'_> {
         gaps
     }
 
-    /// Banks are given the details of merged entries too, and no drafted amendment can remove those.
-    fn withdrawn_from_merged(&self) -> Vec<Gap> {
-        let Some(with_merged) = self.with_merged else { return Vec::new() };
+    /// No amendment can remove a detail that the voted text lacks, so none is drafted for that.
+    fn withdrawn(&self) -> Vec<Gap> {
         let withdrawn = |subject| withdrawn_details(&self.entry.id, subject, self.histories, self.whose, self.unread);
-        let own = BTreeSet::from_iter(withdrawn(&self.part.subject).iter().map(|gap| gap.id));
-        let mut gaps = withdrawn(with_merged);
-        gaps.retain(|gap| !own.contains(&gap.id));
-        for gap in &mut gaps {
+        let mut gaps = withdrawn(&self.part.subject);
+        if self.part.merged_details().is_empty() {
+            return gaps;
+        }
+        let voted = BTreeSet::from_iter(withdrawn(&self.part.voted().subject).iter().map(|gap| gap.id));
+        for gap in gaps.iter_mut().filter(|gap| !voted.contains(&gap.id)) {
             gap.remedy = None;
             gap.what.push_str("; a merged entry supplies it, until one amendment adds it and another removes it");
         }

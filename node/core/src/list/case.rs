@@ -88,13 +88,8 @@ pub fn origins_by(
     entry: &EntryId,
     has_happened: impl Fn(Timestamp) -> bool,
 ) -> (BTreeSet<EntryId>, BTreeSet<RecordId>) {
-    let merged_into = |id: &EntryId| match &list.entry(id)?.status {
-        EntryStatus::Merged { into, at, .. } => has_happened(*at).then_some(into),
-        EntryStatus::Listed | EntryStatus::Delisted { .. } => None,
-    };
-    let leads_there = |id: &&EntryId| std::iter::successors(Some(*id), |id| merged_into(id)).any(|id| id == entry);
-    let entries: BTreeSet<EntryId> =
-        list.entries_after(None).map(|it| &it.id).filter(leads_there).chain([entry]).cloned().collect();
+    let mergers = list.mergers_by(&has_happened);
+    let entries: BTreeSet<EntryId> = mergers.merged_into(entry).into_iter().chain([entry]).cloned().collect();
     let ballots = list.ballots().filter(|ballot| entry_of_ballot(ballot).is_some_and(|id| entries.contains(id)));
     let counts = |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || has_happened(ballot.tabled_at);
     let proposals = ballots.filter(counts).filter_map(Ballot::proposal).collect();
@@ -112,17 +107,10 @@ pub struct Delisting {
 impl Delisting {
     /// That of an entry, or of the entry that it was merged into.
     pub fn of(list: &ListState, entry: &EntryId) -> Option<Self> {
-        let mut entry = list.entry(entry)?;
-        loop {
-            match &entry.status {
-                EntryStatus::Listed => return None,
-                EntryStatus::Merged { into, .. } => entry = list.entry(into)?,
-                &EntryStatus::Delisted { ground, at } => {
-                    let at = LaterAnnulment::of(list, entry).map_or(at, |later| later.annul_time);
-                    return Some(Self { entry: entry.id.clone(), ground, at });
-                }
-            }
-        }
+        let entry = list.after_mergers(entry)?;
+        let EntryStatus::Delisted { ground, at } = entry.status else { return None };
+        let at = LaterAnnulment::of(list, entry).map_or(at, |later| later.annul_time);
+        Some(Self { entry: entry.id.clone(), ground, at })
     }
 }
 

@@ -19,6 +19,16 @@ impl PublicPart {
         self.lost_in(kept.unwrap_or(&Self::new(Subject::new(self.subject.kind), String::new())), network)
     }
 
+    /// The parts that are lost if the entry with this text is merged into another. Its names, dates of birth and
+    /// numbers go along.
+    pub fn lost_by_merger(&self, stays: &Self, network: &Network) -> Vec<String> {
+        let mut rest = self.clone();
+        rest.subject.names.clear();
+        rest.subject.birth_dates.clear();
+        rest.subject.identifiers.clear();
+        rest.lost_in(stays, network)
+    }
+
     /// The first names, numbers, paragraphs and other parts of this text that `new` lacks, then `…` if there are more.
     /// A part to which `new` only adds something is not lost, and nor is a link that only gets its entry's number.
     pub fn lost_in(&self, new: &Self, network: &Network) -> Vec<String> {

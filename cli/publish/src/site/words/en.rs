@@ -160,6 +160,7 @@ pub(super) const WORDS: Words = Words {
     withheld: "Withheld, not yet agreed: do not rely on this entry any more",
     withheld_note: "The members have decided to annul it, and its text is erased from this list. Too few of their systems are working to confirm that decision. Their signed decisions are in the proof of the list.",
     merged: "Merged into another entry",
+    from_merged: "From a merged entry",
     merged_note: "Both were about one subject. This entry remains:",
 
     incident: "Incident",
@@ -312,6 +313,7 @@ pub(super) const WORDS: Words = Words {
             ("merged", "Merged with another entry"),
             ("measure_attached", "Measure added"),
             ("measure_ended", "End of a measure"),
+            ("measure_replaced", "Replacement of a measure by another"),
             ("texts_erased", "Earlier texts erased"),
             ("reviewed", "Reviewed and maintained"),
             ("admitted", "Admitted to the coalition"),

@@ -161,6 +161,7 @@ pub(super) const WORDS: Words = Words {
     withheld: "Retirée, en attente de confirmation : ne vous fondez plus sur cette inscription",
     withheld_note: "Les membres ont décidé de l’annuler, et son texte est effacé de cette liste. Trop peu de leurs systèmes fonctionnent pour confirmer cette décision. Leurs décisions signées figurent dans la preuve de la liste.",
     merged: "Fusionnée avec une autre inscription",
+    from_merged: "Repris d’une inscription fusionnée",
     merged_note: "Les deux concernaient une seule personne ou entité. L’inscription conservée :",
 
     incident: "Incident",
@@ -316,6 +317,7 @@ pub(super) const WORDS: Words = Words {
             ("merged", "Fusion avec une autre inscription"),
             ("measure_attached", "Ajout d’une mesure"),
             ("measure_ended", "Fin d’une mesure"),
+            ("measure_replaced", "Remplacement d’une mesure par une autre"),
             ("texts_erased", "Effacement de textes antérieurs"),
             ("reviewed", "Réexamen et maintien"),
             ("admitted", "Admission dans la coalition"),

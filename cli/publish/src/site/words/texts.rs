@@ -158,6 +158,7 @@ pub(crate) struct Words {
     pub(crate) withheld: &'static str,
     pub(crate) withheld_note: &'static str,
     pub(crate) merged: &'static str,
+    pub(crate) from_merged: &'static str,
     pub(crate) merged_note: &'static str,
     // Incidents.
     pub(crate) incident: &'static str,

@@ -23,6 +23,7 @@ use crate::language::Language;
 use crate::pages::{partners, staff};
 use crate::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
 use crate::problem::Problem;
+use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -183,14 +184,13 @@ fn change(language: Language, details: &Details) -> Option<Change> {
         let rows = records.into_iter().chain(newest_leaf).map(|(label, value)| Row::new(label.into(), &[], &[value]));
         return Some(Change::new(language, words.returning, differences(None, returning.after.as_ref())).after(rows));
     }
-    match change.public_parts() {
-        (Some(before), Some(after)) => Some(Case::change(language, words.changes, &before, &after)),
-        (None, Some(_)) if before.is_none() => None,
-        _ => {
-            let title = if before.is_some() { words.changes } else { words.new };
-            Some(Change::new(language, title, differences(before, after)))
-        }
+    if let Some(amendment) = details.amendment() {
+        return Some(TextChange::of(language, &amendment).table(words.changes));
     }
+    if before.is_none() && change.public_parts().1.is_some() {
+        return None;
+    }
+    Some(Change::new(language, if before.is_some() { words.changes } else { words.new }, differences(before, after)))
 }
 
 /// The own proposals that it is about. The node gives them only to those who are cleared for all their parts.
@@ -210,6 +210,9 @@ fn cases(
     text: Option<PublicPart>,
     proposals: &[(RecordId, Proposal)],
 ) -> Vec<Case> {
+    if let Some(text) = details.and_then(Details::entry_text).filter(|whole| Some(whole.voted()) == text.as_ref()) {
+        return vec![Case::of_entry(language, &text)];
+    }
     if let Some(part) = text {
         let common = proposals.first().map(|(_, proposal)| common_words(proposal));
         return vec![Case::new(language, &part).mark(&common.unwrap_or_default())];

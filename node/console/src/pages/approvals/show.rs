@@ -16,6 +16,7 @@ use crate::page::PageContent;
 use crate::pages::requests;
 use crate::parts::{Cell, Fact, Item, NextPage, Table};
 use crate::problem::Problem;
+use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -41,6 +42,7 @@ struct One {
     tone: &'static str,
     /// One page of what its dossier omits.
     omissions: Option<Table>,
+    merger: Option<SideBySide>,
     content: Content,
     next_page: NextPage,
     decision: Decision,
@@ -89,7 +91,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let marking = marking.and(&HighestMarking::of(omitted.iter().map(|it| it.banner.as_str())));
     let widening = Box::pin(Widening::of(visit, &approval)).await?;
     let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
+    let merger = Box::pin(SideBySide::of_merger(visit, approval.pending_motion())).await?;
     let mut page = One {
+        merger,
         words,
         widening,
         next_page: visit.next_page(&next),

@@ -8,12 +8,13 @@ use comity_client::{Tabled, TabledText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::proposal::{IncidentMention, PublicPart, SubjectEvent};
 use comity_core::subject::Slug;
+use comity_core::whole_text::{Amendment, WholeText};
 
 use super::question::Question;
 use super::read::{read, title};
 use super::show::{rule, what_is_next};
 use super::{answer, names, next, position};
-use crate::case::{Case, event_cell, incident_cell};
+use crate::case::{event_cell, incident_cell};
 use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
 use crate::marking::HighestMarking;
@@ -21,6 +22,7 @@ use crate::page::PageContent;
 use crate::pages::approvals::attention::cautions;
 use crate::parts::{Cell, Choice, Fact};
 use crate::problem::Problem;
+use crate::text_change::{self, TextChange};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -96,7 +98,7 @@ struct AgendaItem {
 }
 
 /// The present texts of entries.
-type Texts = HashMap<EntryId, PublicPart>;
+type Texts = HashMap<EntryId, WholeText>;
 
 pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
@@ -108,7 +110,7 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
         sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
     }
     let sought = (!sought.is_empty()).then(|| Excerpt::of(&sought.join(", "), WHY_CHARS).text);
-    let [goes, comes] = amendment(language, &ballot, &tabled, &texts);
+    let [goes, comes, stays] = amendment(language, &ballot, &tabled, &texts);
     let has_both_rows = goes.is_some() && comes.is_some();
     let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
     let text = text_of_subject(&tabled, &texts);
@@ -120,8 +122,9 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let after = [
         Fact::several(words.attacks, first_few(language, attacks.map(|attack| incident_cell(language, &attack)))),
         Fact::several(words.events, first_few(language, events.map(|event| event_cell(language, event)))),
-        Fact::several(words.goes, goes),
-        Fact::several(words.comes, comes),
+        goes,
+        comes,
+        stays,
         Fact::several(words.sought, sought),
         Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule(language, &ballot))),
@@ -160,11 +163,11 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
     let tabled = ballots.iter().map(|ballot| ballot.tabled(visit.node())).collect::<Result<Vec<_>, _>>()?;
     let (texts, mut items) = (texts_of(visit, &tabled).await?, Vec::new());
     for (ballot, tabled) in ballots.iter().zip(tabled) {
-        let labelled = |label, text: &str| fill(words.labelled, &[label, text]);
+        let labelled = |label: &str, text: &str| fill(words.labelled, &[label, text]);
         let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
         let deadline = labelled(words.deadline, &deadline(visit, ballot));
-        let changes = [words.goes, words.comes].into_iter().zip(amendment(language, ballot, &tabled, &texts));
-        let changes = changes.filter_map(|(label, text)| Some(labelled(label, &text?)));
+        let changes = amendment(language, ballot, &tabled, &texts).into_iter().flatten();
+        let changes = changes.map(|fact| labelled(&fact.label, &in_one_line(&fact)));
         // Unlike a vote, these can end without any answer.
         let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
             .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")))
@@ -216,20 +219,27 @@ fn who(language: Language, tabled: &Tabled, texts: &Texts) -> String {
     language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), gist::who(language, it))).collect())
 }
 
-/// What an open amendment takes from its entry, and what it puts there. A changed value is in both.
-fn amendment(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> [Option<String>; 2] {
+/// What an open amendment takes from its entry, what it puts there, and what a merger keeps there. A changed value is in
+/// the first two. They are never shortened, even if the brief then takes another sheet.
+fn amendment(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> [Option<Fact>; 3] {
     let old = tabled.motion().entry().and_then(|entry| texts.get(entry)).filter(|_| ballot.is_open());
-    let Some(old) = old else { return [None, None] };
-    let TabledText::Subject(new) = tabled.text() else { return [None, None] };
-    [Case::additions(language, new, old), Case::additions(language, old, new)]
-        .map(|pieces| (!pieces.is_empty()).then(|| Excerpt::of(&pieces.join(" · "), WHY_CHARS).text))
+    let (Some(old), TabledText::Subject(new)) = (old, tabled.text()) else { return [None, None, None] };
+    let change = TextChange::of(language, &Amendment::new(old.clone(), PublicPart::clone(new)));
+    let words = Words::of(language);
+    let [goes, comes] = change.lines();
+    let stays = Fact::several(text_change::Words::of(language).stays, change.staying);
+    [Fact::several(words.goes, goes), Fact::several(words.comes, comes), stays]
+}
+
+fn in_one_line(fact: &Fact) -> String {
+    Vec::from_iter(fact.values.iter().map(|cell| cell.text.as_str())).join(" · ")
 }
 
 /// The tabled text, or else that of the entry.
 fn text_of_subject<'a>(tabled: &'a Tabled, texts: &'a Texts) -> Option<&'a PublicPart> {
     match tabled.text() {
         TabledText::Subject(part) => Some(part),
-        TabledText::Statement(_) | TabledText::Missing => texts.get(tabled.motion().entry()?),
+        TabledText::Statement(_) | TabledText::Missing => texts.get(tabled.motion().entry()?).map(|text| &**text),
     }
 }
 

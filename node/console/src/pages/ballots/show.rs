@@ -3,8 +3,9 @@
 use askama::Template;
 use comity_client::answer::{Ballot, BallotState, Consequences, Entry};
 use comity_client::{Coded, TabledText};
-use comity_core::list::{Consequence, EntryId, Motion};
+use comity_core::list::{Consequence, Motion};
 use comity_core::proposal::PublicPart;
+use comity_core::whole_text::Amendment;
 
 use super::answer::{self, AnswerForm};
 use super::read::{read, title};
@@ -17,6 +18,8 @@ use crate::page::PageContent;
 use crate::pages::approvals::attention::cautions;
 use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
+use crate::side_by_side::SideBySide;
+use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -74,6 +77,7 @@ struct One {
     /// Empty if there is a text.
     without_text: &'static str,
     changes: Option<Change>,
+    merger: Option<SideBySide>,
     exactly: Vec<Fact>,
     states: Listing,
     events: Vec<Event>,
@@ -93,11 +97,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     name_links(visit, Vec::from_iter(&mut case)).await?;
     let changes = match (tabled.motion(), tabled.text()) {
         (Motion::Amend { entry, .. }, TabledText::Subject(part)) if ballot.is_open() => {
-            let now = text_of(visit, entry).await?;
-            now.map(|now| Case::change(language, words.changes, &now, part))
+            let now = Entry::get(visit.node(), entry).await?.text().ok();
+            now.map(|now| TextChange::of(language, &Amendment::new(now, PublicPart::clone(part))).table(words.changes))
         }
         _ => None,
     };
+    let merger = Box::pin(SideBySide::of_merger(visit, ballot.is_open().then(|| tabled.motion()))).await?;
     // New keys and members are shown with all details, because they decide whom the states will trust.
     let has_keys = matches!(tabled.motion(), Motion::Admit { .. } | Motion::ReplaceKeys { .. });
     let exactly = ballot.motion_json.as_ref().filter(|_| has_keys).map(facts_of).unwrap_or_default();
@@ -129,6 +134,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         case,
         statement,
         changes,
+        merger,
         exactly,
         states: visit.listing(Table::new(language, words.states, &[words.state, words.position], states.collect())),
         events: events(language, &ballot),
@@ -150,11 +156,6 @@ pub(super) fn what_is_next(language: Language, ballot: &Ballot) -> Vec<String> {
     let computed = Consequences(ballot.if_unanswered.0.iter().filter(is_new).cloned().collect());
     let paragraphs = [next::sentences(language, ballot).join(" "), consequences::in_words(language, &computed)];
     paragraphs.into_iter().filter(|paragraph| !paragraph.is_empty()).collect()
-}
-
-/// The current text of an entry.
-async fn text_of(visit: &Visit, entry: &EntryId) -> Result<Option<PublicPart>, Problem> {
-    Ok(Entry::get(visit.node(), entry).await?.text().ok())
 }
 
 /// How the ballot is decided.

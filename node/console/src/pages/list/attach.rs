@@ -3,7 +3,6 @@
 use comity_client::answer::{self, Entry, EntryFilter};
 use comity_core::Role;
 use comity_core::list::{Command, EntryId, Measure};
-use comity_core::proposal::PublicPart;
 use comity_core::subject::Slug;
 
 use super::entry::entry_of;
@@ -45,7 +44,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
-    let part = entry.public_part.clone().and_then(|part| serde_json::from_value::<PublicPart>(part).ok());
+    let part = entry.unchecked_text();
     let sought: Vec<&str> = part.iter().flat_map(|part| &part.measures).map(|measure| measure.kind.as_str()).collect();
     let mut items = fields(visit, &sought, programme(visit, std::slice::from_ref(&entry)).await?);
     items.push(visit.field("measure.reference", words.reference).into());

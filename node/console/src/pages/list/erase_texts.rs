@@ -41,7 +41,7 @@ texts! { struct Words {
 
 /// The entries that this one links to, so that an earlier link to one of their records is known to stay.
 async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<Network, Problem> {
-    let links = entry.text().map(|text| text.subject.links).unwrap_or_default();
+    let links = entry.text().map(|text| text.into_part().subject.links).unwrap_or_default();
     let ids = Vec::from_iter(links.iter().filter_map(Link::number));
     let linked = Entry::with_texts(visit.node(), &ids).await?;
     let part = |it: &Entry| Some((it.id.clone(), Standing::Listed, LinkedText::of(&it.text().ok()?.subject)));
@@ -60,7 +60,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let offered = (1_usize..).zip(leaves.iter().filter(|leaf| leaf.sets_text())).take(most).skip(texts.erased);
     let network = linked_entries(visit, &entry).await?;
     let choices = Vec::from_iter(offered.filter_map(|(number, leaf)| {
-        let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_ref(), &network).join(" – ");
+        let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_deref(), &network).join(" – ");
         let adopted = language.time(Some(leaf.publication.list_time.to_jiff()));
         let choice = Choice::new(number.to_string(), fill(words.text, &[&number.to_string(), &adopted]));
         Some(match lost.as_str() {

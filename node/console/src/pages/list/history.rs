@@ -4,10 +4,10 @@ use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::list::{Authority, EntryId, PublishedEvent};
 use comity_core::proposal::PublicPart;
 
-use crate::case::Case;
 use crate::language::Language;
 use crate::parts::{Cell, Change, Table};
 use crate::problem::Problem;
+use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 use crate::unverified;
 use crate::visit::Visit;
@@ -50,7 +50,7 @@ pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<C
         if leaf.sets_text() {
             let text = leaf.public_part();
             if let (Some(old), Some(new)) = (&before, &text) {
-                changes.push(Case::change(language, fill(words.changed, &[&at]), old, new));
+                changes.push(TextChange::between(language, old, new).table(fill(words.changed, &[&at])));
             }
             before = text.or(before);
         }

@@ -88,7 +88,7 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
         } else {
             words.unreadable
         };
-        let mut case = entry.text().map(|part| Case::new(language, &part).anchored()).map_err(|_| why_not);
+        let mut case = entry.text().map(|part| Case::of_entry(language, &part).anchored()).map_err(|_| why_not);
         name_links(visit, case.iter_mut().collect()).await?;
         let history = visit.named_listing("history", history);
         let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));

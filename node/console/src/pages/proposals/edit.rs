@@ -81,7 +81,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     let Some(entry) = amended_entry(visit)? else {
         return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned(), original: None });
     };
-    let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?;
+    let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
     let proposal = Proposal { title: String::new(), ..Proposal::of_text(part, proposal.marking) };
     let title = fill(words.amend, &[proposal.subject.primary_name()]);
     Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned(), original: None })

@@ -6,6 +6,7 @@ use comity_core::approval::Attention;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{EntryId, Motion};
 use comity_core::proposal::Proposal;
+use comity_core::whole_text::Amendment;
 use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};
@@ -17,6 +18,7 @@ use crate::pages::approvals::attention::{ballot_in_the_way, cautions};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
 use crate::signatures;
+use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -97,8 +99,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let address = format!("/proposals/{}", record.id);
     let change = |entry: &Entry| {
-        let now = entry.text().ok()?;
-        Some(Case::change(language, fill(words.change, &[&entry.id.to_string(), &entry.subject]), &now, &part))
+        let amendment = Amendment::new(entry.text().ok()?, part.clone());
+        Some(TextChange::of(language, &amendment).table(fill(words.change, &[&entry.id.to_string(), &entry.subject])))
     };
     let common = common_words(&proposal);
     let mut case = Case::new(language, &part).mark(&common);

@@ -63,7 +63,7 @@ pub(crate) async fn look_up(context: &mut Context<'_>, links: &[Link]) -> Result
 
 /// What tells namesakes apart: dates of birth, nationalities and a position.
 fn particulars(language: Language, entry: &Entry) -> Vec<String> {
-    let Ok(subject) = entry.text().map(|text| text.subject) else { return Vec::new() };
+    let Ok(subject) = entry.text().map(|text| text.into_part().subject) else { return Vec::new() };
     let dates = subject.birth_dates.iter().map(|date| language.dates(*date));
     let countries = subject.nationalities.iter().map(|country| language.member(country.as_str()).to_owned());
     dates.chain(countries).chain(subject.positions.first().cloned()).collect()

@@ -1,0 +1,28 @@
+//! Shows the two entries of a merger to those who decide on it.
+
+use comity_client::Node;
+use comity_client::answer::Entry;
+use comity_core::list::Motion;
+
+use crate::documents;
+use crate::failure::Failure;
+use crate::output::Format;
+use crate::refusal::Asked;
+use crate::session::Session;
+
+/// It shows nothing for any other motion, and if a text is missing.
+pub(crate) async fn show_entries(
+    session: &mut Session<'_>,
+    node: &Node,
+    motion: Option<&Motion>,
+) -> Result<(), Failure> {
+    let (Some(Motion::Merge { entry, into }), Format::Table) = (motion, session.output.format()) else { return Ok(()) };
+    let entries = Entry::with_texts(node, &[entry.clone(), into.clone()]).await;
+    let entries = entries.map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
+    let texts: Vec<_> = entries.iter().filter_map(Entry::unchecked_text).collect();
+    let [goes, stays] = texts.as_slice() else { return Ok(()) };
+    let headings = [format!("{entry}, which is merged"), format!("{into}, which stays")];
+    let headings = headings.each_ref().map(String::as_str);
+    let table = documents::side_by_side(&session.output.style(), headings, [&goes.subject, &stays.subject]);
+    session.output.line(&format!("\n{table}"))
+}

@@ -1,0 +1,43 @@
+//! What an amendment changes in an entry.
+
+use std::collections::BTreeSet;
+
+use crate::proposal::PublicPart;
+use crate::whole_text::text::WholeText;
+
+/// An entry's whole text before and after an amendment.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Amendment {
+    before: WholeText,
+    after: WholeText,
+}
+
+impl Amendment {
+    pub fn new(before: WholeText, tabled: PublicPart) -> Self {
+        let mut supplies = before.supplies().clone();
+        supplies.note_superseded(&before.voted().subject);
+        Self { before, after: WholeText::new(tabled, supplies) }
+    }
+
+    pub const fn before(&self) -> &WholeText {
+        &self.before
+    }
+
+    pub const fn after(&self) -> &WholeText {
+        &self.after
+    }
+
+    /// The spellings of merged entries that it removes, makes weak or marks as forged.
+    pub fn ended_copies(&self) -> BTreeSet<String> {
+        let old = &self.before.voted().subject;
+        let new = &self.after.voted().subject;
+        let pairs = self.before.supplies().iter().zip(self.after.supplies().iter());
+        let ended = pairs.filter(|(before, after)| after.stated_beside(new) < before.stated_beside(old));
+        ended.map(|(before, _)| before.detail.spelling()).collect()
+    }
+
+    /// The spellings that the tabled text lacks or doubts, and that the entry keeps from a merger all the same.
+    pub fn staying(&self) -> BTreeSet<String> {
+        self.after.only_from_mergers()
+    }
+}
