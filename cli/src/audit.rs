@@ -57,7 +57,7 @@ pub(crate) enum AuditCommand {
         after_long_help = "Examples:\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W --since 2026-11-01 -o json"
     )]
     WhoSaw {
-        /// The record, as FR-P-8K3M9QXT2V4N6R7W, or the first digits of a ballot
+        /// The record, as FR-P-8K3M9QXT2V4N6R7W, the first digits of a ballot, or an entry, which stands for its whole case
         record: who_saw::RecordOrBallot,
         #[command(flatten)]
         time: Period,

@@ -21,7 +21,7 @@ use crate::{typed, wire};
 const NOT_SHOWN: &str =
     "Not shown: who saw a copy at the node of a party that has it. Each party's own log knows that.";
 
-/// The id of a record, or the first digits of a ballot's.
+/// The id of a record or an entry, or the first digits of a ballot's.
 #[derive(Debug, Clone)]
 pub(crate) struct RecordOrBallot(String);
 
@@ -33,7 +33,8 @@ impl FromStr for RecordOrBallot {
         if !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_hexdigit()) {
             return Ok(Self(digits.to_ascii_lowercase()));
         }
-        typed::word::<RecordId>(text).map(|id| Self(id.to_string()))
+        let record = typed::word::<RecordId>(text).map(|id| id.to_string());
+        record.or_else(|error| typed::entry(text).map(|id| id.to_string()).map_err(|_| error)).map(Self)
     }
 }
 
@@ -42,7 +43,9 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
     let is_bounded = time.since.is_some() || time.until.is_some() || !time.files.is_empty();
     let watched = Watched::get(&session.node().await?, &record).await;
     let watched = watched.map_err(|error| Asked::about(record.clone(), "comity audit log").refused(error))?;
-    if watched.lacks_ballots {
+    if watched.lacks_ballots && watched.is_case() {
+        session.output.note("left out: who read its proposals and ballots. Ask for each, or upgrade the node");
+    } else if watched.lacks_ballots {
         session.output.note("left out: who read only its name in a list of ballots. Upgrade the node to see them");
     }
     if watched.is_shown_with_another() {
@@ -86,12 +89,14 @@ impl WhoSaw {
 
     fn view(&self) -> WhoSawView {
         let of = |part| -> Vec<Row> {
-            self.rows.rows().filter(|(kind, _)| kind.part == part).map(|(kind, seen)| Row::new(kind, *seen)).collect()
+            let rows = self.rows.rows().filter(|(kind, _)| kind.part == part);
+            let id = |kind: &Touch| self.watched.is_case().then(|| kind.resource.clone());
+            rows.map(|(kind, seen)| Row { id: id(kind), ..Row::new(kind, *seen) }).collect()
         };
         let (dossiers, people) = of(Part::Person).into_iter().partition(|row| row.authority.is_some());
         WhoSawView {
             record: self.watched.ids.first().cloned().unwrap_or_default(),
-            ballots: self.watched.ids.iter().skip(1).cloned().collect(),
+            ballots: self.watched.ballots().cloned().collect(),
             sent: of(Part::Sent),
             taken_back: of(Part::Withdrawn),
             dossiers,
@@ -120,6 +125,9 @@ struct WhoSawView {
 
 #[derive(Debug, Serialize)]
 struct Row {
+    /// Only in the answer for an entry: the id in its case that the row is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<String>,
     party: String,
     /// Only for a dossier.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -137,6 +145,7 @@ struct Row {
 impl Row {
     fn new(kind: &Touch, seen: Seen) -> Self {
         Self {
+            id: None,
             party: kind.party.map(|party| party.to_string()).unwrap_or_default(),
             authority: kind.authority().map(str::to_owned),
             who: kind.who.clone(),
@@ -157,12 +166,8 @@ impl Row {
         or_dash(&wire::digits(&self.version))
     }
 
-    /// The policies by their names, and ballots by their first digits, as other tables have them.
     fn policies(&self) -> String {
-        let is_ballot = |name: &str| name.len() == 64 && name.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let short =
-            |name: &String| if is_ballot(name) { format!("ballot {}", wire::digits(name)) } else { name.clone() };
-        or_dash(&self.policies.iter().map(short).collect::<Vec<_>>().join(" "))
+        or_dash(&self.policies.iter().map(|name| short(name)).collect::<Vec<_>>().join(" "))
     }
 }
 
@@ -177,58 +182,88 @@ impl WhoSawView {
             let [times, first, last] = cells(&row.seen);
             [row.party.clone(), or_dash(&row.view), row.version(), row.policies(), times, first, last]
         };
-        page.table(
+        table(
+            &mut page,
             "Parties that it was sent to",
             ["PARTY", "VIEW", "VERSION", "POLICIES", "TIMES", "FIRST", "LAST"],
-            self.sent.iter().map(sent).collect(),
+            &self.sent,
+            sent,
         );
         let dossier = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
             [row.authority.clone().unwrap_or_default(), row.who(), row.view.clone(), row.version(), times, first, last]
         };
-        page.table(
+        table(
+            &mut page,
             "Authorities for which it was written into a dossier",
             ["AUTHORITY", "BY", "VIEW", "VERSION", "TIMES", "FIRST", "LAST"],
-            self.dossiers.iter().map(dossier).collect(),
+            &self.dossiers,
+            dossier,
         );
         let taken_back = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
             [row.party.clone(), row.policies(), times, first, last]
         };
-        page.table(
+        table(
+            &mut page,
             "Parties that it was withdrawn from",
             ["PARTY", "BECAUSE", "TIMES", "FIRST", "LAST"],
-            self.taken_back.iter().map(taken_back).collect(),
+            &self.taken_back,
+            taken_back,
         );
         let person = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
             [row.who(), row.action.clone(), or_dash(&row.view), row.version(), row.policies(), times, first, last]
         };
         let headings = ["WHO", "ACTION", "VIEW", "VERSION", "BECAUSE", "TIMES", "FIRST", "LAST"];
-        page.table("People of this member", headings, self.people.iter().map(person).collect());
+        table(&mut page, "People of this member", headings, &self.people, person);
         let received = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
             [row.party.clone(), or_dash(&row.view), row.version(), times, first, last]
         };
-        page.table(
+        table(
+            &mut page,
             "Copies that came from its originator",
             ["FROM", "VIEW", "VERSION", "TIMES", "FIRST", "LAST"],
-            self.received.iter().map(received).collect(),
+            &self.received,
+            received,
         );
-        page.table("Other nodes, and this node itself", headings, self.other.iter().map(person).collect());
+        table(&mut page, "Other nodes, and this node itself", headings, &self.other, person);
         let refused = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
             [row.who(), row.action.clone(), or_dash(&row.reason), row.policies(), times, first, last]
         };
-        page.table(
+        table(
+            &mut page,
             "Refused, failed, or not answered",
             ["WHO", "ACTION", "REASON", "BECAUSE", "TIMES", "FIRST", "LAST"],
-            self.refused.iter().map(refused).collect(),
+            &self.refused,
+            refused,
         );
         page.line("");
         page.line(self.not_shown);
         page.finish()
     }
+}
+
+/// Adds a section, with a first column for the ids if its rows have them.
+fn table<const N: usize>(
+    page: &mut Sections,
+    title: &str,
+    headings: [&str; N],
+    rows: &[Row],
+    cells: impl Fn(&Row) -> [String; N],
+) {
+    let id_heading = rows.iter().any(|row| row.id.is_some()).then_some("ID");
+    let headings: Vec<&str> = id_heading.into_iter().chain(headings).collect();
+    let rows = rows.iter().map(|row| row.id.as_deref().map(short).into_iter().chain(cells(row)).collect());
+    page.rows(title, &headings, rows.collect());
+}
+
+/// A ballot by its first digits, as other tables have it, and anything else whole.
+fn short(name: &str) -> String {
+    let is_ballot = name.len() == 64 && name.bytes().all(|byte| byte.is_ascii_hexdigit());
+    if is_ballot { format!("ballot {}", wire::digits(name)) } else { name.to_owned() }
 }
 
 #[cfg(test)]
@@ -259,6 +294,20 @@ mod tests {
             seen.take(RECORD, &access(1, "operator/desk-1", action, vec![Touched::record(record, None).by(view)]));
             assert_eq!((seen.view().refused.len(), seen.view().people.len()), (refused, 1 - refused), "{action}");
         }
+    }
+
+    #[test]
+    fn the_answer_for_an_entry_has_the_readers_of_its_case_each_with_their_id() {
+        let ids = ["CW-2026-0001".to_owned(), RECORD.to_owned(), "ab".repeat(32)];
+        let mut seen = WhoSaw { watched: Watched { ids: ids.to_vec(), lacks_ballots: false }, rows: Tally::default() };
+        for id in &ids {
+            seen.take(id, &access(1, "operator/desk-1", "TaskService/ListTasks", vec![Touched::resource(id)]));
+        }
+        let view = seen.view();
+        let mut rows = Vec::from_iter(view.people.iter().map(|row| (row.id.as_deref().unwrap(), row.view.as_str())));
+        rows.sort_unstable();
+        assert_eq!(rows, [(&*ids[0], ""), (RECORD, ""), (&*ids[2], "name")]);
+        assert!(view.page(&Style { colour: false, is_terminal: false }).contains("ballot abababababab"));
     }
 
     #[test]

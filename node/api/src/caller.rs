@@ -1,5 +1,6 @@
 //! The caller and the touched resources, as handlers receive them.
 
+use std::collections::HashSet;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -75,8 +76,16 @@ impl AccessScope {
         self.is_request_id_used.load(Ordering::Relaxed)
     }
 
+    /// A title or a name is left out if the leaf says that more was shown of the same thing, or says the same already.
     pub(crate) fn take(&self) -> Vec<Touched> {
-        std::mem::take(&mut self.touched.lock().unwrap_or_else(PoisonError::into_inner))
+        let mut all: Vec<Touched> = std::mem::take(&mut self.touched.lock().unwrap_or_else(PoisonError::into_inner));
+        let has_view =
+            |touched: &Touched, views: &[&str]| touched.view.as_deref().is_some_and(|it| views.contains(&it));
+        let key = |touched: &Touched| (touched.resource.clone(), touched.version);
+        let texts = all.iter().filter(|touched| has_view(touched, &["read", "read_sources", "public_part"]));
+        let mut named: HashSet<_> = texts.map(key).collect();
+        all.retain(|touched| !has_view(touched, &["title", "name"]) || named.insert(key(touched)));
+        all
     }
 }
 

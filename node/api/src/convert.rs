@@ -31,6 +31,6 @@ pub(crate) use self::members::members;
 pub(crate) use self::policies::{case_outcome, explanation, party_group, policy_preview, simulation};
 pub(crate) use self::records::{
     delisting_request, held_record, kind, lost_record, onward_release, reached, recall, received_recall, record,
-    retained_copy, standing, withheld_share,
+    record_because, retained_copy, standing, withheld_share,
 };
 pub(crate) use self::sets::{approval_item, item_signatures, left_out, set_decision, with_attention};

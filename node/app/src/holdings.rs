@@ -1,54 +1,21 @@
 //! One search for a name in everything that this member holds.
 
-mod filed;
-mod records;
+pub(crate) mod reading;
 mod work;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use comity_core::document::{LinkTarget, Title};
+use comity_core::document::LinkTarget;
 use comity_core::holdings::{Ended, Place, Searched, inventory};
-use comity_core::list::{BallotState, EntryStatus};
-use comity_core::subject::{NameKind, SubjectKind};
-use comity_core::{Marking, RecordId, RecordKind, SpiffeId, canonical};
-use comity_names::{Fit, NameSearch, ProseSearch};
-use serde::Deserialize as _;
-use serde_json::Value;
-use tokio::sync::mpsc;
+use comity_core::list::{BallotState, CaseId, EntryStatus, Motion};
+use comity_core::{SpiffeId, canonical};
+use comity_names::{Fit, NameSearch};
 
+use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, Holding};
 use crate::ballots::wording::reasons;
 use crate::boxed::boxed;
-use crate::error::{AppError, InternalError};
+use crate::error::AppError;
 use crate::node::Node;
-
-/// So many are read at a time, and wait for the comparison.
-const AT_ONCE: usize = 200;
-/// Fields whose values are fixed words or random ids.
-const CODES: [&str; 8] = ["quality", "script", "language", "tier", "version", "salt", "salts", "seed"];
-/// The fields of a subject that say who it is.
-const OF_SUBJECT: [&str; 2] = ["names", "identifiers"];
-pub(crate) const EARLIER_VERSION: &str = "earlier_version";
-
-/// Something that has the name.
-#[derive(Debug, Clone)]
-pub struct Holding {
-    /// What it is.
-    pub place: Place,
-    /// Its id in that place.
-    pub id: String,
-    /// A record's title, or else the subject's name.
-    pub title: Title,
-    /// For a record.
-    pub kind: Option<RecordKind>,
-    /// For a record or an approval. It also covers the texts with the name.
-    pub marking: Option<Marking>,
-    /// `None` while it is in use.
-    pub ended: Option<Ended>,
-    /// The fields that have the name.
-    pub fields: BTreeSet<String>,
-    /// The best of those fields.
-    pub fit: Fit,
-}
 
 /// The result of a search.
 #[derive(Debug, Clone)]
@@ -59,123 +26,6 @@ pub struct Holdings {
     pub searched: Vec<Searched>,
 }
 
-/// Something with the texts of it that the reader may read.
-pub(crate) struct Candidate {
-    holding: Holding,
-    texts: Vec<Text>,
-    /// What other records link to, if it has a subject.
-    pub(crate) target: Option<LinkTarget>,
-    /// What it links to, or answers.
-    pub(crate) filed_under: Vec<LinkTarget>,
-}
-
-struct Text {
-    field: String,
-    text: String,
-    /// If it is not the record's.
-    marking: Option<Marking>,
-    /// Whether it is a name or a number of the subject.
-    is_of_subject: bool,
-}
-
-/// A candidate after the comparison. Its holding has no field if it lacks the name.
-struct Compared {
-    holding: Holding,
-    /// If the name is that of its subject.
-    subject: Option<(LinkTarget, Fit)>,
-    filed_under: Vec<LinkTarget>,
-}
-
-/// Takes candidates to the thread that compares them.
-pub(crate) struct Candidates(mpsc::Sender<Candidate>);
-
-impl Holding {
-    pub(crate) fn new(place: Place, id: String, name: &str) -> Self {
-        let title = Title::Text { text: name.to_owned() };
-        Self { place, id, title, kind: None, marking: None, ended: None, fields: BTreeSet::new(), fit: Fit::Partial }
-    }
-
-    /// A unique key that sorts whole names first, and then by place.
-    pub fn key(&self) -> (bool, u8, String) {
-        (self.fit == Fit::Partial, self.place as u8, self.id.clone())
-    }
-}
-
-impl Candidate {
-    pub(crate) fn new(holding: Holding) -> Self {
-        Self { holding, texts: Vec::new(), target: None, filed_under: Vec::new() }
-    }
-
-    pub(crate) fn add(&mut self, field: &str, text: String, marking: Option<&Marking>) {
-        // INVARIANT: an id is not searched, because it may be that of a record which is hidden from the reader.
-        if text.parse::<RecordId>().is_err() {
-            self.texts.push(Text { field: field.to_owned(), text, marking: marking.cloned(), is_of_subject: false });
-        }
-    }
-
-    /// Adds every text of a JSON document under `field`, or else under its own field.
-    pub(crate) fn add_json(&mut self, json: &[u8], field: Option<&str>, marking: Option<&Marking>) {
-        let value = serde_json::from_slice(json).unwrap_or_else(|_| String::from_utf8_lossy(json).into());
-        self.add_value(value, field, marking);
-    }
-
-    fn add_value(&mut self, value: Value, field: Option<&str>, marking: Option<&Marking>) {
-        match value {
-            Value::String(text) => self.add(field.unwrap_or("text"), text, marking),
-            Value::Array(items) => items.into_iter().for_each(|item| self.add_value(item, field, marking)),
-            Value::Object(members) => {
-                for (name, value) in members.into_iter().filter(|(name, value)| !is_code(name, value)) {
-                    let field = field.or((!value.is_object()).then_some(&name));
-                    let before = self.texts.len();
-                    self.add_value(value, field, marking);
-                    if OF_SUBJECT.contains(&name.as_str()) {
-                        self.texts.iter_mut().skip(before).for_each(|text| text.is_of_subject = true);
-                    }
-                }
-            }
-            _ => {}
-        }
-    }
-
-    /// Adds the texts of another candidate for the same record.
-    pub(crate) fn absorb(&mut self, other: Self) {
-        self.texts.extend(other.texts);
-        self.filed_under.extend(other.filed_under);
-    }
-
-    /// `None` if it neither has the name nor links to anything.
-    fn compare(self, search: &mut ProseSearch) -> Option<Compared> {
-        let mut holding = self.holding;
-        let mut seen = BTreeSet::new();
-        let mut fit_of_subject = None;
-        for Text { field, text, marking, is_of_subject } in &self.texts {
-            let is_unchanged = !seen.insert((text, is_of_subject)) && field == EARLIER_VERSION;
-            if !is_unchanged && let Some(fit) = search.fit(text) {
-                holding.fit = holding.fit.max(fit);
-                holding.fields.insert(field.clone());
-                fit_of_subject = fit_of_subject.max(is_of_subject.then_some(fit));
-                if let (Some(all), Some(marking)) = (&mut holding.marking, marking) {
-                    *all = all.combine(marking);
-                }
-            }
-        }
-        let is_wanted = !holding.fields.is_empty() || !self.filed_under.is_empty();
-        is_wanted.then(|| Compared { holding, subject: self.target.zip(fit_of_subject), filed_under: self.filed_under })
-    }
-}
-
-/// Subjects and names have fixed kinds. The kind of anything else can be a word of one's own.
-fn is_code(field: &str, value: &Value) -> bool {
-    let is_fixed = || SubjectKind::deserialize(value).is_ok() || NameKind::deserialize(value).is_ok();
-    CODES.contains(&field) || (field == "kind" && is_fixed())
-}
-
-impl Candidates {
-    pub(crate) async fn send(&self, candidate: Candidate) -> Result<(), InternalError> {
-        self.0.send(candidate).await.map_err(|error| InternalError::Stopped(error.to_string()))
-    }
-}
-
 impl Node {
     /// Everything with a name that a person is cleared for.
     ///
@@ -183,17 +33,16 @@ impl Node {
     /// A store cannot be read.
     #[boxed]
     pub async fn holdings(&self, person: &SpiffeId, name: NameSearch) -> Result<Holdings, AppError> {
-        let ((sender, mut receiver), mut search) = (mpsc::channel(AT_ONCE), ProseSearch::new(name.clone()));
-        let candidates = Candidates(sender);
-        let compared = tokio::task::spawn_blocking(move || {
-            Vec::from_iter(std::iter::from_fn(|| receiver.blocking_recv()).filter_map(|it| it.compare(&mut search)))
-        });
+        let candidates = Candidates::new(Some(name.clone()));
         let mut searched = Vec::new();
         let mut found = Vec::new();
         for place in inventory::searched() {
             match place {
-                Place::OwnRecord => searched.push(self.send_own_records(person, &candidates).await?),
-                Place::PartnerCopy => searched.push(self.send_copies(person, &candidates).await?),
+                Place::OwnRecord => {
+                    let petitioners = self.delistings.petitioners().await?;
+                    searched.push(self.recalls.send_own_records(person, petitioners, &candidates).await?);
+                }
+                Place::PartnerCopy => searched.push(self.recalls.send_copies(person, &candidates).await?),
                 Place::Entry if self.agreed_list.ensure_holds_list().is_ok() => {
                     searched.extend(self.send_texts_of_list(&candidates).await?);
                 }
@@ -204,14 +53,28 @@ impl Node {
                     found.extend(holdings);
                     searched.push(official);
                 }
-                Place::Approval => searched.push(self.approvals.send_texts(person, &candidates).await?),
+                Place::Approval => searched.push(self.approvals.send_texts(person, &|_| true, &candidates).await?),
             }
         }
-        drop(candidates);
-        let compared = compared.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        found.extend(self.with_filed_records(person, compared).await?);
+        found.extend(self.with_references(person, candidates.finish().await?).await?);
         found.sort_by_cached_key(Holding::key);
         Ok(Holdings { found, searched })
+    }
+
+    /// What has the name, and what mentions an id of the case of a subject with that name.
+    async fn with_references(&self, person: &SpiffeId, all: Vec<Compared>) -> Result<Vec<Holding>, AppError> {
+        let mut fits = BTreeMap::<String, Fit>::new();
+        for (subject, fit) in all.iter().filter_map(|it| it.subject.as_ref()) {
+            let subject = match subject {
+                LinkTarget::Entry(entry) => CaseId::Entry(entry.clone()),
+                LinkTarget::Record(proposal) => CaseId::Proposal(*proposal),
+            };
+            for id in self.records.known_ids_of_case(person, &subject).await? {
+                let best = fits.entry(id).or_insert(*fit);
+                *best = (*best).max(*fit);
+            }
+        }
+        Ok(all.into_iter().filter_map(|it| it.into_holding(|id| fits.get(id).copied())).collect())
     }
 
     async fn send_texts_of_list(&self, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
@@ -249,6 +112,11 @@ impl Node {
                     if motion.has_subject() { entry.is_some().then_some(EARLIER_VERSION) } else { Some("statement") };
                 let mut alone = Candidate::new(Holding::new(Place::Ballot, ballot.id.to_string(), &view.subject));
                 alone.target = ballot.proposal().map(LinkTarget::Record);
+                if entry.is_none() {
+                    let entries =
+                        [motion.entry(), if let Motion::Merge { into, .. } = motion { Some(into) } else { None }];
+                    entries.into_iter().flatten().for_each(|id| alone.add("statement", id.to_string(), None));
+                }
                 let candidate = entry.unwrap_or(&mut alone);
                 if !(view.is_annulled && motion.has_subject()) {
                     candidate.add_json(&view.text, field, None);

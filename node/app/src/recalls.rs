@@ -6,6 +6,7 @@ mod hidden_dossiers;
 mod holds;
 pub(crate) mod lost;
 pub(crate) mod take_back;
+mod texts;
 pub(crate) mod uses;
 
 use comity_consensus::Consensus;

@@ -21,6 +21,8 @@ texts! { pub(crate) struct Words {
     entry: "The text of the entry {} stays published.", "Le texte de l’inscription {} reste publié.";
     ballots: "Every state keeps its ballots, with their statements and the reasons for votes.",
         "Chaque État conserve ses scrutins, avec leurs exposés et les motifs des votes.";
+    approval: "The approval {}, which refers to it or to its entry, stays.",
+        "L’approbation {}, qui renvoie à lui ou à son inscription, subsiste.";
     record: "The record {}, which refers to it or to its entry, stays. A search for the name may no longer find it.",
         "Le document {}, qui renvoie à lui ou à son inscription, subsiste. Une recherche par le nom risque de ne \
         plus le trouver.";
@@ -56,6 +58,7 @@ impl Language {
             Remainder::Entry { entry } => fill(words.entry, &[&entry.to_string()]),
             Remainder::Ballots => words.ballots.to_owned(),
             Remainder::Record { record } => fill(words.record, &[&record.to_string()]),
+            Remainder::Approval { approval } => fill(words.approval, &[approval]),
             Remainder::OtherSources => words.other_sources.to_owned(),
             Remainder::Dismissal => words.dismissal.to_owned(),
             Remainder::Traces => words.traces.to_owned(),

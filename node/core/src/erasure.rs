@@ -54,6 +54,9 @@ crate::code::codes! {
         Ballots = "BALLOTS",
         #[error("the record {record}, which refers to it or to its entry. A search for the name may no longer find it")]
         Record = "RECORD" { record: RecordId },
+        /// Only in a preview: released clients refuse the details of an approval that have it.
+        #[error("the approval {approval}, which refers to it or to its entry")]
+        Approval = "APPROVAL" { approval: String },
         #[error("the records that refer to it, which its preview still names, and other records, official lists, \
                  exports and printouts that have the same name")]
         OtherSources = "OTHER_SOURCES",

@@ -46,6 +46,7 @@ mod known_sync;
 pub mod list;
 pub mod marking;
 pub mod member;
+pub mod mentioned_ids;
 pub mod merkle;
 pub mod network;
 pub mod news;

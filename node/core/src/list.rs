@@ -29,8 +29,8 @@ mod verdict;
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
 pub use case::{
-    CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, is_ballot_of_annulled, is_proposal_of_annulled,
-    origins, origins_by,
+    Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, is_ballot_of_annulled,
+    is_proposal_of_annulled,
 };
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{

@@ -3527,17 +3527,21 @@ pub struct GetLastSignOffResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetAuditedBallotsRequest {
-    /// The id of a proposal, or at least the first 4 digits of a ballot's.
+    /// The id of a proposal or an entry, or at least the first 4 digits of a ballot's.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetAuditedBallotsResponse {
-    /// Empty for a ballot on a motion, and if there are no ballots.
+    /// Empty for an entry, for a ballot on a motion, and if there are no ballots.
     #[prost(string, tag = "1")]
     pub proposal: ::prost::alloc::string::String,
+    /// For an entry: those of its whole case.
     #[prost(string, repeated, tag = "2")]
     pub ballots: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For an entry: itself, all that mergers have joined with it, and the proposals that were tabled for them.
+    #[prost(string, repeated, tag = "3")]
+    pub case_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Generated client implementations.
 pub mod audit_service_client {

@@ -14,6 +14,7 @@ use comity_proto::v1;
 use comity_store::approvals::ApprovalState;
 use tonic::Status;
 
+use crate::caller::AccessScope;
 use crate::convert::codes::{code, raw_code};
 use crate::status;
 
@@ -68,7 +69,10 @@ pub(crate) fn names(members: impl IntoIterator<Item = MemberId>) -> Vec<String> 
     members.into_iter().map(|m| m.to_string()).collect()
 }
 
-pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::Approval {
+pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> v1::Approval {
+    // INVARIANT: no approval gets into an answer without a leaf for the titles and names that it has.
+    scope.touch_all(view.named_records());
+    let now = comity_system::now();
     let banner = view.banner();
     let (a, act) = (view.approval, act(view.act, banner));
     let (command, signatures_needed, signed_by) = match view.signing {

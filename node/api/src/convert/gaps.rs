@@ -10,11 +10,12 @@ use comity_app::{
 use comity_core::gaps::{Gap, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::scope::{Preview, RulePreview};
-use comity_core::{FieldProblem, Timestamp, Violations, canonical};
+use comity_core::{FieldProblem, Violations, canonical};
 use comity_names::NameSearch;
 use comity_proto::v1;
 use tonic::Status;
 
+use crate::caller::AccessScope;
 use crate::convert::codes::code;
 use crate::convert::fields::{approval, names, parse, time};
 use crate::status;
@@ -119,21 +120,21 @@ fn checked_marking(field: &str, json: &[u8]) -> Result<Marking, Status> {
     Ok(marking)
 }
 
-pub(crate) fn gap_drafts(made: GapDrafts, now: Timestamp) -> v1::DraftGapsResponse {
+pub(crate) fn gap_drafts(made: GapDrafts, scope: &AccessScope) -> v1::DraftGapsResponse {
     v1::DraftGapsResponse {
-        drafts: made.drafts.into_iter().map(|draft| gap_draft(draft, now)).collect(),
+        drafts: made.drafts.into_iter().map(|draft| gap_draft(draft, scope)).collect(),
         left: made.left as u64,
         drafted_before: made.drafted_before as u64,
         more: made.more as u64,
         incomplete_count: made.incomplete.len() as u64,
         incomplete: made.incomplete.into_iter().take(INCOMPLETE_NAMED_MAX).map(incomplete_measure).collect(),
-        ending: made.ending.map(|asked| approval(asked, true, now)),
+        ending: made.ending.map(|asked| approval(asked, true, scope)),
         ambiguous: made.ambiguous.iter().map(ToString::to_string).collect(),
-        approval: made.approval.map(|asked| approval(asked, true, now)),
+        approval: made.approval.map(|asked| approval(asked, true, scope)),
     }
 }
 
-fn gap_draft(draft: GapDraft, now: Timestamp) -> v1::GapDraft {
+fn gap_draft(draft: GapDraft, scope: &AccessScope) -> v1::GapDraft {
     let common = v1::GapDraft {
         gaps: draft.gaps.iter().map(ToString::to_string).collect(),
         subject: draft.subject,
@@ -144,7 +145,7 @@ fn gap_draft(draft: GapDraft, now: Timestamp) -> v1::GapDraft {
         Drafted::Proposal(id) => v1::GapDraft { proposal: id.to_string(), ..common },
         Drafted::Measure { measure, is_from_typed, approval: asked } => v1::GapDraft {
             from_is_typed: is_from_typed,
-            approval: asked.map(|asked| approval(*asked, true, now)),
+            approval: asked.map(|asked| approval(*asked, true, scope)),
             from: measure.from.to_string(),
             legal_act: measure.legal_act,
             ..common

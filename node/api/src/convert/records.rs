@@ -4,6 +4,7 @@ use comity_app::{
     DelistingState, DelistingView, HeldRecord, OnwardState, OnwardView, Origin, OwnFacts, RecallView, RecordStanding,
     ShownRecord,
 };
+use comity_core::access::Touched;
 use comity_core::document::Purpose;
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
@@ -17,6 +18,7 @@ use comity_store::recalls::RetainedCopy;
 use comity_store::records::StoredShare;
 use tonic::Status;
 
+use crate::caller::AccessScope;
 use crate::convert::codes::{code, raw_code};
 use crate::convert::fields::time;
 use crate::status;
@@ -79,7 +81,14 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
     }
 }
 
-pub(crate) fn record(shown: ShownRecord) -> v1::Record {
+/// INVARIANT: no record gets into an answer without a leaf that says how much of it the answer has.
+pub(crate) fn record(shown: ShownRecord, scope: &AccessScope) -> v1::Record {
+    record_because(shown, Vec::new(), scope)
+}
+
+/// The same, with the reasons for which the reader may have it.
+pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &AccessScope) -> v1::Record {
+    scope.touch(Touched { because, ..Touched::record(shown.id, Some(shown.version)).by(shown.view()) });
     let views = shown.views().into_iter();
     let views = views.map(|(view, json)| v1::ViewDocument { view: view.as_str().to_owned(), document: json.into() });
     let common = v1::Record {

@@ -10,6 +10,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_proto::v1;
 use tonic::Status;
 
+use crate::caller::AccessScope;
 use crate::convert::ballots::consequences;
 use crate::convert::codes::{code, raw_code};
 use crate::convert::fields::{item_count, signature, tabled};
@@ -28,7 +29,8 @@ pub(crate) fn left_out(LeftOut { id, name, reason, problem, message }: LeftOut) 
     v1::LeftOut { id, name, reason, message, problem: problem.as_ref().map(code) }
 }
 
-pub(crate) fn approval_item(item: ItemView) -> v1::ApprovalItem {
+pub(crate) fn approval_item(item: ItemView, scope: &AccessScope) -> v1::ApprovalItem {
+    scope.touch_all(item.touched);
     let state = match item.state {
         ItemState::Waiting => v1::ItemState::Waiting,
         ItemState::Submitted => v1::ItemState::Submitted,

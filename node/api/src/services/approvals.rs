@@ -13,7 +13,6 @@ use comity_core::canonical;
 use comity_core::list::Motion;
 use comity_core::reached::Reached;
 use comity_proto::v1;
-use comity_system::now;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
@@ -94,8 +93,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             found.iter_mut().for_each(ApprovalView::remove_names);
         }
         scope.touch_all(found.iter().map(|a| Touched::resource(&a.approval.id)));
-        scope.touch_all(found.iter().flat_map(ApprovalView::named_records));
-        let approvals = found.into_iter().map(|a| convert::approval(a, false, now())).collect();
+        let approvals = found.into_iter().map(|a| convert::approval(a, false, &scope)).collect();
         Ok(Response::new(v1::ListApprovalsResponse { approvals, next_page_token }))
     }
 
@@ -104,20 +102,13 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let v1::GetApprovalRequest { id, page } = request.into_inner();
         let id = approval_id(&id, &scope)?;
         let found = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
-        let ApprovalDetails { details, etag, pages, versions, is_superseded, gone } =
+        let ApprovalDetails { details, etag, pages, documents, is_superseded, gone } =
             self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
-        // The documents of a set come with its items, and are recorded then.
-        scope.touch_all(found.named_ballots());
-        scope.touch_all(found.future_record());
-        scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
-        // The title is also on a page that lacks the document.
-        if found.set.is_none() && versions.iter().all(|(id, _)| Some(*id) != found.action.named_record()) {
-            scope.touch_all(found.titled_versions());
-        }
         // Each page has the conditions of all records.
-        let elsewhere = BTreeSet::from_iter(found.with_conditions().filter(|id| versions.iter().all(|it| it.0 != *id)));
+        let elsewhere =
+            BTreeSet::from_iter(found.with_conditions().filter(|id| details.records.iter().all(|it| it.id != *id)));
         scope.touch_all(elsewhere.into_iter().map(|id| Touched::record(id, None).by("approval")));
-        scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
+        scope.touch_all(documents);
         let grants = found.warnings.cautions.iter().filter_map(|caution| caution.grant());
         scope.touch_all(grants.map(|grant| Touched::record(grant, None).by("purpose")));
         let attention = attention_count(&self.node, &caller.peer.id, &found).await?;
@@ -127,7 +118,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             found.act.motion.as_ref().and_then(Motion::proposal).filter(|id| !found.action.records().contains(id));
         scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
         let consequences = self.node.approvals.consequences(&found).await;
-        let mut answer = convert::with_attention(convert::approval(found, true, now()), attention);
+        let mut answer = convert::with_attention(convert::approval(found, true, &scope), attention);
         scope.touch_all(already.iter().map(|other| Touched::resource(&other.id).by("name")));
         answer.listed_already = already.into_iter().map(listed_already).collect();
         answer.consequences = convert::consequences(&consequences);
@@ -184,12 +175,8 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             Err(_) => self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?,
         };
         // Record the decision, too: a refused policy changes nothing.
-        let decided_on = touched_by_decision(&done, is_approved);
-        let mut named = done.named_records();
-        // The record of its title may be among those already.
-        named.retain(|it| it.version.is_none() || decided_on.iter().all(|other| other.resource != it.resource));
-        scope.touch_all(decided_on.into_iter().chain(named));
-        Ok(Response::new(convert::approval(done, true, now())))
+        scope.touch_all(touched_by_decision(&done, is_approved));
+        Ok(Response::new(convert::approval(done, true, &scope)))
     }
 
     async fn sign_approval(&self, request: Request<v1::SignApprovalRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -217,8 +204,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         call.answer_once(sign).await?;
         let signed = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
-        scope.touch_all(signed.named_records());
-        Ok(Response::new(convert::approval(signed, true, now())))
+        Ok(Response::new(convert::approval(signed, true, &scope)))
     }
 
     async fn withdraw_approval(
@@ -235,8 +221,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         call.answer_once(withdraw).await?;
         let withdrawn = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
-        scope.touch_all(withdrawn.named_records());
-        Ok(Response::new(convert::approval(withdrawn, true, now())))
+        Ok(Response::new(convert::approval(withdrawn, true, &scope)))
     }
 }
 

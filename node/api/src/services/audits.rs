@@ -8,6 +8,7 @@ use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, N
 use comity_core::access::review::{REVIEW, Review, SignOff};
 use comity_core::access::{Outcome, Touched};
 use comity_core::canonical::Hex32;
+use comity_core::list::{CaseId, EntryId};
 use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
 use comity_proto::v1;
 use comity_store::access_log::{AccessFilter, ActionFilter};
@@ -176,12 +177,17 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::GetAuditedBallotsRequest>,
     ) -> Result<Response<v1::GetAuditedBallotsResponse>, Status> {
         context(&request)?.1.touch(Touched::resource(LOG_RESOURCE));
-        let ids = self.node.ballots.ids_of_text(&request.into_inner().id);
-        let (proposal, ballots) = ids.map_err(|error| status::renamed(error, "ballot", "id"))?;
-        Ok(Response::new(v1::GetAuditedBallotsResponse {
-            proposal: proposal.filter(|_| !ballots.is_empty()).map(|id| id.to_string()).unwrap_or_default(),
-            ballots: ballots.iter().map(ToString::to_string).collect(),
-        }))
+        let ids = self.node.ballots.audited_ids(&request.get_ref().id);
+        let is_case = request.get_ref().id.parse::<EntryId>().is_ok();
+        let mut answer = v1::GetAuditedBallotsResponse::default();
+        for id in ids.map_err(|error| status::renamed(error, "ballot", "id"))? {
+            match id {
+                CaseId::Ballot(ballot) => answer.ballots.push(ballot.to_string()),
+                CaseId::Proposal(proposal) if !is_case => answer.proposal = proposal.to_string(),
+                CaseId::Proposal(_) | CaseId::Entry(_) => answer.case_ids.push(id.to_string()),
+            }
+        }
+        Ok(Response::new(answer))
     }
 
     async fn list_audited_titles(

@@ -29,7 +29,7 @@ const PAGE_TEXTS_MAX_BYTES: usize = 1024 * 1024;
 fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
     scope.touch(Touched::resource(view.action.resource()));
     scope.touch(Touched::resource(&view.approval.id));
-    Response::new(convert::approval(view, true, comity_system::now()))
+    Response::new(convert::approval(view, true, scope))
 }
 
 /// Answers with a ballot and its text, and records that the caller saw the public part of its proposal.

@@ -7,7 +7,6 @@ use comity_core::access::Touched;
 use comity_core::delisting;
 use comity_core::{Cause, SpiffeId};
 use comity_proto::v1;
-use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
@@ -74,7 +73,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let place = |view: &comity_app::DelistingView| (view.due.to_string(), view.id);
         let (found, next_page_token) = page(found, (page_size, &page_token), place)?;
         let ids = found.iter().flat_map(|view| [view.id].into_iter().chain(view.refusal));
-        scope.touch_all(ids.map(|id| Touched::record(id, None)));
+        scope.touch_all(ids.map(|id| Touched::record(id, None).by("read")));
         let requests = found.into_iter().map(convert::delisting_request).collect();
         Ok(Response::new(v1::ListDelistingRequestsResponse { requests, next_page_token }))
     }
@@ -92,7 +91,7 @@ impl Delistings {
         let Some(waits) = &answer.approval else { return Ok(Response::new(answer)) };
         scope.touch(Touched::resource(&waits.id));
         let asked = self.node.approvals.approval(person, &waits.id).await.map_err(status::of)?;
-        Ok(Response::new(v1::DelistingAnswer { approval: Some(convert::approval(asked, true, now())), ..answer }))
+        Ok(Response::new(v1::DelistingAnswer { approval: Some(convert::approval(asked, true, scope)), ..answer }))
     }
 }
 

@@ -10,7 +10,6 @@ use comity_core::dossier::{AUTHORITY_PREFIX, Addressee, Selection};
 use comity_core::list::EntryId;
 use comity_core::{FieldProblem, SpiffeId};
 use comity_proto::v1;
-use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::AccessScope;
@@ -73,7 +72,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let asked = call.ask_once(self.node.dossiers.ask_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| Touched::record(id, None)));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn list_dossier_omissions(

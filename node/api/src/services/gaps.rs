@@ -66,9 +66,10 @@ impl v1::gap_service_server::GapService for Gaps {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DraftGapsRequest { filter, marking, together, replace, .. } = request.into_inner();
         let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together, replace)?);
+        let shown = scope.clone();
         let draft = move |node: Arc<Node>, author| async move {
             let made = node.official_lists.draft_gaps(&author, &filter, &drafting).await.map_err(status::of)?;
-            Ok(convert::gap_drafts(made, comity_system::now()))
+            Ok(convert::gap_drafts(made, &shown))
         };
         let made = call.answer_once(draft).await?;
         let ids = made.drafts.iter().map(|draft| draft.approval.as_ref().map_or(&draft.proposal, |it| &it.id));

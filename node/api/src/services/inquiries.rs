@@ -4,14 +4,13 @@ use comity_app::{InquiryState, InquiryView};
 use comity_core::access::Touched;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
-use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
 use crate::convert::{self, parse_optional};
 use crate::paging::{limited, page};
 use crate::repeated::Repeatable;
-use crate::services::records::{record_id, record_versions, seen};
+use crate::services::records::{record_id, record_versions};
 use crate::services::service::service;
 use crate::status;
 
@@ -30,9 +29,8 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         found.retain(|view| id.is_none_or(|id| view.record.id == id));
         let place = |view: &InquiryView| (view.due, view.record.id);
         let (found, next_page_token) = page(found, (limited(page_size), &page_token), place)?;
-        scope.touch_all(found.iter().map(|view| seen(&view.record)));
         let inquiries = found.into_iter().map(|view| v1::Inquiry {
-            record: Some(convert::record(view.record)),
+            record: Some(convert::record(view.record, &scope)),
             due: view.due.to_string(),
             asked: view.asked.into_iter().map(asked_party).collect(),
         });
@@ -49,8 +47,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         let found = self.node.inquiries.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
         let (found, next_page_token) =
             page(found.map_err(status::of)?, (limited(page_size), &page_token), |record| record.id)?;
-        scope.touch_all(found.iter().map(seen));
-        let records = found.into_iter().map(convert::record).collect();
+        let records = found.into_iter().map(|record| convert::record(record, &scope)).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token }))
     }
 
@@ -70,7 +67,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         let asked = call.ask_once(self.node.inquiries.ask_reply(&caller.peer.id, inquiry, records)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 }
 

@@ -10,7 +10,6 @@ use comity_core::network::Tie;
 use comity_core::{Cause, FieldProblem};
 use comity_names::NameSearch;
 use comity_proto::v1;
-use comity_system::now;
 use futures::TryStreamExt as _;
 use futures::stream::try_unfold;
 use tonic::{Request, Response, Status};
@@ -235,7 +234,7 @@ impl v1::list_service_server::ListService for Lists {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn end_measure(&self, request: Request<v1::EndMeasureRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -250,7 +249,7 @@ impl v1::list_service_server::ListService for Lists {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn review_entry(&self, request: Request<v1::ReviewEntryRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -259,6 +258,6 @@ impl v1::list_service_server::ListService for Lists {
         let entry = entry_id("entry", &request.into_inner().entry, &scope)?;
         let asked = call.ask_once(self.node.ballots.ask_review(&caller.peer.id, entry)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 }

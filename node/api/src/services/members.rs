@@ -66,7 +66,7 @@ impl v1::member_service_server::MemberService for Members {
             call.ask_once(self.node.ballots.ask_change_keys(&caller.peer.id, payload_type, payload, signatures)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, comity_system::now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn submit_signed(

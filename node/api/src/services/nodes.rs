@@ -174,7 +174,7 @@ impl v1::node_service_server::NodeService for Nodes {
             call.ask_once(self.node.confirmation.ask_declare_loss(&caller.peer.id, request.into_inner().reason)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, comity_system::now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn archive_log(

@@ -6,7 +6,6 @@ use comity_core::access::Touched;
 use comity_core::holdings::{Ended, NotSearched, inventory};
 use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
-use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
@@ -58,7 +57,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
     ) -> Result<Response<v1::PreviewErasureResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let record = record_id("record", &request.into_inner().record, &scope)?;
-        let preview = self.node.recalls.preview_erasure(&caller.peer.id, record).await.map_err(status::of)?;
+        let preview = self.node.approvals.preview_erasure(&caller.peer.id, record).await.map_err(status::of)?;
         Ok(Response::new(v1::PreviewErasureResponse {
             is_erased: preview.is_erased,
             obstacles: convert::cautions(preview.obstacles),
@@ -76,7 +75,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let ask = self.node.recalls.ask_erasure(&caller.peer.id, record, reason, overruled);
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 }
 

@@ -50,7 +50,7 @@ fn requested(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval>
     if let Action::Policy(action) = &asked.action {
         scope.touch_all(action.resources().into_iter().map(Touched::resource));
     }
-    Response::new(convert::approval(asked, true, now()))
+    Response::new(convert::approval(asked, true, scope))
 }
 
 fn problems(invalid: &comity_policy::InvalidPolicy) -> Vec<String> {
@@ -141,7 +141,7 @@ impl v1::policy_service_server::PolicyService for Policies {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn preview_policies(
@@ -309,7 +309,7 @@ impl v1::policy_service_server::PolicyService for Policies {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn get_display_names(

@@ -76,7 +76,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn get_recall(&self, request: Request<v1::GetRecallRequest>) -> Result<Response<v1::Recall>, Status> {
@@ -112,8 +112,8 @@ impl v1::recall_service_server::RecallService for Recalls {
             (received.len(), received.last().map(|last| last.recall)),
         ];
         let next_page_token = token(shown, size);
-        scope.touch_all(made.iter().map(|recall| Touched::record(recall.recall.recall, None)));
-        scope.touch_all(received.iter().map(|recall| Touched::record(recall.recall, None)));
+        scope.touch_all(made.iter().map(|recall| Touched::record(recall.recall.recall, None).by("read")));
+        scope.touch_all(received.iter().map(|recall| Touched::record(recall.recall, None).by("read")));
         let made = made.into_iter().map(|recall| convert::recall(recall, now())).collect();
         let received = received.into_iter().map(convert::received_recall).collect();
         let mut retained = Vec::new();
@@ -174,8 +174,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let asked =
             call.ask_once(self.node.recalls.ask_take_back(&caller.peer.id, party, chosen)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        scope.touch_all(asked.named_records());
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn hold_copy(&self, request: Request<v1::HoldCopyRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -189,7 +188,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn answer_cannot_comply(
@@ -205,7 +204,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn list_lost_records(
@@ -256,6 +255,6 @@ impl v1::recall_service_server::RecallService for Recalls {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 }

@@ -2,7 +2,6 @@
 
 mod drafts;
 mod feed;
-mod leaf;
 
 use std::sync::Arc;
 
@@ -14,11 +13,9 @@ use comity_core::document::Stance;
 use comity_core::list::EntryId;
 use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_proto::v1;
-use comity_system::now;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
-pub(crate) use self::leaf::seen;
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
@@ -61,22 +58,21 @@ impl Records {
     /// An own record after a call that changed it.
     async fn reload(&self, person: &SpiffeId, id: RecordId, scope: &AccessScope) -> Result<v1::Record, Status> {
         let found = self.node.records.record(person, id).await.map_err(status::of)?;
-        scope.touch(seen(&found));
-        Ok(convert::record(found))
+        Ok(convert::record(found, scope))
     }
 
     /// A version that a call has stored, with the warnings about its links and attacks.
-    async fn stored(&self, author: &SpiffeId, own: ShownRecord) -> Result<v1::Record, Status> {
+    async fn stored(&self, author: &SpiffeId, own: ShownRecord, scope: &AccessScope) -> Result<v1::Record, Status> {
         self.node.records.note_unknown_entries(author, &own).await.map_err(status::of)?;
         let cautions = convert::cautions(self.node.records.cautions(&own).await.map_err(status::of)?);
-        Ok(v1::Record { cautions, ..convert::record(own) })
+        Ok(v1::Record { cautions, ..convert::record(own, scope) })
     }
 
     /// The approval that a call has made.
     async fn waiting(&self, person: &SpiffeId, id: &str, scope: &AccessScope) -> Result<v1::Approval, Status> {
         scope.touch(Touched::resource(id));
         let asked = self.node.approvals.approval(person, id).await.map_err(status::of)?;
-        Ok(convert::approval(asked, true, now()))
+        Ok(convert::approval(asked, true, scope))
     }
 }
 
@@ -114,11 +110,10 @@ impl v1::record_service_server::RecordService for Records {
             None => self.node.records.create_record(&caller.peer.id, kind, &request.document, request_id).await,
         };
         let own = own.map_err(status::of)?;
-        scope.touch(Touched::record(own.id, Some(own.version)));
         if let Some(original) = copy_of.filter(|_| !request.amends.is_empty()) {
             self.node.records.inherit_base(&caller.peer.id, own.id, original).await.map_err(status::of)?;
         }
-        self.stored(&caller.peer.id, own).await.map(Response::new)
+        self.stored(&caller.peer.id, own, &scope).await.map(Response::new)
     }
 
     async fn update_record(&self, request: Request<v1::UpdateRecordRequest>) -> Result<Response<v1::Record>, Status> {
@@ -141,8 +136,7 @@ impl v1::record_service_server::RecordService for Records {
         let Ok(own) = revised.try_recv() else {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
-        scope.touch(Touched::record(id, Some(own.version)));
-        let mut stored = self.stored(&caller.peer.id, own).await?;
+        let mut stored = self.stored(&caller.peer.id, own, &scope).await?;
         let ended = self.node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)?;
         stored.cautions.extend(convert::cautions(ended));
         Ok(Response::new(stored))
@@ -197,15 +191,7 @@ impl v1::record_service_server::RecordService for Records {
         let v1::GetRecordRequest { id, with_grants } = request.into_inner();
         let id: RecordId = parse("id", &id)?;
         let found = self.node.records.record(&caller.peer.id, id).await;
-        // Record which version was seen. A record that was not found has none.
-        scope.touch(found.as_ref().map_or_else(
-            |_| Touched::record(id, None),
-            |record| {
-                let cleared = format!("clearance:{}", self.node.policies.cleared_to(&caller.peer.id));
-                Touched { because: vec![cleared], ..seen(record) }
-            },
-        ));
-        let view = found.map_err(status::of)?;
+        let view = found.inspect_err(|_| scope.touch(Touched::record(id, None))).map_err(status::of)?;
         let (mut amends, mut outdated) = (None, None);
         if let (Origin::Own(_), RecordKind::Proposal) = (&view.origin, id.kind()) {
             amends = self.node.records.amended(id).await.map_err(status::of)?;
@@ -219,7 +205,13 @@ impl v1::record_service_server::RecordService for Records {
         if with_grants {
             grants = grants_of(&self.node, &caller.peer.id, id, &scope).await?;
         }
-        Ok(Response::new(v1::Record { amends, cautions, grants, ..convert::record(view) }))
+        let cleared = format!("clearance:{}", self.node.policies.cleared_to(&caller.peer.id));
+        Ok(Response::new(v1::Record {
+            amends,
+            cautions,
+            grants,
+            ..convert::record_because(view, vec![cleared], &scope)
+        }))
     }
 
     type WatchRecordsStream = Answers<v1::WatchRecordsResponse>;
@@ -250,8 +242,7 @@ impl v1::record_service_server::RecordService for Records {
         };
         let page = self.node.records.records(&caller.peer.id, &filter, &request.page_token, size).await;
         let page = page.map_err(status::of)?;
-        scope.touch_all(page.records.iter().map(seen));
-        let records = page.records.into_iter().map(convert::record).collect();
+        let records = page.records.into_iter().map(|record| convert::record(record, &scope)).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token: page.next }))
     }
 
@@ -311,7 +302,7 @@ impl v1::record_service_server::RecordService for Records {
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn give_opinion(&self, request: Request<v1::GiveOpinionRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -327,7 +318,7 @@ impl v1::record_service_server::RecordService for Records {
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch(Touched::resource(&asked.approval.resource));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn table_proposal(
@@ -347,9 +338,8 @@ impl v1::record_service_server::RecordService for Records {
             self.node.ballots.ask_table(&caller.peer.id, id, expected, amends).await
         };
         let asked = call.ask_once(ask).await.map_err(status::of)?;
-        scope.touch_all(asked.named_ballots());
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn withdraw_record(

@@ -4,7 +4,6 @@ use comity_app::NewGrant;
 use comity_core::access::Touched;
 use comity_core::document::{GrantDecision, Purpose};
 use comity_proto::v1;
-use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
@@ -35,7 +34,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch(Touched::resource(&asked.approval.resource));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn answer_release(
@@ -54,13 +53,12 @@ impl v1::release_service_server::ReleaseService for Releases {
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
         let asked = call.ask_once(self.node.onward.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
-        scope.touch_all(asked.future_record());
         // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
         if !asked.warnings.cautions.is_empty() {
             scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
         }
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, now())))
+        Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
     async fn list_releases(
@@ -72,7 +70,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         let found = self.node.onward.onward_releases(&caller.peer.id).await.map_err(status::of)?;
         let (found, next_page_token) = page(found, (page_size, &page_token), |view| view.place)?;
         let ids = found.iter().flat_map(|view| view.request.into_iter().chain(view.grant));
-        scope.touch_all(ids.map(|id| Touched::record(id, None)));
+        scope.touch_all(ids.map(|id| Touched::record(id, None).by("purpose")));
         let releases = found.into_iter().map(convert::onward_release).collect();
         Ok(Response::new(v1::ListReleasesResponse { releases, next_page_token }))
     }

@@ -40,8 +40,7 @@ impl Sets {
             scope.touch(Touched::resource(&view.approval.id));
             scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
             let attention = attention_count(&self.node, &view.approval.author, &view).await?;
-            let now = comity_system::now();
-            approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
+            approval = Some(convert::with_attention(convert::approval(view, true, scope), attention));
         }
         let view = |reason| if reason == Reason::NotFound { NOTHING_SHOWN } else { "left_out" };
         let is_typed = |reason| matches!(reason, Reason::NotFound | Reason::FieldInvalid);
@@ -221,12 +220,7 @@ impl v1::set_service_server::SetService for Sets {
         query.gaps = self.node.official_lists.gaps_under_review(&caller.peer.id, &set).await.map_err(status::of)?;
         let found = self.node.approvals.approval_items(&caller.peer.id, &id, &query).await;
         let (items, next_page_token) = found.map_err(status::of)?;
-        let view = if without_texts { "name" } else { "approval" };
-        for item in &items {
-            scope.touch(Touched { version: item.version, ..Touched::resource(&item.id).by(view) });
-            scope.touch_all(item.tabled_proposal.map(|proposal| Touched::record(proposal, None).by("public_part")));
-        }
-        let items = items.into_iter().map(convert::approval_item).collect();
+        let items = items.into_iter().map(|item| convert::approval_item(item, &scope)).collect();
         Ok(Response::new(v1::ListApprovalItemsResponse { items, next_page_token }))
     }
 }

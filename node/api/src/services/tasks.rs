@@ -12,7 +12,7 @@ use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, canonical};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
-use crate::caller::context;
+use crate::caller::{AccessScope, context};
 use crate::paging::unknown_token;
 use crate::reading::{self, Reading};
 use crate::repeated::Repeatable;
@@ -55,7 +55,7 @@ impl v1::task_service_server::TaskService for Tasks {
             .iter()
             .map(|it| v1::TasksIncomplete { code: Some(convert::code(it)), message: it.to_string() });
         Ok(Response::new(v1::ListTasksResponse {
-            tasks: page.tasks.into_iter().map(task).collect(),
+            tasks: page.tasks.into_iter().map(|view| task(view, &scope)).collect(),
             next_page_token: next.unwrap_or_default(),
             incomplete: incomplete.collect(),
         }))
@@ -97,7 +97,7 @@ impl v1::task_service_server::TaskService for Tasks {
     }
 }
 
-fn task(view: TaskView) -> v1::Task {
+fn task(view: TaskView, scope: &AccessScope) -> v1::Task {
     v1::Task {
         kind: Some(convert::code(&view.kind)),
         word: view.kind.word(),
@@ -110,6 +110,6 @@ fn task(view: TaskView) -> v1::Task {
         banner: view.marking.map(|marking| marking.to_string()).unwrap_or_default(),
         ticked_by: view.ticked.as_ref().map(|ticked| ticked.by.to_string()).unwrap_or_default(),
         tick_time: view.ticked.and_then(|ticked| convert::time(ticked.at)),
-        approval: view.approval.map(|approval| convert::approval(approval, false, comity_system::now())),
+        approval: view.approval.map(|approval| convert::approval(approval, false, scope)),
     }
 }

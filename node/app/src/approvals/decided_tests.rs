@@ -35,8 +35,8 @@ async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
     let after = page(&node, &share, 1).await.unwrap();
     assert_eq!((after.is_superseded, after.details.reaches.len()), (true, 0));
     assert_eq!(
-        (after.details.records, after.versions),
-        (before.details.records, vec![(draft.id, Some(draft.version))])
+        (after.details.records, after.documents),
+        (before.details.records, vec![Touched::record(draft.id, Some(draft.version)).by("read_sources")])
     );
     let mut listed = node.approvals.approvals(&approver(), true, None, "", 1).await.unwrap().0.remove(0);
     assert_eq!(listed.act.subject, "A title");
@@ -84,7 +84,7 @@ async fn a_replaced_copy_is_said_to_be_gone() {
     assert_eq!(page(&node, &id, 1).await.unwrap().details.records.len(), 1);
     receive("Second").await;
     let later = page(&node, &id, 1).await.unwrap();
-    assert_eq!((later.details.records, later.versions, later.gone), (vec![], vec![], vec![record]));
+    assert_eq!((later.details.records, later.documents, later.gone), (vec![], vec![], vec![record]));
 }
 
 #[tokio::test]
@@ -96,7 +96,9 @@ async fn the_pages_have_every_record_once_and_one_etag_that_covers_them_all() {
     let id = ask(&node, node.records.ask_share(&operator(), records, vec![member("DE")], None).await).await;
     let [first, second] = [page(&node, &id, 1).await.unwrap(), page(&node, &id, 2).await.unwrap()];
     assert_eq!((first.pages, &first.etag, second.details.reaches.len()), (2, &second.etag, 1));
-    let shown = Vec::from_iter(first.versions.iter().chain(&second.versions).map(|(id, _)| *id));
+    let shown = Vec::from_iter(
+        first.documents.iter().chain(&second.documents).map(|it| it.resource.parse::<comity_core::RecordId>().unwrap()),
+    );
     assert_eq!(shown, first.details.action.records());
     assert_eq!(page(&node, &id, 3).await.unwrap_err().reason(), Reason::FieldInvalid);
     node.edit(shown[20], &proposal("Written later")).await;

@@ -1,11 +1,12 @@
 //! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
+use comity_core::access::Touched;
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, SetKind};
 use comity_core::approval::Details;
 use comity_core::document::Document;
 use comity_core::list::Statement;
 use comity_core::proposal::PublicPart;
-use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, counted};
+use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 
 use crate::approvals::Approvals;
@@ -29,8 +30,8 @@ pub struct ApprovalDetails {
     pub etag: String,
     /// How many pages there are.
     pub pages: usize,
-    /// The versions of the documents on this page.
-    pub versions: Vec<(RecordId, Option<VersionId>)>,
+    /// The documents on this page, for the access log.
+    pub documents: Vec<Touched>,
     /// Whether a text that was decided on has been replaced since.
     pub is_superseded: bool,
     /// The records of this page whose decided version is gone.
@@ -72,14 +73,24 @@ impl Approvals {
             }
             _ => {}
         }
-        let versions = Vec::from_iter(details.records.iter().map(|it| (it.id, shown.version(it.id))));
-        let is_gone = |id: &RecordId| shown.closed.is_some() && versions.iter().all(|(found, _)| found != id);
+        let documents = self.documents_in(&details, shown);
+        let is_gone = |id: &RecordId| shown.closed.is_some() && details.records.iter().all(|found| found.id != *id);
         let gone = Vec::from_iter(records.iter().copied().filter(is_gone));
         let mut own = view.basis.newest.iter().filter(|(id, _)| id.originator() == self.members.member());
         let has_documents = !view.action.records_with_documents().is_empty();
         let is_superseded = (has_documents && own.any(|(id, newest)| shown.version(*id) != Some(*newest)))
             || self.agreed_list.consensus().read(|list| shown.has_earlier_entry_text(list));
-        Ok(ApprovalDetails { details, etag, pages: pages.len(), versions, is_superseded, gone })
+        Ok(ApprovalDetails { details, etag, pages: pages.len(), documents, is_superseded, gone })
+    }
+
+    /// What the access log says of the documents in some details.
+    pub(super) fn documents_in(&self, details: &Details, shown: Shown<'_>) -> Vec<Touched> {
+        let member = self.members.member();
+        details
+            .records
+            .iter()
+            .map(|it| Touched::record(it.id, shown.version(it.id)).by(it.view_at(member).as_str()))
+            .collect()
     }
 
     /// The etag of the first page, whose `changed_since` covers all pages.

@@ -4,12 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::access::Touched;
 use comity_core::action::{Action, SetAction};
 use comity_core::approval::{Attention, ItemState};
 use comity_core::document::Document;
-use comity_core::list::Consequence;
+use comity_core::list::{Consequence, Motion};
 use comity_core::tabled_together::BallotClass;
-use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, canonical};
+use comity_core::{FieldProblem, Marking, SpiffeId, Violations, canonical};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;
@@ -46,8 +47,6 @@ pub struct ItemView {
     pub name: String,
     /// The id of the proposal, ballot or entry.
     pub id: String,
-    /// The version of the proposal that is shown.
-    pub version: Option<VersionId>,
     /// The title, marking and author of the draft that it tables.
     pub draft: Option<(String, Marking, SpiffeId)>,
     pub state: ItemState,
@@ -55,8 +54,8 @@ pub struct ItemView {
     pub details: Vec<u8>,
     /// The JSON of their `supplies`.
     pub supplies: Vec<u8>,
-    /// The proposal of the ballot whose text is in `details`.
-    pub tabled_proposal: Option<RecordId>,
+    /// What it shows, for the access log.
+    pub touched: Vec<Touched>,
     pub attention: Vec<Attention>,
     /// Only in a waiting set about delistings.
     pub consequences: Vec<Consequence>,
@@ -168,19 +167,25 @@ impl Approvals {
                     _ => None,
                 };
             }
-            let (details, supplies, tabled_proposal) = if query.without_texts {
-                (Vec::new(), Vec::new(), None)
+            let mut touched = Vec::new();
+            let (details, supplies) = if query.without_texts {
+                (Vec::new(), Vec::new())
             } else {
                 // The reader is cleared for every version that the set names.
                 let draft = item.proposal.as_ref().filter(|_| !item.has_changed && shown.is_as_requested());
                 let mut details = self.details(person, Shown { draft, ..shown }, &records).await?;
                 self.futility_of_item(person, shown, &item).await?.add_to_details(&mut details);
-                (
-                    canonical::to_vec(&details),
-                    details.supplies.to_bytes(),
-                    details.motion.and_then(|motion| motion.proposal()),
-                )
+                touched = self.documents_in(&details, shown);
+                let tabled = details.motion.as_ref().and_then(Motion::proposal);
+                touched.extend(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
+                (canonical::to_vec(&details), details.supplies.to_bytes())
             };
+            let id = item.action.about().resource;
+            if touched.iter().all(|it| it.resource != id) {
+                let version = records.first().and_then(|record| shown.version(*record));
+                let view = if query.without_texts { "name" } else { "approval" };
+                touched.insert(0, Touched { version, ..Touched::resource(&id).by(view) });
+            }
             let to_sign = match item.prepared().filter(|_| is_to_sign) {
                 Some(prepared) => Some(self.to_sign(prepared.clone()).await?),
                 None => None,
@@ -192,13 +197,12 @@ impl Approvals {
                 consequences: if has_effect { self.ballots.consequences_of_command(&item.action) } else { Vec::new() },
                 number: item.number,
                 name: item.name().to_owned(),
-                id: item.action.about().resource,
-                version: records.first().and_then(|record| shown.version(*record)),
+                id,
                 draft: item.proposal.zip(item.author).map(|(draft, author)| (draft.title, draft.marking, author)),
                 state: item.state,
                 details,
                 supplies,
-                tabled_proposal,
+                touched,
                 attention: attention.remove(&item.number).unwrap_or_default(),
                 to_sign,
                 signed_by: signatures.remove(&item.number).into_iter().flatten().map(|it| it.person).collect(),

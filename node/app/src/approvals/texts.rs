@@ -1,17 +1,44 @@
-//! The texts of approvals, for a search by name.
+//! The texts of approvals, for a search by name and for the preview of an erasure.
 
 use comity_core::action::Action;
+use comity_core::erasure::Remainder;
 use comity_core::holdings::{Place, Searched};
-use comity_core::{SpiffeId, canonical};
+use comity_core::{RecordId, SpiffeId, canonical};
 use comity_store::approvals::Approval;
 
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
+use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::{Candidate, Candidates, Holding};
+use crate::holdings::reading::{Candidate, Candidates, Holding};
+use crate::recalls::erasure::{ErasurePreview, REFERENCES_MAX};
 
 impl Approvals {
-    /// Sends each approval that a person may see.
-    pub(crate) async fn send_texts(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+    /// What prevents the erasure of an own record, and what would remain or has remained.
+    ///
+    /// # Errors
+    /// There never was such a record, or this person may not see it.
+    #[boxed]
+    pub async fn preview_erasure(&self, person: &SpiffeId, id: RecordId) -> Result<ErasurePreview, AppError> {
+        let mut preview = self.recalls.preview_erasure(person, id).await?;
+        let candidates = Candidates::new(None);
+        // The erasure itself takes the texts out of those that are about the record.
+        let erased = self.recalls.with_ballots(id);
+        self.send_texts(person, &|action| !erased.concerns(action), &candidates).await?;
+        let others = candidates.mentioning(&self.recalls.ids_that_lose_their_name(person, id).await?).await?;
+        for Holding { id: approval, marking, .. } in others.into_iter().take(REFERENCES_MAX) {
+            preview.remains.push(Remainder::Approval { approval });
+            preview.marking = marking.iter().fold(preview.marking, |all, next| all.combine(next));
+        }
+        Ok(preview)
+    }
+
+    /// Sends each wanted approval that a person may see.
+    pub(crate) async fn send_texts(
+        &self,
+        person: &SpiffeId,
+        is_wanted: &(dyn Fn(&Action) -> bool + Sync),
+        to: &Candidates,
+    ) -> Result<Searched, AppError> {
         let mut count = 0;
         let mut below = None;
         loop {
@@ -19,7 +46,10 @@ impl Approvals {
             let Some(last) = page.last() else { return Ok(Searched::Approvals { count }) };
             below = Some(last.position);
             for approval in page {
-                if let Some(candidate) = self.texts_of(person, approval).await? {
+                let action = self.records.action_for(person, &approval).await?;
+                if is_wanted(&action)
+                    && let Some(candidate) = self.texts_of(person, approval, action).await?
+                {
                     to.send(candidate).await?;
                     count += 1;
                 }
@@ -28,8 +58,12 @@ impl Approvals {
     }
 
     /// It has no title, because a summary can name other people.
-    async fn texts_of(&self, person: &SpiffeId, mut approval: Approval) -> Result<Option<Candidate>, AppError> {
-        let action = self.records.action_for(person, &approval).await?;
+    async fn texts_of(
+        &self,
+        person: &SpiffeId,
+        mut approval: Approval,
+        action: Action,
+    ) -> Result<Option<Candidate>, AppError> {
         let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { return Ok(None) };
         let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
         let marking = basis.marking().into_iter().chain(of_dossiers).reduce(|all, next| all.combine(&next));

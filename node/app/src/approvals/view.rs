@@ -58,7 +58,7 @@ impl ApprovalView {
     }
 
     /// The versions of the record whose title is in its summary and its act, for the access log.
-    pub fn titled_versions(&self) -> Vec<Touched> {
+    fn titled_versions(&self) -> Vec<Touched> {
         let mut named = Vec::new();
         if let (Some(record), false) = (&self.action.named_record(), self.act.subject.is_empty()) {
             // The summary is that of the request, also if the record was edited while it waits.
@@ -81,7 +81,7 @@ impl ApprovalView {
     }
 
     /// A grant, a reply and a recall are read in their approval, before they are records.
-    pub fn future_record(&self) -> Option<Touched> {
+    fn future_record(&self) -> Option<Touched> {
         let id = match &self.action {
             Action::Record(RecordAction::Grant { id, .. }) | Action::Recall(RecallAction::Recall { id, .. }) => id,
             Action::Record(RecordAction::Reply(planned)) => &planned.id,
@@ -90,8 +90,8 @@ impl ApprovalView {
         Some(Touched::record(*id, None).by("approval"))
     }
 
-    /// Only the ballots among them.
-    pub fn named_ballots(&self) -> impl Iterator<Item = Touched> {
+    /// The ballots whose subject its summary names.
+    fn named_ballots(&self) -> impl Iterator<Item = Touched> {
         self.named_ballots.iter().map(|ballot| Touched::resource(ballot.to_string()).by("name"))
     }
 }

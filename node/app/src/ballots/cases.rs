@@ -1,8 +1,8 @@
 //! The entry and the ballots of one subject, and the news.
 
-use comity_core::list::{Ballot, BallotId, CaseId};
+use comity_core::list::{Ballot, Case, CaseId};
 use comity_core::news::{self, NewsEvent, NewsKind};
-use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_core::{MemberId, SpiffeId};
 
 use crate::agreed_list::EntryView;
 use crate::ballots::{BallotView, Ballots, subject_name};
@@ -38,7 +38,8 @@ impl Ballots {
     #[boxed]
     pub async fn case(&self, id: &CaseId) -> Result<(Option<EntryView>, Vec<BallotView>), AppError> {
         let (entry, ballots) = self.consensus.read(|list| {
-            let (entry, ballots) = id.find(list);
+            let case = Case::of(list, id);
+            let (entry, ballots) = (case.entry.map(|entry| entry.id.clone()), case.ballots_of_entry());
             let older = ballots.len().saturating_sub(BALLOTS_MAX);
             (entry, ballots.into_iter().skip(older).cloned().collect::<Vec<Ballot>>())
         });
@@ -53,21 +54,28 @@ impl Ballots {
         Ok((entry, views))
     }
 
-    /// The proposal and all its ballots, by the id of either. A motion has only its own ballot.
+    /// The ids under which the access log has those who saw something: for an entry those of its whole case, and for a
+    /// proposal or one of its ballots that proposal with all its ballots. A motion has only its own ballot.
     ///
     /// # Errors
-    /// It is no id of a record, and no ballot has these digits.
-    pub fn ids_of_text(&self, id: &str) -> Result<(Option<RecordId>, Vec<BallotId>), AppError> {
-        let proposal = match id.parse() {
-            Ok(proposal) => proposal,
-            Err(_) => {
+    /// It is no id of an entry or a record, and no ballot has these digits.
+    pub fn audited_ids(&self, id: &str) -> Result<Vec<CaseId>, AppError> {
+        let asked = match (id.parse(), id.parse()) {
+            (Ok(entry), _) => CaseId::Entry(entry),
+            (_, Ok(proposal)) => CaseId::Proposal(proposal),
+            (Err(_), Err(_)) => {
                 let ballot = self.ballot(id)?;
-                let Some(proposal) = ballot.proposal() else { return Ok((None, vec![ballot.id])) };
-                proposal
+                let Some(proposal) = ballot.proposal() else { return Ok(vec![CaseId::Ballot(ballot.id)]) };
+                CaseId::Proposal(proposal)
             }
         };
-        let is_on_it = |ballot: &&Ballot| ballot.proposal() == Some(proposal);
-        Ok((Some(proposal), self.consensus.read(|list| list.ballots().filter(is_on_it).map(|it| it.id).collect())))
+        Ok(self.consensus.read(|list| {
+            let case = Case::of(list, &asked);
+            let CaseId::Proposal(proposal) = asked else { return case.ids().collect() };
+            let own = case.ballots.iter().filter(|ballot| ballot.proposal() == Some(proposal));
+            let tabled = case.proposals.contains(&proposal).then_some(CaseId::Proposal(proposal));
+            tabled.into_iter().chain(own.map(|ballot| CaseId::Ballot(ballot.id))).collect()
+        }))
     }
 
     /// The news that a person may know, the newest first, and whether there was too much to read it all.

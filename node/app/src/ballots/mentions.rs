@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::list::{
-    Authority, BallotState, Entry, EntryId, Motion, PublicText, Publication, PublishedEvent, origins,
+    Authority, BallotState, Case, CaseId, Entry, EntryId, Motion, PublicText, Publication, PublishedEvent,
 };
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Mention, NameDigests};
@@ -63,7 +63,7 @@ impl Ballots {
 
     /// The other entries, former ones too, that name the subject of this one in any text: in a link or in prose.
     pub(crate) async fn entries_that_name(&self, entry: &EntryId) -> Result<Vec<EntryId>, AppError> {
-        let own = self.consensus.read(|list| origins(list, entry).0);
+        let own = self.consensus.read(|list| Case::of(list, &CaseId::Entry(entry.clone())).entries);
         let named = self.mentions(&self.mention_of(entry).await?).await?;
         Ok(named.into_keys().filter(|id| !own.contains(id)).collect())
     }

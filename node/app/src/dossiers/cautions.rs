@@ -3,7 +3,7 @@
 use comity_core::Timestamp;
 use comity_core::approval::Attention;
 use comity_core::dossier::Selection;
-use comity_core::list::{EntryId, origins};
+use comity_core::list::{Case, CaseId, EntryId};
 
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
@@ -14,7 +14,7 @@ impl Dossiers {
     /// The subject's other entries, whose evidence stays out, and the exhibits that had the entry's number too early.
     pub(crate) async fn cautions_of_dossier(&self, selection: &Selection) -> Result<Vec<Attention>, AppError> {
         let listed: Vec<(EntryId, Timestamp)> = self.consensus.read(|list| {
-            let entries = origins(list, &selection.entry).0.into_iter();
+            let entries = Case::of(list, &CaseId::Entry(selection.entry.clone())).entries.into_iter();
             entries.filter_map(|id| list.entry(&id).map(|entry| (id, entry.listed_at))).collect()
         });
         let mut found = Vec::from_iter(self.records.other_entries(&selection.entry).await?);

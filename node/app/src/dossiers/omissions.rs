@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::LinkTarget;
 use comity_core::dossier::{Omission, Selection, WhyOmitted};
-use comity_core::list::origins_by;
+use comity_core::list::{Case, CaseId};
 use comity_core::news::may_precede;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
@@ -16,7 +16,7 @@ use comity_store::records::StoredRecord;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
-use crate::records::related::Related;
+use crate::records::related::{Related, link_targets};
 use crate::records::view::RecordView;
 use crate::records::{Position, ROWS_PER_PAGE};
 
@@ -131,17 +131,14 @@ impl Dossiers {
         requested: Timestamp,
         other: &OtherLinks,
     ) -> Result<Vec<OmittedRecord>, AppError> {
-        let entry = self.consensus.read(|list| Some(list.after_mergers(&selection.entry)?.id.clone()));
-        let entry = LinkTarget::Entry(entry.unwrap_or_else(|| selection.entry.clone()));
-        let related = self.records.related(person, &entry, None).await?;
+        let related = self.records.related(person, &LinkTarget::Entry(selection.entry.clone()), None).await?;
         let on_entry = self.linking_to(related.targets.iter().cloned().collect()).await?;
         let mut own = self.all_visible(person, on_entry).await?;
 
         let is_earlier = |list_time| !may_precede(requested, list_time);
-        let (entries, proposals) = self.consensus.read(|list| origins_by(list, &selection.entry, is_earlier));
-        let at_request =
-            entries.into_iter().map(LinkTarget::Entry).chain(proposals.into_iter().map(LinkTarget::Record));
-        let at_request = at_request.filter(|target| related.targets.contains(target)).collect();
+        let asked = CaseId::Entry(selection.entry.clone());
+        let at_request = self.consensus.read(|list| link_targets(Case::by(list, &asked, is_earlier)));
+        let at_request = at_request.into_iter().filter(|target| related.targets.contains(target)).collect();
 
         let mut scope = Scope { related, at_request, incidents: BTreeMap::new(), requested };
         for row in &own {

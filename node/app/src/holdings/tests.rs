@@ -1,7 +1,7 @@
-use comity_core::Tier;
 use comity_core::conditions::ConditionChange;
 use comity_core::erasure::Remainder;
 use comity_core::testing::{member, proposal_id};
+use comity_core::{RecordKind, Tier};
 use serde_json::json;
 
 use super::*;
@@ -76,8 +76,34 @@ async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_it
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
     adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
     assert!(has_file("Ada Doe").await);
-    let remains = node.recalls.preview_erasure(&who, id).await.unwrap().remains;
+    let remains = node.approvals.preview_erasure(&who, id).await.unwrap().remains;
     assert!(remains.contains(&Remainder::Record { record: file.id }), "{remains:?}");
+}
+
+#[tokio::test]
+async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_erasure() {
+    let node = TestNode::with_rules(2).await;
+    let who = operator();
+    let id = node.draft().await.id;
+    let entry = table(&node, id, None).await;
+    let note = json!({ "title": "A note", "marking": { "tier": "official" }, "material": "audio",
+        "description": format!("The doctor of {}.", entry.to_string().to_lowercase()) });
+    let note = node.records.create_record(&who, RecordKind::Evidence, note.to_string().as_bytes(), None).await.unwrap();
+    let review = node.ballots.ask_review(&who, entry.clone()).await.unwrap();
+    let review = node.approvals.ask(review).await.unwrap().approval.id;
+    let ids: Vec<String> = search(&node, &who, "Ada Doe").await.found.into_iter().map(|it| it.id).collect();
+    assert!(ids.contains(&note.id.to_string()), "{ids:?}");
+    assert!(ids.contains(&review), "{ids:?}");
+
+    let remainders = [Remainder::Record { record: note.id }, Remainder::Approval { approval: review }];
+    let remaining = async || {
+        let remains = node.approvals.preview_erasure(&who, id).await.unwrap().remains;
+        remainders.iter().filter(|it| remains.contains(it)).count()
+    };
+    assert_eq!(remaining().await, 0, "the name of the listed entry still finds them");
+    let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "Died.".into()).await.unwrap()).await;
+    assert_eq!(remaining().await, 2);
 }
 
 #[tokio::test]
@@ -97,7 +123,10 @@ async fn a_closed_copy_and_an_approval_are_found_only_within_the_clearance_and_w
     node.records.create_record(&senior, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
     node.receive(copy, None).await;
 
-    assert_eq!(found(&node, &senior, "Ada Doe").await, ["own-record filed_under", "partner-copy retained_copy"]);
+    assert_eq!(
+        found(&node, &senior, "Ada Doe").await,
+        ["own-record filed_under", "partner-copy retained_copy", "approval filed_under"]
+    );
     assert_eq!(found(&node, &senior, "Anna Orlo").await, ["partner-copy retained_copy", "approval request"]);
     for holding in search(&node, &senior, "Anna Orlo").await.found {
         assert_eq!(holding.title.to_string(), "");

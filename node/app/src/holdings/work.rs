@@ -8,7 +8,8 @@ use comity_names::{Fit, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::{AT_ONCE, Holding, Holdings};
+use crate::holdings::Holdings;
+use crate::holdings::reading::{AT_ONCE, Holding};
 use crate::node::Node;
 use crate::records::Position;
 

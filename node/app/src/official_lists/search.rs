@@ -11,7 +11,7 @@ use comity_names::{Fit, Found, KeptPairs, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::Holding;
+use crate::holdings::reading::Holding;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::kept::Joined;
 

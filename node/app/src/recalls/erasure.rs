@@ -1,10 +1,11 @@
 //! The erasure of an own record: the request, what prevents it, and what remains.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Erasure, RecallAction};
 use comity_core::document::Document;
 use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::list::{Case, CaseId, Delisting};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
@@ -16,14 +17,15 @@ use comity_store::records::StoredRecord;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::holdings::reading::Candidates;
 use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};
 use crate::restored;
 
 const REASON_MAX_CHARS: usize = 1_000;
-/// The most other records that a preview names.
-const RECORDS_MAX: usize = 100;
+/// The most other records that a preview names, and the most approvals.
+pub(crate) const REFERENCES_MAX: usize = 100;
 
 /// What the erasure of a record would do, as far as one person may know.
 #[derive(Debug, Clone)]
@@ -39,12 +41,9 @@ pub struct ErasurePreview {
 }
 
 impl Recalls {
-    /// What prevents the erasure of an own record, and what would remain or has remained.
-    ///
-    /// # Errors
-    /// There never was such a record, or this person may not see it.
+    /// What prevents the erasure of an own record, and what would remain or has remained, but for approvals.
     #[boxed]
-    pub async fn preview_erasure(&self, person: &SpiffeId, id: RecordId) -> Result<ErasurePreview, AppError> {
+    pub(crate) async fn preview_erasure(&self, person: &SpiffeId, id: RecordId) -> Result<ErasurePreview, AppError> {
         let is_erased = self.is_erased(id).await? && self.records.may_know(person, id).await?;
         let mut obstacles = Vec::new();
         if !is_erased {
@@ -68,8 +67,31 @@ impl Recalls {
         person: &SpiffeId,
         id: RecordId,
     ) -> Result<Vec<(Remainder, Marking)>, AppError> {
-        let others = self.referring_to(person, id).await?.into_iter().take(RECORDS_MAX);
-        Ok(others.map(|other| (Remainder::Record { record: other.id() }, other.marking().clone())).collect())
+        let candidates = Candidates::new(None);
+        self.send_own_records(person, BTreeMap::new(), &candidates).await?;
+        self.send_copies(person, &candidates).await?;
+        let mut found = Vec::new();
+        for holding in candidates.mentioning(&self.ids_that_lose_their_name(person, id).await?).await? {
+            // A recall is a part of its record.
+            let other = holding.id.parse::<RecordId>().ok().filter(|it| *it != id && it.kind() != RecordKind::Recall);
+            found.extend(other.map(|record| Remainder::Record { record }).zip(holding.marking));
+        }
+        found.truncate(REFERENCES_MAX);
+        Ok(found)
+    }
+
+    /// A record's own id and, if its entry is off the list, those of its case: once both are erased, no search for a
+    /// name finds what mentions them.
+    pub(crate) async fn ids_that_lose_their_name(
+        &self,
+        person: &SpiffeId,
+        id: RecordId,
+    ) -> Result<BTreeSet<String>, AppError> {
+        let case = CaseId::Proposal(id);
+        let is_former = self
+            .consensus
+            .read(|list| Case::of(list, &case).entry.is_some_and(|entry| Delisting::of(list, &entry.id).is_some()));
+        if is_former { self.records.known_ids_of_case(person, &case).await } else { Ok([id.to_string()].into()) }
     }
 
     /// Asks that an own record be erased.

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{Action, RecallAction, RecordAction};
-use comity_core::document::{Document, LinkTarget, ReadBody};
+use comity_core::document::{Document, LinkTarget};
 use comity_core::dossier::{DossierChange, has_expired};
 use comity_core::erased_record::ErasedRecord;
 use comity_core::erasure::ErasureObstacle;
-use comity_core::list::{Ballot, BallotState, CaseId, EntryId, ListState, is_proposal_of_annulled};
+use comity_core::list::{Ballot, BallotState, Case, CaseId, EntryId, ListState, is_proposal_of_annulled};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::StoredRecord;
@@ -15,8 +15,7 @@ use comity_store::records::StoredRecord;
 use crate::ballots::erased::is_erased_by_motion;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
-use crate::records::view::RecordView;
-use crate::records::{Position, ROWS_PER_PAGE, ensure_not_taken_back};
+use crate::records::{ROWS_PER_PAGE, ensure_not_taken_back};
 
 /// For whom the uses of a record are looked for.
 #[derive(Clone, Copy)]
@@ -42,7 +41,7 @@ impl Recalls {
     /// A record with its ballots. For the proposal of an annulled entry, those are all ballots on the entry.
     pub(crate) fn with_ballots(&self, record: RecordId) -> ErasedRecord {
         self.consensus.read(|list| {
-            let mut ballots = CaseId::Proposal(record).find(list).1;
+            let mut ballots = Case::of(list, &CaseId::Proposal(record)).ballots_of_entry();
             ballots.retain(|ballot| ballot.proposal() == Some(record) || is_proposal_of_annulled(list, record));
             let entries = ballots_on(list, record).filter_map(adopted_entry).filter(|it| list.is_annulled(it));
             ErasedRecord {
@@ -181,31 +180,6 @@ impl Recalls {
             }
         }
         Ok(None)
-    }
-
-    /// The own and received records that answer a record, link to it or release it, and that the person may see.
-    /// For the proposal of a former entry, also those that link to the entry: once both are erased, no name finds them.
-    pub(crate) async fn referring_to(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
-        let mut related = self.records.related(person, &LinkTarget::Record(id), None).await?;
-        let former = self.consensus.read(|list| {
-            let entries = ballots_on(list, id).filter_map(|ballot| list.after_mergers(adopted_entry(ballot)?));
-            BTreeSet::from_iter(entries.filter(|entry| !entry.is_listed()).map(|entry| entry.id.clone()))
-        });
-        for entry in former {
-            related.targets.extend(self.records.related(person, &LinkTarget::Entry(entry), None).await?.targets);
-        }
-        let mut found = Vec::new();
-        let refers = |view: &RecordView| match view.body() {
-            Some(ReadBody::Grant(grant)) if grant.about == id => true,
-            Some(ReadBody::DelistingRefusal(refusal)) if refusal.request == id => true,
-            _ => related.has(view),
-        };
-        for kind in [RecordKind::Evidence, RecordKind::Opinion, RecordKind::Request, RecordKind::Grant] {
-            for place in [Position::OWN, Position::RECEIVED] {
-                found.extend(self.records.all_of(person, kind, &refers, place).await?);
-            }
-        }
-        Ok(found)
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::document::LinkTarget;
+use comity_core::list::{Case, CaseId};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
@@ -41,12 +42,7 @@ impl Records {
         let targets = match about {
             LinkTarget::Record(_) => vec![about.clone()],
             LinkTarget::Entry(entry) => {
-                let (entries, proposals) = self.consensus.read(|list| comity_core::list::origins(list, entry));
-                entries
-                    .into_iter()
-                    .map(LinkTarget::Entry)
-                    .chain(proposals.into_iter().map(LinkTarget::Record))
-                    .collect()
+                self.consensus.read(|list| link_targets(Case::of(list, &CaseId::Entry(entry.clone()))))
             }
         };
         let hidden = self.hidden_among(person, &targets).await?;
@@ -61,6 +57,18 @@ impl Records {
             }
         }
         Ok(related)
+    }
+
+    /// An id, and all others of its case.
+    ///
+    /// INVARIANT: no reference is followed to a record that the person may not know of.
+    pub(crate) async fn known_ids_of_case(&self, person: &SpiffeId, id: &CaseId) -> Result<BTreeSet<String>, AppError> {
+        let mut ids: Vec<CaseId> = self.consensus.read(|list| Case::of(list, id).ids().collect());
+        ids.push(id.clone());
+        let record = |id: &CaseId| if let CaseId::Proposal(id) = id { Some(LinkTarget::Record(*id)) } else { None };
+        let hidden = self.hidden_among(person, &Vec::from_iter(ids.iter().filter_map(record))).await?;
+        let known = ids.iter().filter(|id| record(id).is_none_or(|record| !hidden.contains(&record)));
+        Ok(known.map(CaseId::to_string).collect())
     }
 
     /// Own or received records of a base kind that are wanted, and that the person may see.
@@ -85,4 +93,10 @@ impl Records {
             }
         }
     }
+}
+
+/// What records link to, if they are filed under a case.
+pub(crate) fn link_targets(case: Case<'_>) -> Vec<LinkTarget> {
+    let entries = case.entries.into_iter().map(LinkTarget::Entry);
+    entries.chain(case.proposals.into_iter().map(LinkTarget::Record)).collect()
 }

@@ -73,8 +73,6 @@ pub struct CopyFacts {
     /// When this version came.
     pub received: Timestamp,
     pub terms: Option<Terms>,
-    /// How much of it was released: `discover`, `read` or `read_sources`.
-    pub level: &'static str,
 }
 
 #[derive(Debug, Clone)]
@@ -109,6 +107,16 @@ impl ShownRecord {
             Content::Received(documents) => documents.iter().map(|it| (it.view, it.text.as_str())).collect(),
             Content::LeftOut | Content::Own(_) => Vec::new(),
         }
+    }
+
+    /// How much of the record it has, in the words of the access log.
+    pub fn view(&self) -> &'static str {
+        let level = match &self.content {
+            Content::Own(_) => Some(ViewName::ReadSources.as_str()),
+            Content::Received(documents) => documents.iter().rev().find_map(|document| document.view.level()),
+            Content::LeftOut => (!self.title.is_empty()).then_some("title"),
+        };
+        level.unwrap_or(ViewName::Discover.as_str())
     }
 
     pub(crate) fn own_document(&self) -> Option<&Document> {
@@ -248,12 +256,7 @@ fn own_facts(own: &OwnRecord) -> OwnFacts {
 }
 
 fn copy_facts(copy: &ReceivedCopy) -> CopyFacts {
-    let highest_level = copy.documents.iter().rev().find_map(|document| document.view.level());
-    CopyFacts {
-        received: copy.received,
-        terms: copy.discover.terms.clone(),
-        level: highest_level.unwrap_or(ViewName::Discover.as_str()),
-    }
+    CopyFacts { received: copy.received, terms: copy.discover.terms.clone() }
 }
 
 pub(crate) fn record_details(id: RecordId, kind: RecordKind, json: &[u8]) -> Result<RecordDetails, AppError> {

@@ -9,7 +9,7 @@ use comity_core::{RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
-use crate::holdings::{Candidate, Candidates, EARLIER_VERSION, Holding};
+use crate::holdings::reading::{Candidate, Candidates, EARLIER_VERSION, Holding};
 use crate::records::view::{RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
@@ -30,7 +30,6 @@ impl Records {
             for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
                 let mut candidate = Candidate::new(holding(view));
                 candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
-                candidate.filed_under = filed_under(view);
                 match view {
                     RecordView::Own(own) => self.add_own_texts(person, &own.row, &mut candidate).await?,
                     RecordView::Received(copy) => {
@@ -92,12 +91,6 @@ impl Records {
         }
         Ok(())
     }
-}
-
-/// What a record links to, answers, or releases.
-fn filed_under(view: &RecordView) -> Vec<LinkTarget> {
-    let released = if let Some(ReadBody::Grant(grant)) = view.body() { Some(grant.about) } else { None };
-    view.about().into_iter().chain(released).map(LinkTarget::Record).chain(view.links()).collect()
 }
 
 fn holding(view: &RecordView) -> Holding {

@@ -120,9 +120,7 @@ impl Rooms {
                         view.names.push(title);
                     }
                     Name::Approval(undecided) => {
-                        let approval = self.approvals.view_in_list(person, *undecided).await?;
-                        view.touched.extend(approval.named_records());
-                        view.approval = Some(approval);
+                        view.approval = Some(self.approvals.view_in_list(person, *undecided).await?);
                     }
                 }
             }

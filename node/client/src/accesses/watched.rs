@@ -1,7 +1,7 @@
 //! The ids under which the log has those who saw one thing. Lists, tasks and searches show the name of a tabled
 //! proposal's subject, and log only its ballot.
 
-use comity_core::list::BallotId;
+use comity_core::list::{BallotId, EntryId};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind};
 use comity_proto::v1;
@@ -13,9 +13,9 @@ use crate::refusal::CallError;
 /// Something of which an auditor asks who saw it.
 #[derive(Debug, Clone)]
 pub struct Watched {
-    /// Its id, and then those of its ballots. Search the log for each.
+    /// Its id, and then those of its ballots, or for an entry those of its whole case. Search the log for each.
     pub ids: Vec<String>,
-    /// The node is older than 0.6.0, and cannot name the ballots of a proposal.
+    /// The node is too old to name the ballots: for a proposal older than 0.6.0, and for an entry than 0.7.0.
     pub lacks_ballots: bool,
 }
 
@@ -28,23 +28,39 @@ impl Watched {
     /// A ballot's id, or its first digits, stands for its proposal.
     pub async fn get(node: &Node, id: &str) -> Result<Self, CallError> {
         let is_proposal = id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal);
-        if !is_proposal && !id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        let is_entry = id.parse::<EntryId>().is_ok();
+        if !is_proposal && !is_entry && !id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
             return Ok(Self::alone(id));
         }
-        let is_whole = is_proposal || id.parse::<BallotId>().is_ok();
+        let is_whole = is_proposal || is_entry || id.parse::<BallotId>().is_ok();
         let answer = node.audit().get_audited_ballots(v1::GetAuditedBallotsRequest { id: id.to_owned() }).await;
         match answer.map(tonic::Response::into_inner).map_err(CallError::from) {
             Ok(found) if found.ballots.is_empty() => Ok(Self::alone(id)),
             Ok(found) => {
-                let ids = [found.proposal].into_iter().filter(|id| !id.is_empty()).chain(found.ballots).collect();
+                let first = if is_entry { id.to_owned() } else { found.proposal };
+                let others = found.case_ids.into_iter().filter(|other| other != id).chain(found.ballots);
+                let ids = [first].into_iter().filter(|id| !id.is_empty()).chain(others).collect();
                 Ok(Self { ids, lacks_ballots: false })
             }
             Err(error) if is_whole && error.reason() == Some(Reason::NotFound) => Ok(Self::alone(id)),
+            Err(error) if is_entry && error.reason() == Some(Reason::FieldInvalid) => {
+                Ok(Self { lacks_ballots: true, ..Self::alone(id) })
+            }
             Err(error) if is_whole && error.reason() == Some(Reason::MethodUnknown) => {
                 Ok(Self { lacks_ballots: true, ..Self::alone(id) })
             }
             Err(error) => Err(error),
         }
+    }
+
+    /// Whether it is an entry, which stands for its whole case. Each row must then name its id.
+    pub fn is_case(&self) -> bool {
+        self.ids.first().is_some_and(|id| id.parse::<EntryId>().is_ok())
+    }
+
+    /// The ballots among the further ids.
+    pub fn ballots(&self) -> impl Iterator<Item = &String> {
+        self.ids.iter().skip(1).filter(|id| id.parse::<BallotId>().is_ok())
     }
 
     /// Whether it answers another record, whose pages show parts of it and are logged under that record's id.
@@ -57,15 +73,20 @@ impl Watched {
     pub fn touches(&self, access: &Access) -> Vec<Touch> {
         let mut touches = access.touches();
         touches.retain(|touch| self.ids.contains(&touch.resource));
-        let is_of_ballot = |touch: &Touch| self.ids.first() != Some(&touch.resource);
-        if touches.iter().any(|touch| !is_of_ballot(touch) && ["public_part", "name"].contains(&touch.view.as_str())) {
+        let is_of_ballot = |touch: &Touch| self.ballots().any(|ballot| *ballot == touch.resource);
+        // A case has several proposals, and a leaf need not name that of each ballot.
+        let names_proposal =
+            |touch: &Touch| !is_of_ballot(touch) && ["public_part", "name"].contains(&touch.view.as_str());
+        if touches.iter().any(names_proposal)
+            && (!self.is_case() || touches.iter().filter(|it| is_of_ballot(it)).count() == 1)
+        {
             touches.retain(|touch| !is_of_ballot(touch));
         }
         for touch in touches.iter_mut().filter(|touch| is_of_ballot(touch)) {
             if touch.part == Part::Person && ["", "title"].contains(&touch.view.as_str()) {
                 "name".clone_into(&mut touch.view);
             }
-            touch.policies.insert(touch.resource.clone());
+            touch.policies.extend((!self.is_case()).then(|| touch.resource.clone()));
         }
         touches
     }

@@ -67,8 +67,9 @@ texts! { struct Words {
     timeline: "Timeline", "Chronologie";
     not_held: "You do not have access to the proposal behind this case.", "Vous n’avez pas accès à la proposition à l’origine de ce dossier.";
     not_public: "This name is not public yet. Do not disclose it: advance warning would let the person or entity move assets.", "Ce nom n’est pas encore public. Ne le divulguez pas : avertie, la personne ou l’entité visée pourrait déplacer ses avoirs.";
-    entry: "Entry {} on the agreed list", "Inscription {} sur la liste commune";
-    entry_text: "Read the published text and its history", "Lire le texte publié et son historique";
+    proposal: "Proposal of {}", "Proposition du {}";
+    replaced: "An amendment has replaced this text. The entry’s present text is above.",
+        "Une modification a remplacé ce texte. Le texte actuel de l’inscription figure ci-dessus.";
     proposals: "Proposals", "Propositions";
     list: "Agreed list", "Liste commune";
     ballots: "Ballots", "Scrutins";
@@ -100,13 +101,15 @@ struct Summary {
     is_not_public: bool,
 }
 
-/// What separates the entry from the proposal above it.
+/// What separates a proposal from the entry above it.
 #[derive(Template)]
-#[template(path = "cases/entry_heading.html")]
-struct EntryHeading {
+#[template(path = "cases/proposal_heading.html")]
+struct ProposalHeading {
+    heading: String,
     title: String,
-    link: &'static str,
-    to: String,
+    status: Option<Cell>,
+    /// Empty unless an amendment has replaced its text.
+    replaced: &'static str,
 }
 
 #[derive(Template)]
@@ -140,9 +143,12 @@ async fn of_entry(visit: &Visit) -> Result<PageContent, Problem> {
 
 async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let proposal =
-        file.opened.as_ref().map(|(record, status)| Box::pin(proposals::show::section(visit, record, status)));
-    let entry = file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry, file.opened.is_none())));
+    let is_main_text = file.entry.as_ref().is_none_or(|entry| entry.text().is_err());
+    let proposal = file
+        .opened
+        .as_ref()
+        .map(|(record, status)| Box::pin(proposals::show::section(visit, record, status, is_main_text)));
+    let entry = file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry)));
     let ballot = file.open_ballot().map(|ballot| Box::pin(of_ballot(visit, &file, ballot)));
     let filter = TaskFilter { about: file.ids(), ..TaskFilter::default() };
     let found = Box::pin(Tasks::list(visit.node(), &filter, 1, ""));
@@ -151,11 +157,9 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let found = found.map_err(Problem::from);
     let banners = found.iter().flatten().flat_map(|found| &found.tasks).map(|task| task.banner.as_str());
     let marking = HighestMarking::of(banners).and(&file.marking());
-    let (proposal, mut entry, ballot) = (proposal.transpose()?, entry.transpose()?, ballot.transpose()?);
-    if let (Some(_), Some(section), Some(entry)) = (&proposal, &mut entry, &file.entry) {
-        let title = fill(words.entry, &[&entry.id.to_string()]);
-        let heading = EntryHeading { title, link: words.entry_text, to: format!("/list/{}", entry.id) };
-        section.page.content.insert_str(0, &heading.render()?);
+    let (mut proposal, entry, ballot) = (proposal.transpose()?, entry.transpose()?, ballot.transpose()?);
+    if let (Some(section), Some(_)) = (&mut proposal, &entry) {
+        put_below_entry(visit, &file, section)?;
     }
     let (above, to) = match (&proposal, &entry) {
         (Some(_), _) => (words.proposals, "/proposals"),
@@ -166,7 +170,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let is_not_held = proposal.is_none() && entry.is_none() && file.proposal.is_some();
     let (mut gist, mut actions, mut contents) = (None, Vec::new(), Vec::new());
     let mut sections = Vec::new();
-    for part in [proposal, entry, ballot].into_iter().flatten() {
+    for part in [entry, proposal, ballot].into_iter().flatten() {
         gist = gist.or(part.gist);
         actions.extend(Some(part.actions).filter(|(_, links)| !links.is_empty()));
         contents.extend(part.contents);
@@ -196,8 +200,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
             page.title = conversation.title;
         }
     }
-    let (mut today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
-    page.heading.status = today.status.take().or(page.heading.status.take());
+    let (today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
     page.marking = page.marking.and(&HighestMarking::of_approvals(&shares));
     let next = NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await;
     for (_, links) in &mut actions {
@@ -224,6 +227,21 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let number = file.entry.as_ref().map(|entry| entry.id.to_string());
     let caption = number.map_or_else(|| words.case.to_owned(), |number| fill(words.numbered, &[&number]));
     Ok(page.caption(caption).breadcrumbs(vec![(above.to_owned(), to.to_owned())]))
+}
+
+/// Makes a proposal a dated document. The heading, the status and the text of the page are those of its entry.
+fn put_below_entry(visit: &Visit, file: &CaseFile, section: &mut CasePart) -> Result<(), Problem> {
+    let words = Words::of(visit.language);
+    let written = file.opened.as_ref().and_then(|(record, _)| record.write_time());
+    let heading = ProposalHeading {
+        heading: fill(words.proposal, &[&visit.language.time(written)]),
+        title: std::mem::take(&mut section.page.title),
+        status: section.page.heading.status.take(),
+        replaced: if file.is_opened_text_replaced() { words.replaced } else { "" },
+    };
+    section.contents.insert(0, Cell::link(&heading.heading, "#proposal"));
+    section.page.content.insert_str(0, &heading.render()?);
+    Ok(())
 }
 
 /// The pending answers to an open ballot, and its text if the reader has neither the proposal nor an entry.

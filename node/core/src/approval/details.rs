@@ -15,6 +15,7 @@ use crate::policy_preview::{GainedRecords, PolicyPreview};
 use crate::proposal::PublicPart;
 use crate::reached::Reached;
 use crate::record::{RecordId, RecordKind};
+use crate::view::ViewName;
 use crate::whole_text::{Amendment, Supplies, WholeText};
 
 /// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
@@ -154,6 +155,16 @@ pub struct RecordDetails {
 }
 
 impl RecordDetails {
+    /// How much of the record it has at this member's node, in the words of the access log. Of a partner's record an
+    /// approval never has the sources.
+    pub fn view_at(&self, member: MemberId) -> ViewName {
+        match &self.document {
+            _ if self.id.originator() == member => ViewName::ReadSources,
+            Value::Null => ViewName::Discover,
+            _ => ViewName::Read,
+        }
+    }
+
     /// `None` for a partner's record, and for a document that this version cannot read.
     pub fn own_document(&self) -> Option<Document> {
         Document::from_json(self.kind, &canonical::to_vec(&self.document)).ok().map(Document::upgraded)

@@ -1,4 +1,4 @@
-//! Finds the entry and the ballots that belong to one subject.
+//! Finds the entries, proposals and ballots that belong to one subject.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -47,53 +47,74 @@ impl fmt::Display for CaseId {
     }
 }
 
-impl CaseId {
-    /// The entry of the case, and its ballots, the oldest first. A proposal belongs to the entry of its latest ballot.
-    pub fn find<'a>(&self, list: &'a ListState) -> (Option<EntryId>, Vec<&'a Ballot>) {
-        let (entry, proposal) = match self {
-            Self::Entry(entry) => (Some(entry.clone()), None),
-            Self::Proposal(proposal) => (entry_of_proposal(list, *proposal), Some(*proposal)),
-            Self::Ballot(id) => {
-                let Some(ballot) = list.ballot(id) else { return (None, Vec::new()) };
-                match (entry_of_ballot(ballot), ballot.proposal()) {
-                    (Some(entry), proposal) => (Some(entry.clone()), proposal),
-                    (None, Some(proposal)) => (entry_of_proposal(list, proposal), Some(proposal)),
-                    (None, None) => return (None, vec![ballot]),
+/// All that the members' log has about one subject. It has no draft: a proposal is here only once it was tabled.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Case<'a> {
+    /// The entry that the id leads to. A proposal leads to that of its latest ballot.
+    pub entry: Option<&'a Entry>,
+    /// That one, and all that mergers have joined with it.
+    pub entries: BTreeSet<EntryId>,
+    pub proposals: BTreeSet<RecordId>,
+    /// The oldest first.
+    pub ballots: Vec<&'a Ballot>,
+    /// The proposal that the id is, or whose ballot it is.
+    asked: Option<RecordId>,
+}
+
+impl<'a> Case<'a> {
+    pub fn of(list: &'a ListState, id: &CaseId) -> Self {
+        Self::by(list, id, |_| true)
+    }
+
+    /// The case by only those mergers and amendments whose list time counts.
+    pub fn by(list: &'a ListState, id: &CaseId, has_happened: impl Fn(Timestamp) -> bool) -> Self {
+        let (entry, asked) = match id {
+            CaseId::Entry(entry) => (Some(entry), None),
+            CaseId::Proposal(proposal) => (entry_of_proposal(list, *proposal), Some(*proposal)),
+            CaseId::Ballot(id) => {
+                let Some(ballot) = list.ballot(id) else { return Self::default() };
+                let asked = ballot.proposal();
+                let entry = entry_of_ballot(ballot).or_else(|| entry_of_proposal(list, asked?));
+                if entry.is_none() && asked.is_none() {
+                    return Self { ballots: vec![ballot], ..Self::default() };
                 }
+                (entry, asked)
             }
         };
-        let entry = entry.and_then(|id| list.entry(&id));
-        let proposals = [proposal, entry.map(|entry| entry.proposal)];
-        let is_on_entry = |ballot: &Ballot, id: &EntryId| {
-            ballot.motion.entry() == Some(id) || matches!(&ballot.motion, Motion::Merge { into, .. } if into == id)
-        };
+        // Records can link to a number that no entry has yet.
+        let entries = list.mergers_by(&has_happened).joined_with(entry);
+        let counts = |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || has_happened(ballot.tabled_at);
+        let is_on_entries = |ballot: &&Ballot| entries_of_ballot(ballot).any(|id| entries.contains(id));
+        let on_entries = list.ballots().filter(counts).filter(is_on_entries);
+        let tabled: BTreeSet<RecordId> = on_entries.filter_map(Ballot::proposal).collect();
+        // A proposal can have failed before it was adopted, and it can have been tabled for another entry, too.
         let belongs = |ballot: &&Ballot| {
-            ballot.proposal().is_some_and(|id| proposals.contains(&Some(id)))
-                || entry.is_some_and(|entry| is_on_entry(ballot, &entry.id))
+            let is_attempt =
+                ballot.proposal().is_some_and(|id| tabled.contains(&id)) && entry_of_ballot(ballot).is_none();
+            is_on_entries(ballot) || is_attempt || (asked.is_some() && ballot.proposal() == asked)
         };
-        let mut ballots: Vec<&Ballot> = list.ballots.values().filter(belongs).collect();
+        let mut ballots: Vec<&Ballot> = list.ballots().filter(counts).filter(belongs).collect();
         ballots.sort_unstable_by_key(|ballot| ballot.number);
-        (entry.map(|entry| entry.id.clone()), ballots)
+        let proposals = ballots.iter().filter_map(|ballot| ballot.proposal()).collect();
+        Self { entry: entry.and_then(|id| list.entry(id)), entries, proposals, ballots, asked }
     }
-}
 
-/// An entry with those that were merged into it, and every proposal that was tabled for one of them.
-pub fn origins(list: &ListState, entry: &EntryId) -> (BTreeSet<EntryId>, BTreeSet<RecordId>) {
-    origins_by(list, entry, |_| true)
-}
+    /// The ballots without those that are only about other entries of the case.
+    pub fn ballots_of_entry(&self) -> Vec<&'a Ballot> {
+        let Some(entry) = self.entry else { return self.ballots.clone() };
+        let is_own = |ballot: &&Ballot| {
+            ballot.proposal().is_some_and(|id| id == entry.proposal || Some(id) == self.asked)
+                || entries_of_ballot(ballot).any(|id| *id == entry.id)
+        };
+        self.ballots.iter().copied().filter(is_own).collect()
+    }
 
-/// An entry's [`origins`] by only those mergers and amendments whose list time counts.
-pub fn origins_by(
-    list: &ListState,
-    entry: &EntryId,
-    has_happened: impl Fn(Timestamp) -> bool,
-) -> (BTreeSet<EntryId>, BTreeSet<RecordId>) {
-    let mergers = list.mergers_by(&has_happened);
-    let entries: BTreeSet<EntryId> = mergers.merged_into(entry).into_iter().chain([entry]).cloned().collect();
-    let ballots = list.ballots().filter(|ballot| entry_of_ballot(ballot).is_some_and(|id| entries.contains(id)));
-    let counts = |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || has_happened(ballot.tabled_at);
-    let proposals = ballots.filter(counts).filter_map(Ballot::proposal).collect();
-    (entries, proposals)
+    /// The ids of its entries, proposals and ballots, in this order.
+    pub fn ids(&self) -> impl Iterator<Item = CaseId> {
+        let entries = self.entries.iter().cloned().map(CaseId::Entry);
+        let proposals = self.proposals.iter().copied().map(CaseId::Proposal);
+        entries.chain(proposals).chain(self.ballots.iter().map(|ballot| CaseId::Ballot(ballot.id)))
+    }
 }
 
 /// The members' decision to take an entry off the list, or their later one to annul it.
@@ -161,8 +182,14 @@ pub fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
     }
 }
 
-fn entry_of_proposal(list: &ListState, proposal: RecordId) -> Option<EntryId> {
+/// A merger is about both of its entries.
+fn entries_of_ballot(ballot: &Ballot) -> impl Iterator<Item = &EntryId> {
+    let into = if let Motion::Merge { into, .. } = &ballot.motion { Some(into) } else { None };
+    entry_of_ballot(ballot).into_iter().chain(into)
+}
+
+fn entry_of_proposal(list: &ListState, proposal: RecordId) -> Option<&EntryId> {
     let ballots = list.ballots.values().filter(|ballot| ballot.proposal() == Some(proposal));
     let latest = list.ballot_of(proposal).or_else(|| ballots.max_by_key(|ballot| ballot.number));
-    entry_of_ballot(latest?).cloned()
+    entry_of_ballot(latest?)
 }

@@ -18,26 +18,15 @@ use crate::record_model::documents::{absent_record, canaries_in};
 use crate::record_model::follower::{Follower, WATCH_RECORDS};
 use crate::record_model::ministries::{Ministries, head};
 use crate::record_model::model::{Canary, Model};
-use crate::record_model::plan::{ACTIONS, Kind, MEMBERS, Person, STAFF, SUSPENDED};
+use crate::record_model::plan::{ACTIONS, Kind, MEMBERS, Person, STAFF, SUSPENDED, View};
 use crate::record_model::rules::Knowledge;
 
 /// What a node did wrong.
 pub type Fault = String;
 
 const ABSENT_APPROVAL: &str = "A-ABSENT00";
-/// The calls that show no more than a title, and log its record without a version.
-const TITLE_WITHOUT_VERSION: &[&str] = &[
-    "RecordService/ListTitles",
-    "RecordService/ShareRecords",
-    "RecallService/StartRecall",
-    "RecallService/TakeBackRecords",
-    "PersonalDataService/EraseRecord",
-    "PersonalDataService/SearchPerson",
-    "DossierService/RequestDossier",
-    "ApprovalService/DecideApproval",
-    "InquiryService/ReplyToInquiry",
-    "TaskService/ListTasks",
-];
+/// The views that say that somebody got more of a record than its title and the name of its subject.
+const TEXT_VIEWS: [&str; 2] = ["read", "read_sources"];
 
 /// One of `READS`, and the record or approval that it is made for.
 type Question = (usize, Option<usize>);
@@ -221,7 +210,8 @@ impl Checks {
         }
     }
 
-    /// Whoever has got a canary, and each partner that has got a version, must be in `who-saw`.
+    /// Whoever has got a canary, and each partner that has got a version, must be in `who-saw`, with a view
+    /// that says neither less nor more.
     async fn compare_with_logs(&mut self, model: &Model, ministries: &mut Ministries) -> Result<(), Fault> {
         let mut seen = HashSet::new();
         for member in 0..MEMBERS.len() {
@@ -233,19 +223,37 @@ impl Checks {
                     let who = touch.who.splitn(4, '/').last().unwrap().to_owned();
                     // The id of a dossier's task begins with that of its approval.
                     let resource = touch.resource.split('/').next().unwrap().to_owned();
-                    seen.insert((member, who, touch.action, resource, touch.version));
+                    seen.insert((member, who, touch.action, resource, touch.version, touch.view));
                 }
             }
         }
-        for (member, who, rpc, canary) in std::mem::take(&mut self.got) {
-            let is_seen = |id: &String, version: &str| {
-                seen.contains(&(member, who.clone(), rpc.to_owned(), id.clone(), version.to_owned()))
-            };
+        let got = std::mem::take(&mut self.got);
+        for (member, who, rpc, id, _, view) in seen.iter().filter(|it| TEXT_VIEWS.contains(&it.5.as_str())) {
+            let Some(record) = model.records.iter().position(|it| it.id == *id) else { continue };
+            let of_call = got.iter().filter(|it| (it.0, &it.1, it.2) == (*member, who, rpc.as_str()));
+            let views: Vec<_> = of_call.filter_map(|it| least_view(model, it.3).filter(|it| it.0 == record)).collect();
+            if !views.is_empty() && views.iter().all(|(_, least)| *least == "title") {
+                return Err(format!(
+                    "{} {who} got only the title of {id} from {rpc}, logged as {view}",
+                    MEMBERS[*member]
+                ));
+            }
+        }
+        for (member, who, rpc, canary) in got {
             let is_logged = match model.canaries[canary] {
                 Canary::Field { record, version, .. } => {
                     let record = &model.records[record];
-                    is_seen(&record.id, &record.versions[version].etag)
-                        || (TITLE_WITHOUT_VERSION.contains(&rpc) && is_seen(&record.id, ""))
+                    let of_call =
+                        seen.iter().filter(|it| (it.0, &it.1, &*it.2, &it.3) == (member, &who, rpc, &record.id));
+                    let views: Vec<_> = of_call.map(|it| (it.4.as_str(), it.5.as_str())).collect();
+                    let has = |view| views.contains(&(record.versions[version].etag.as_str(), view));
+                    match least_view(model, canary).unwrap().1 {
+                        "title" => {
+                            views.contains(&("", "title")) || ["title", "read", "read_sources"].into_iter().any(has)
+                        }
+                        "read" => TEXT_VIEWS.into_iter().any(has),
+                        _ => has("read_sources"),
+                    }
                 }
                 Canary::Condition { record, .. } => {
                     seen.iter().any(|it| (it.0, &it.1, &*it.2, &it.3) == (member, &who, rpc, &model.records[record].id))
@@ -274,6 +282,26 @@ impl Checks {
         }
         Ok(())
     }
+}
+
+/// The record of a canary in a field, and the least view in the access log that covers it.
+fn least_view(model: &Model, canary: usize) -> Option<(usize, &'static str)> {
+    let Canary::Field { record, version, view } = model.canaries[canary] else { return None };
+    let is_of_version =
+        |it: &&Canary| matches!(it, Canary::Field { record: r, version: v, .. } if (*r, *v) == (record, version));
+    // A document begins with its title, and a proposal goes on with the name that summaries have.
+    let titles = if model.records[record].kind == Kind::Proposal { 2 } else { 1 };
+    let is_title = model.canaries[..canary].iter().filter(is_of_version).count() < titles;
+    Some((
+        record,
+        if is_title {
+            "title"
+        } else if view == View::Read {
+            "read"
+        } else {
+            "read_sources"
+        },
+    ))
 }
 
 /// Whether "who has it" is the copy that the partner can read. A copy that remains after a recall is closed.

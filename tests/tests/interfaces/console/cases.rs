@@ -238,7 +238,9 @@ async fn the_case_of_a_delisted_person_begins_with_that_and_its_reason() {
         let page = visitor.get(&format!("/cases/{id}")).text;
         let (top, rest) = page.split_once("She mixed the agent.").unwrap();
         assert!(top.contains("She was acquitted."), "{page}");
-        assert!(!rest.contains("She mixed the agent."), "{page}");
+        // The proposal is a dated document below the entry.
+        let of_entry = rest.split("<h2 id=\"proposal\">").next().unwrap();
+        assert!(!of_entry.contains("She mixed the agent."), "{page}");
         assert!(!page.contains("criteria_no_longer_met"), "{page}");
     }
 }

@@ -1,5 +1,6 @@
 //! Writes another canary word through each text of each call, and then reads the stores with their keys. Wherever a
-//! word lies, the search finds it or says that it does not look there.
+//! word lies, the search finds it or says that it does not look there. Beside each word stands the number of an entry,
+//! and the search for that entry's subject finds the same.
 
 mod decrypted;
 mod story;
@@ -47,9 +48,24 @@ async fn compare(typist: &Typist<'_>, member: &str, faults: &mut BTreeSet<String
         let words = canaries_in(&stored.text).into_iter();
         sightings.extend(words.map(|word| (word, stored.place.clone(), stored.is_sealed)));
     }
+    let entry = setup.ok(member, Operator, &["list", "show", &typist.fixture.entry]).await;
+    let name = entry["subject"].as_str().unwrap();
+    let by_number = setup.ok(member, Operator, &["personal-data", "search", name, "--limit", "1000"]).await;
+    let searched = |answer: &serde_json::Value| -> Vec<serde_json::Value> {
+        let holdings = answer["holdings"].as_array().unwrap().iter();
+        // Of official lists only the names and numbers of their subjects are searched.
+        holdings.filter(|it| it["place"] != "official-list").cloned().collect()
+    };
+    let by_number = BTreeSet::from_iter(searched(&by_number).iter().map(|it| it["id"].to_string()));
     for of_word in Vec::from_iter(&sightings).chunk_by(|a, b| a.0 == b.0) {
         let word = &of_word[0].0;
         let answer = setup.ok(member, Operator, &["personal-data", "search", word]).await;
+        // A subject's name also finds what only mentions its own case, and so has neither the word nor the number.
+        let mut with_word =
+            searched(&answer).into_iter().filter(|it| it["fields"] != serde_json::json!(["filed_under"]));
+        if typist.has_number(word) && with_word.any(|it| !by_number.contains(&it["id"].to_string())) {
+            faults.insert(format!("{member} does not follow an entry's number in {}", typist.field_of(word)));
+        }
         let is_told = |kept: &Kept| match &kept.search {
             Search::Finds(place) => {
                 answer["holdings"].as_array().unwrap().iter().any(|it| it["place"] == place.as_str())

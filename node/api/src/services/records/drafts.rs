@@ -43,7 +43,6 @@ pub(super) async fn page(
     }
     let page = node.records.drafts(&caller.peer.id, &ids, &request.page_token, size).await;
     let (drafts, next_page_token) = page.map_err(status::of)?;
-    scope.touch_all(drafts.iter().map(|own| Touched::record(own.id, Some(own.version)).by("read")));
     if request.page_token.is_empty() && drafts.len() < ids.len() {
         let left_out = node.records.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
         scope.touch_all(left_out.into_iter().map(|id| Touched::record(id, None).by("left_out")));
@@ -54,7 +53,7 @@ pub(super) async fn page(
     }
     // An export of hidden drafts looks like none.
     let is_of_export = is_of_export && !drafts.is_empty();
-    let drafts = drafts.into_iter().map(convert::record).collect();
+    let drafts = drafts.into_iter().map(|record| convert::record(record, &scope)).collect();
     Ok(v1::ListDraftsResponse { drafts, next_page_token, is_of_export })
 }
 

@@ -10,9 +10,8 @@ use futures::stream::try_unfold;
 use prost::Message as _;
 use tonic::{Request, Status};
 
-use crate::caller::{Caller, context};
+use crate::caller::{AccessScope, Caller, context};
 use crate::services::chunks::{Answers, whole_within, within};
-use crate::services::records::leaf::seen;
 use crate::{convert, status};
 
 const WATCH_RECORDS: &Rpc = Rpc::named("RecordService/WatchRecords");
@@ -46,11 +45,12 @@ impl Follower {
             (true, false) => Ok(None),
         };
         let Some(batch) = batch.map_err(status::of)? else { return Ok(None) };
-        if !batch.changes.is_empty() {
-            self.log(batch.changes.iter().map(touched).collect()).await?;
+        let scope = AccessScope::default();
+        let events: Vec<_> = batch.changes.into_iter().map(|change| event(change, &scope)).collect();
+        if !events.is_empty() {
+            self.log(scope.take()).await?;
         }
         self.is_current = batch.is_current;
-        let events = batch.changes.into_iter().map(event).collect();
         Ok(Some((v1::WatchRecordsResponse { events, cursor: batch.cursor, current: batch.is_current }, self)))
     }
 
@@ -70,18 +70,12 @@ impl Follower {
     }
 }
 
+/// The feed only compares these bytes, and sends none of them.
 fn encode(record: ShownRecord) -> Vec<u8> {
-    convert::record(record).encode_to_vec()
+    convert::record(record, &AccessScope::default()).encode_to_vec()
 }
 
-fn touched(change: &FeedChange) -> Touched {
-    match change {
-        FeedChange::Created(record) | FeedChange::Changed(record) => seen(record),
-        FeedChange::Gone(id, _) => Touched::record(*id, None).by(NOTHING_SHOWN),
-    }
-}
-
-fn event(change: FeedChange) -> v1::RecordEvent {
+fn event(change: FeedChange, scope: &AccessScope) -> v1::RecordEvent {
     let (id, change, record, reason) = match change {
         FeedChange::Created(record) => (record.id, "created", Some(record), ""),
         FeedChange::Changed(record) => (record.id, "changed", Some(record), ""),
@@ -90,6 +84,7 @@ fn event(change: FeedChange) -> v1::RecordEvent {
         FeedChange::Gone(id, GoneReason::Erased) => (id, "gone", None, "erased"),
         FeedChange::Gone(id, GoneReason::NotStated) => (id, "gone", None, ""),
     };
-    let record = record.map(convert::record);
+    let record = record.map(|record| convert::record(record, scope));
+    scope.touch_all(record.is_none().then(|| Touched::record(id, None).by(NOTHING_SHOWN)));
     v1::RecordEvent { id: id.to_string(), change: change.to_owned(), record, reason: reason.to_owned() }
 }

@@ -37,6 +37,8 @@ texts! { struct Words {
     few_titles: "Titles are shown for the first {} records only. Choose a shorter period to see the others.", "Seuls les titres des {} premiers documents sont affichés. Choisissez une période plus courte pour voir les autres.";
     no_ballots: "Those who read only its name in a list of ballots are not shown until your node is upgraded.",
         "Ceux qui n’ont lu que son nom dans une liste de scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
+    no_case: "Those who read its proposals or ballots are not shown until your node is upgraded.",
+        "Ceux qui ont lu ses propositions ou ses scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
     with_another: "If it is about another record, ask for that, too: its readers may have seen parts of this one.",
         "S’il porte sur un autre document, interrogez aussi celui-ci : ses lecteurs ont pu en voir des éléments.";
     others: "Access to a partner’s copy is recorded in that partner’s own log.", "Les accès à la copie d’un partenaire sont consignés dans le journal de ce partenaire.";
@@ -82,8 +84,11 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
     let names = Names { language, people: &visit.display_names, titles: &titles };
     let (about, period) = (about(visit, &question), question.period.in_words(language));
     let caption = if about.is_empty() { capitalised(&period) } else { format!("{about}, {period}") };
+    // The rows of a case name their ids, as those of a figure do.
+    let is_case = question.watched.as_ref().is_some_and(|watched| watched.is_case());
+    let columns = if is_case { Kind::Figure } else { kind };
     // A saved file has no marking, so it has no titles.
-    let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, kind, &caption, &found);
+    let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, columns, &caption, &found);
     let mut links = vec![untitled.save(visit)];
     if let Some(file) = saved(visit, kind, &question, untitled, unsearched) {
         return Ok(file);
@@ -103,15 +108,19 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
         listing.table.rows = table(&shown).rows;
         (listing, proof)
     } else {
-        let (mut listing, mut shown) = listed(visit, rows::table(&names, kind, &caption, &found), &found);
+        let (mut listing, mut shown) = listed(visit, rows::table(&names, columns, &caption, &found), &found);
         let proof = proof::of_rows(visit, &question, shown.iter_mut().collect()).await?;
-        listing.table.rows = rows::table(&names, kind, &caption, &shown).rows;
+        listing.table.rows = rows::table(&names, columns, &caption, &shown).rows;
         (listing, proof)
     };
     let notes = [
         (left_out > 0).then(|| fill(words.left_out, &[&left_out.to_string()])),
         (!has_all_titles).then(|| fill(words.few_titles, &[&TITLES_MAX.to_string()])),
-        question.watched.as_ref().filter(|it| it.lacks_ballots).map(|_| words.no_ballots.to_owned()),
+        question
+            .watched
+            .as_ref()
+            .filter(|it| it.lacks_ballots)
+            .map(|_| if is_case { words.no_case } else { words.no_ballots }.to_owned()),
         question.watched.as_ref().filter(|it| it.is_shown_with_another()).map(|_| words.with_another.to_owned()),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];

@@ -92,7 +92,8 @@ fn authority_key(authority: &str) -> String {
     format!("authority/{authority}")
 }
 
-/// How much of a record a row shows. A call that has its content logs no view for an own record.
+/// How much of a record a row shows. Only for the leaves of 0.6.0 and earlier does the call say that: they have no view
+/// for an own record, and `approval` for its document in an approval.
 fn extent(touch: &Touch) -> (u8, bool) {
     let action = touch.action.as_str();
     let is_opened = OPENINGS.contains(&action) || WRITINGS.contains(&action);

@@ -1,7 +1,9 @@
 //! Reads what belongs to a case.
 
 use comity_client::CallError;
-use comity_client::answer::{Ballot, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, Titles};
+use comity_client::answer::{
+    Ballot, BallotState, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, Titles,
+};
 use comity_core::document::LinkTarget;
 use comity_core::list::CaseId;
 use comity_core::reason::Reason;
@@ -19,7 +21,7 @@ pub(super) struct CaseFile {
     pub(super) opened: Option<(Record, ProposalStatus)>,
     /// A partner's proposal in the address, if the reader has only the opinions on it.
     pub(super) discussed: Option<RecordId>,
-    /// It has its text if no proposal is opened.
+    /// With its text.
     pub(super) entry: Option<Entry>,
     /// The oldest first.
     pub(super) ballots: Vec<Ballot>,
@@ -79,8 +81,8 @@ impl CaseFile {
         let held = file.proposal.filter(|id| record.is_some() || file.titles.of(*id).is_some());
         match (&record, entry, held) {
             _ if file.entry.is_some() => {}
-            (Some(_), entry, _) => file.entry = entry,
-            (None, Some(entry), _) => file.entry = Some(Entry::get(node, &entry.id).await?),
+            (Some(_), None, _) => {}
+            (_, Some(entry), _) => file.entry = Some(Entry::get(node, &entry.id).await?),
             (None, None, Some(id)) => record = if_found(Record::get(node, id).await)?,
             (None, None, None) if file.ballots.is_empty() && file.discussed.is_none() => return Err(missing),
             (None, None, None) => {}
@@ -106,6 +108,13 @@ impl CaseFile {
 
     pub(super) fn open_ballot(&self) -> Option<&Ballot> {
         self.ballots.iter().rev().find(|ballot| ballot.is_open())
+    }
+
+    /// Whether the members adopted the opened proposal, and later another text.
+    pub(super) fn is_opened_text_replaced(&self) -> bool {
+        let Some((record, _)) = &self.opened else { return false };
+        let adopted = self.ballots.iter().filter(|ballot| ballot.state == BallotState::Adopted);
+        adopted.filter_map(|ballot| ballot.proposal).skip_while(|id| *id != record.id).any(|id| id != record.id)
     }
 
     /// Every proposal of the case, once.

@@ -1,6 +1,6 @@
-//! What is true of a case's entry today, whichever of its texts the page shows.
+//! What is true of a case's entry today.
 
-use comity_client::answer::{Entry, ProposalStatus};
+use comity_client::answer::Entry;
 use comity_core::list::PublishedEvent;
 use comity_core::proposal::SubjectEvent;
 use comity_core::subject::Subject;
@@ -9,7 +9,7 @@ use comity_names::NameSearch;
 use super::file::CaseFile;
 use crate::case::{self, event_cell};
 use crate::entry_search;
-use crate::pages::list::{entry, history};
+use crate::pages::list::history;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::texts::texts;
@@ -25,8 +25,6 @@ texts! { struct Words {
 
 #[derive(Default)]
 pub(super) struct Today {
-    /// The entry's. `None` while the page is about an amendment to a listed entry that is not adopted.
-    pub(super) status: Option<Cell>,
     /// Whether the entry has left the list.
     pub(super) is_former: bool,
     /// When and why it has, and what courts have decided.
@@ -50,17 +48,13 @@ impl Today {
             let last = leaves.iter().rfind(|leaf| matches!(leaf.publication.event, PublishedEvent::Delisted { .. }));
             facts.extend(Fact::several(words.reasons, last.and_then(|leaf| leaf.statement())));
         }
-        // A proposal lacks the events that later amendments have added.
-        let text = if file.opened.is_some() { Entry::get(visit.node(), &entry.id).await?.text() } else { entry.text() };
+        let text = entry.text();
         if let Some(text) = text.as_ref().ok().filter(|_| is_former && entry.merged_into.is_none()) {
             facts.extend(Fact::several(words.relisted, relistings(visit, &text.subject).await?));
         }
         let events = text.iter().flat_map(|text| SubjectEvent::in_order(&text.events));
         facts.extend(Fact::several(case::Words::of(language).events, events.map(|event| event_cell(language, event))));
-        let is_in_preparation = file.opened.as_ref().is_some_and(|(record, status)| {
-            record.id != entry.proposal && !matches!(status, ProposalStatus::Adopted { .. })
-        });
-        Ok(Self { status: (is_former || !is_in_preparation).then(|| entry::status(language, entry)), is_former, facts })
+        Ok(Self { is_former, facts })
     }
 }
 

@@ -60,7 +60,7 @@ struct One {
     ties: Option<Box<Ties>>,
     about: Vec<Fact>,
     measures: Listing,
-    published: Option<Box<Published>>,
+    published: Box<Published>,
 }
 
 /// The text and its history.
@@ -73,27 +73,24 @@ struct Published {
     is_unfolded: bool,
 }
 
-/// The part of a case page that is about its entry. The text and the history are left out below a proposal, which has its own text.
-pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: bool) -> Result<CasePart, Problem> {
+/// The part of a case page that is about its entry.
+pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry) -> Result<CasePart, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let mut published = None;
-    if with_text {
-        let (history, changes) = history::read(visit, &entry.id).await?;
-        let why_not = if is_annulled(entry) {
-            words.no_text
-        } else if entry.public_part.is_none() && entry.merged_into.is_some() {
-            words.merged_without_text
-        } else if entry.public_part.is_none() {
-            words.erased
-        } else {
-            words.unreadable
-        };
-        let mut case = entry.text().map(|part| Case::of_entry(language, &part).anchored()).map_err(|_| why_not);
-        name_links(visit, case.iter_mut().collect()).await?;
-        let history = visit.named_listing("history", history);
-        let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
-        published = Some(Box::new(Published { case, history, changes, is_unfolded }));
-    }
+    let (history, changes) = history::read(visit, &entry.id).await?;
+    let why_not = if is_annulled(entry) {
+        words.no_text
+    } else if entry.public_part.is_none() && entry.merged_into.is_some() {
+        words.merged_without_text
+    } else if entry.public_part.is_none() {
+        words.erased
+    } else {
+        words.unreadable
+    };
+    let mut case = entry.text().map(|part| Case::of_entry(language, &part).anchored()).map_err(|_| why_not);
+    name_links(visit, case.iter_mut().collect()).await?;
+    let history = visit.named_listing("history", history);
+    let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
+    let published = Box::new(Published { case, history, changes, is_unfolded });
     let page = One {
         words,
         ties: Ties::of(visit, entry),
@@ -108,10 +105,10 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
         ("measures-listing", page.measures.table.caption.as_str(), true),
         ("network", ties::Words::of(language).title, page.ties.is_some()),
         ("entry", words.about, true),
-        ("history", words.history, with_text),
+        ("history", words.history, true),
     ];
-    let text = page.published.as_ref().and_then(|published| published.case.as_ref().ok());
-    let was_amended = page.published.as_ref().is_some_and(|published| !published.changes.is_empty());
+    let text = page.published.case.as_ref().ok();
+    let was_amended = !page.published.changes.is_empty();
     let part = CasePart::new(content.with_undecided(visit, &entry.id).await?, text, &sections);
     Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended)), ..part })
 }

@@ -64,10 +64,12 @@ struct One {
     about: Vec<Fact>,
 }
 
+/// `is_main_text` is false below an entry that has a text.
 pub(in crate::pages) async fn section(
     visit: &Visit,
     record: &Record,
     status: &ProposalStatus,
+    is_main_text: bool,
 ) -> Result<CasePart, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let proposal = record.own_proposal().ok();
@@ -92,7 +94,7 @@ pub(in crate::pages) async fn section(
         words,
         common,
         note,
-        case: case.map(Case::anchored),
+        case: case.map(|case| if is_main_text { case.anchored() } else { Case { level: 3, ..case } }),
         conversation,
         about: about(visit, record, status, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
@@ -102,7 +104,11 @@ pub(in crate::pages) async fn section(
     let content = content.warning_of(language, &record.cautions_of_lost_version());
     let sections =
         [("questions", page.conversation.words.title, page.conversation.is_shown()), ("about", words.about, true)];
-    let part = CasePart::new(content.with_undecided(visit, &record.id).await?, page.case.as_ref(), &sections);
+    let part = CasePart::new(
+        content.with_undecided(visit, &record.id).await?,
+        page.case.as_ref().filter(|_| is_main_text),
+        &sections,
+    );
     let actions = next(visit, record, status).into_iter().chain(record_actions::links(visit, record));
     Ok(CasePart { actions: (words.next, actions.collect()), ..part })
 }

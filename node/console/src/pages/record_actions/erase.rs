@@ -114,7 +114,11 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 
 fn remaining(language: Language, remainder: &Coded<Remainder>) -> Cell {
     let Some(code) = &remainder.code else { return Cell::from(&remainder.english) };
-    let to = if let Remainder::Record { record } = code { address_of(*record) } else { None };
+    let to = match code {
+        Remainder::Record { record } => address_of(*record),
+        Remainder::Approval { approval } => Some(format!("/approvals/{approval}")),
+        _ => None,
+    };
     Cell::link(language.remainder(code), to.unwrap_or_default())
 }
 

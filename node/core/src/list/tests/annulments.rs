@@ -165,10 +165,28 @@ fn a_later_merger_or_amendment_is_no_origin_of_the_entry_as_it_was() {
     let (mut history, entry) = listed(4);
     let other = history.list(fr());
     let then = history.state.list_time();
-    let before = crate::list::origins(&history.state, &entry);
+    let id = crate::list::CaseId::Entry(entry.clone());
+    let before = Vec::from_iter(crate::list::Case::of(&history.state, &id).ids());
     history.pass_time(days_after(then, 1));
     history.decide(de(), Motion::Merge { entry: other, into: entry.clone() });
     history.decide(fr(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(fr(), 900) });
-    assert_eq!(crate::list::origins(&history.state, &entry).1.len(), 3);
-    assert_eq!(crate::list::origins_by(&history.state, &entry, |at| at <= then), before);
+    assert_eq!(crate::list::Case::of(&history.state, &id).proposals.len(), 3);
+    assert_eq!(Vec::from_iter(crate::list::Case::by(&history.state, &id, |at| at <= then).ids()), before);
+}
+
+#[test]
+fn every_id_of_a_case_leads_to_all_of_them_and_to_no_other() {
+    use crate::list::{Case, CaseId};
+
+    let (mut history, entry) = listed(4);
+    let [merged, _stranger] = [(); 2].map(|()| history.list(fr()));
+    history.decide(de(), Motion::Merge { entry: merged, into: entry.clone() });
+    history.decide(fr(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(fr(), 900) });
+    let case = Case::of(&history.state, &CaseId::Entry(entry));
+    assert_eq!([case.entries.len(), case.proposals.len(), case.ballots.len()], [2, 3, 4]);
+    assert_eq!(case.ballots_of_entry().len(), 3);
+    for id in case.ids() {
+        assert!(Case::of(&history.state, &id).ids().eq(case.ids()), "{id}");
+    }
+    assert_eq!(Case::of(&history.state, &CaseId::Proposal(proposal_id(fr(), 901))).ids().count(), 0);
 }

@@ -25,6 +25,8 @@ pub struct Typist<'a> {
     protos: DescriptorPool,
     /// By word: `Method.field`, and within a document `/` and its field.
     fields: BTreeMap<String, String>,
+    /// The words beside which the number of an entry was written.
+    numbered: BTreeSet<String>,
 }
 
 /// The canary words in a value, also in capitals and in the base64 of a signed envelope.
@@ -49,18 +51,28 @@ pub fn text_at(message: &DynamicMessage, path: &str) -> String {
 
 impl<'a> Typist<'a> {
     pub fn new(fixture: &'a Fixture) -> Self {
-        Self { fixture, protos: compiled_protos().descriptor_pool(), fields: BTreeMap::new() }
+        Self {
+            fixture,
+            protos: compiled_protos().descriptor_pool(),
+            fields: BTreeMap::new(),
+            numbered: BTreeSet::new(),
+        }
     }
 
     pub fn field_of(&self, word: &str) -> String {
         self.fields[word].clone()
     }
 
+    pub fn has_number(&self, word: &str) -> bool {
+        self.numbered.contains(word)
+    }
+
     pub fn fields(&self) -> BTreeSet<String> {
         self.fields.values().cloned().collect()
     }
 
-    /// `request` is in protobuf's text format. Each `~` in it becomes a new word, and each `^` one in capitals.
+    /// `request` is in protobuf's text format. Each `~` in it becomes a new word with the number of an entry, and each
+    /// `^` a word in capitals.
     pub async fn call(&mut self, member: &str, method: &str, request: &str) -> DynamicMessage {
         let rpc = RPCS.iter().find(|rpc| rpc.name.ends_with(&format!("/{method}"))).unwrap();
         let mut message = DynamicMessage::parse_text_format(self.method(rpc).input(), request)
@@ -151,7 +163,9 @@ impl<'a> Typist<'a> {
             }
             let key = filled.rsplit_once("\":").and_then(|(before, _)| before.rsplit('"').next());
             let word = self.new_word(key.map_or(path.to_owned(), |key| format!("{path}/{key}")));
-            filled += &if c == '^' { word.to_uppercase() } else { word };
+            self.numbered.extend((c == '~').then(|| word.clone()));
+            let number = self.fixture.entry.to_lowercase();
+            filled += &if c == '^' { word.to_uppercase() } else { format!("{word}-{number}") };
         }
         filled
     }

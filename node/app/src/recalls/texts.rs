@@ -1,30 +1,35 @@
-//! Records, with the texts that other services keep about them.
+//! The texts of records, with those that recalls keep about them.
 
 use std::collections::BTreeMap;
 
 use comity_core::document::LinkTarget;
 use comity_core::holdings::{Place, Searched};
-use comity_core::view::{ItemDocument, LinksView, ReadView};
-use comity_core::{RecordKind, SpiffeId, canonical};
+use comity_core::{RecordKind, SpiffeId};
 
 use crate::error::AppError;
-use crate::holdings::{AT_ONCE, Candidate, Candidates, Holding};
-use crate::node::Node;
+use crate::holdings::reading::{AT_ONCE, Candidate, Candidates, Holding};
+use crate::recalls::Recalls;
 use crate::records::Position;
 
-impl Node {
-    pub(super) async fn send_own_records(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+impl Recalls {
+    /// `petitioners` are by the ids of their requests for delisting.
+    pub(crate) async fn send_own_records(
+        &self,
+        person: &SpiffeId,
+        petitioners: BTreeMap<String, String>,
+        to: &Candidates,
+    ) -> Result<Searched, AppError> {
         let mut notes = BTreeMap::new();
         let mut add = |id: String, field, text| {
             let empty = Candidate::new(Holding::new(Place::OwnRecord, id.clone(), ""));
             notes.entry(id).or_insert(empty).add(field, text, None);
         };
-        for (request, petitioner) in self.delistings.petitioners().await? {
+        for (request, petitioner) in petitioners {
             add(request, "petitioner", petitioner);
         }
         let mut after = None;
         loop {
-            let recalls = self.recalls.recalls_made(person, after, AT_ONCE).await?;
+            let recalls = self.recalls_made(person, after, AT_ONCE).await?;
             let Some(last) = recalls.last() else { break };
             after = Some(last.recall.recall);
             for view in recalls {
@@ -38,10 +43,10 @@ impl Node {
     }
 
     /// A closed copy is named by its id alone, as in the list of retained copies.
-    pub(super) async fn send_copies(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+    pub(crate) async fn send_copies(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
         let mut closed = BTreeMap::new();
-        for retained in self.recalls.retained_copies(person).await? {
-            let documents = self.recalls.searchable_closed_documents(retained.record).await?;
+        for retained in self.retained_copies(person).await? {
+            let documents = self.searchable_closed_documents(retained.record).await?;
             if documents.is_empty() {
                 continue;
             }
@@ -53,7 +58,6 @@ impl Node {
                 (retained.record.kind() == RecordKind::Proposal).then_some(LinkTarget::Record(retained.record));
             for document in documents {
                 candidate.add_json(document.text.as_bytes(), Some("retained_copy"), marking.as_ref());
-                candidate.filed_under.extend(filed_under(&document));
             }
             closed.insert(id, candidate);
         }
@@ -63,14 +67,5 @@ impl Node {
             to.send(candidate).await?;
         }
         Ok(Searched::PartnerCopies { count })
-    }
-}
-
-/// What a document of a closed copy links to or answers.
-fn filed_under(document: &ItemDocument) -> Vec<LinkTarget> {
-    let text = document.text.as_bytes();
-    match canonical::from_slice::<ReadView>(text) {
-        Ok(read) => read.body.about().map(LinkTarget::Record).into_iter().collect(),
-        Err(_) => canonical::from_slice::<LinksView>(text).map(|view| view.links).unwrap_or_default(),
     }
 }
