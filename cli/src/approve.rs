@@ -31,7 +31,7 @@ use comity_names::NameSearch;
 use serde::Serialize;
 
 use self::calls::{about, get, key_file, not_approved};
-pub(crate) use self::change::note_returning;
+pub(crate) use self::change::{note_returning, show_amendment};
 pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
 use crate::exit::Exit;
 use crate::failure::Failure;

@@ -1,5 +1,6 @@
 //! `comity ballot`: the coalition's decisions, and this member's votes, holds and objections.
 
+mod amendment;
 mod chosen;
 mod list;
 mod many;
@@ -281,6 +282,9 @@ async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result
     let tabled = ballot.tabled(node)?;
     session.output.show(ballot, |style| show::page(style, ballot, &tabled))?;
     crate::merger::show_entries(session, node, ballot.is_open().then(|| tabled.motion())).await?;
+    if ballot.is_open() {
+        amendment::show(session, node, &tabled).await?;
+    }
     crate::approve::warnings::caution(session, &ballot.cautions);
     crate::links::show_ends(session, node, &ballot.public_part).await
 }

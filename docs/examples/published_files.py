@@ -45,6 +45,16 @@ def instant(time):
     return time[:19], time[20:-1].ljust(9, "0")
 
 
+def has_ended(value: Any, field: str, texts: list[list[Any]]) -> bool:
+    """Whether one of an entry's own texts has a merged value and the next lacks it, or has the number otherwise."""
+    key = MERGED_FIELDS[field]
+    return any(
+        (key(value) in map(key, old) and key(value) not in map(key, new))
+        or (field == "identifiers" and value in old and value not in new)
+        for old, new in zip(texts, texts[1:])
+    )
+
+
 def only_doubted(subject: dict, field: str) -> set[str]:
     """The names that a subject has only as weak ones, or the numbers that it has only as forged ones."""
     if field not in DOUBTS:
@@ -136,6 +146,9 @@ class Proven:
                 *before, now = [only_doubted(text["subject"], field) for text in since if text]
                 doubted = {it for it in now if self.edition >= 10 and any(it not in earlier for earlier in before)}
                 left = [value for value in had if key(value) not in removed]
+                if self.edition >= 10:
+                    own = [text["subject"].get(field, []) for text in since if text]
+                    left = [value for value in left if not has_ended(value, field, own)]
                 values += [{**value, **DOUBTS[field]} if key(value) in doubted else value for value in left]
         return values
 

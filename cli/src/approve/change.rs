@@ -95,12 +95,19 @@ fn show_returning(page: &mut Page, change: &Change) {
 }
 
 pub(super) fn show_change(page: &mut Page, details: &Details, is_pending: bool) {
-    let amendment = details.amendment();
-    let texts = match (&amendment, &details.change) {
-        (Some(amendment), _) => [amendment.before(), amendment.after()].map(|text| Some(json!(**text))),
-        (None, Some(change)) => [change.before.clone(), change.after.clone()],
-        (None, None) => return,
-    };
+    if let Some(amendment) = details.amendment() {
+        show_amendment(page, &amendment, is_pending);
+    } else if let Some(change) = &details.change {
+        show_differences(page, [change.before.clone(), change.after.clone()], is_pending);
+    }
+}
+
+pub(crate) fn show_amendment(page: &mut Page, amendment: &Amendment, is_pending: bool) {
+    show_differences(page, [amendment.before(), amendment.after()].map(|text| Some(json!(**text))), is_pending);
+    page.fields("stays, from a merger", amendment.staying());
+}
+
+fn show_differences(page: &mut Page, texts: [Option<Value>; 2], is_pending: bool) {
     let [before, after] = texts.map(|text| text.map(with_dates_in_words));
     let found = differences(before.as_ref(), after.as_ref());
     if is_pending || !found.is_empty() {
@@ -110,7 +117,6 @@ pub(super) fn show_change(page: &mut Page, details: &Details, is_pending: bool) 
         page.prose("Nothing: the new text is the old one.");
     }
     found.iter().for_each(|difference| field(page, difference));
-    page.fields("stays, from a merger", amendment.iter().flat_map(Amendment::staying));
 }
 
 pub(super) fn show_unknown(page: &mut Page, details: &Value) {

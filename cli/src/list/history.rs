@@ -1,10 +1,10 @@
 //! `comity list history`: everything that was published about an entry, and what each publication changed.
 
-use comity_client::answer::{Publication, PublicationJson};
+use comity_client::answer::{Publication, PublicationJson, TextHistory};
 use comity_client::changes;
 use comity_core::list::EntryId;
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::failure::Failure;
 use crate::list::publication::{authority, in_words, leaves, parties};
@@ -16,20 +16,22 @@ use crate::{when, wire};
 pub(super) const LEAVES_MAX: u64 = 10_000;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: &EntryId) -> Result<(), Failure> {
-    let leaves = leaves(&session.node().await?, Some(entry), LEAVES_MAX).await?;
-    let changes = text_changes(&leaves);
-    let publications = leaves.iter().zip(&changes);
+    let node = session.node().await?;
+    let own = leaves(&node, Some(entry), LEAVES_MAX).await?;
+    let mut texts = TextHistory::new(entry, &own);
+    while let Some(merged) = texts.next_merged() {
+        texts.add(&leaves(&node, Some(&merged), LEAVES_MAX).await?);
+    }
+    let publications = own.iter().zip(changes_of_voted_text(&own));
     let view = HistoryView {
         entry: entry.to_string(),
-        publications: publications
-            .map(|(leaf, changed)| PublicationView { what: leaf.to_json(), changed: changed.clone() })
-            .collect(),
+        publications: publications.map(|(leaf, changed)| PublicationView { what: leaf.to_json(), changed }).collect(),
     };
-    session.output.show(&view, |style| page(style, entry, &leaves, &changes))
+    session.output.show(&view, |style| page(style, entry, &own, &texts))
 }
 
-/// Which fields of the text each publication changed. The first text has no changed fields.
-fn text_changes(leaves: &[Publication]) -> Vec<Vec<String>> {
+/// Which fields of the voted text each publication changed, as the JSON form has them beside that text.
+fn changes_of_voted_text(leaves: &[Publication]) -> Vec<Vec<String>> {
     let mut before: Option<Value> = None;
     let changed = leaves.iter().map(|leaf| {
         let text = leaf.sets_text().then(|| wire::embedded(&leaf.text)).flatten();
@@ -43,10 +45,10 @@ fn text_changes(leaves: &[Publication]) -> Vec<Vec<String>> {
     changed.collect()
 }
 
-fn page(style: &Style, entry: &EntryId, leaves: &[Publication], changes: &[Vec<String>]) -> String {
+fn page(style: &Style, entry: &EntryId, leaves: &[Publication], texts: &TextHistory) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("History of {entry}, by list time"));
-    for (leaf, changed) in leaves.iter().zip(changes) {
+    for leaf in leaves {
         let publication = &leaf.publication;
         page.heading(&format!("{}  {}", when::local_core(publication.list_time), in_words(publication)));
         page.field("leaf", format!("{}{}", leaf.number, if leaf.agreed { "" } else { " (not yet agreed)" }));
@@ -54,7 +56,9 @@ fn page(style: &Style, entry: &EntryId, leaves: &[Publication], changes: &[Vec<S
         for (label, who) in parties(&publication.by) {
             page.field(label, who);
         }
-        page.fields("changed", changed);
+        if let Some([old, new]) = texts.around(leaf) {
+            page.fields("changed", changes::changed_fields(&json!(*old), &json!(*new)));
+        }
         if let Some(statement) = leaf.statement() {
             page.field("statement", statement);
         }

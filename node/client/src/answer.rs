@@ -53,6 +53,7 @@ mod set;
 mod set_item;
 mod shown_warnings;
 mod task;
+mod text_history;
 mod titles;
 
 pub use self::access_level::AccessLevel;
@@ -124,4 +125,5 @@ pub use self::set::{LeftOut, RequestedSet};
 pub use self::set_item::{ItemState, SetItem};
 pub use self::shown_warnings::ShownWarnings;
 pub use self::task::{Task, TaskFilter, Tasks};
+pub use self::text_history::TextHistory;
 pub use self::titles::{RecordTitle, Titles};

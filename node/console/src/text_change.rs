@@ -123,6 +123,8 @@ fn sentences(text: &str) -> Vec<&str> {
     let mut end = 0;
     let mut has_ended = false;
     for word in text.split_inclusive(|c: char| c.is_whitespace() || c == '。') {
+        // The full stop of an abbreviation, as in "No. 4", ends no sentence.
+        has_ended &= !word.starts_with(|c: char| c.is_numeric() || c.is_lowercase());
         if has_ended && !word.trim().is_empty() {
             found.extend(text.get(start..end));
             start = end;
@@ -165,6 +167,11 @@ mod tests {
         let [old, new] = ["He paid. That is false. He left.", "He paid. He left. That is false."];
         let [old, new] = [old, new].map(|end| format!("{start}{end}"));
         assert_eq!(lines(&old, &new), [old, new]);
+    }
+
+    #[test]
+    fn an_abbreviation_stays_with_what_follows_it() {
+        assert_eq!(sentences("He led it. No. 4 was his unit."), ["He led it. ", "No. 4 was his unit."]);
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! What is lost when one text of an entry replaces another.
 
+use std::collections::HashSet;
+
 use serde_json::Value;
 
 use crate::network::Network;
@@ -39,6 +41,8 @@ impl PublicPart {
         collect(&tree(&old), &tree(new), &mut lost);
         let paragraphs = self.statements().flat_map(|text| text.split("\n\n")).map(str::trim);
         lost.extend(paragraphs.flat_map(|old| lost_passages(old, new)));
+        let mut named = HashSet::new();
+        lost.retain(|part| named.insert(part.clone()));
         if lost.len() > PARTS_MAX {
             lost.truncate(PARTS_MAX);
             lost.push("…".to_owned());

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::proposal::PublicPart;
+use crate::whole_text::detail::Detail;
 use crate::whole_text::text::WholeText;
 
 /// An entry's whole text before and after an amendment.
@@ -33,11 +34,17 @@ impl Amendment {
         let new = &self.after.voted().subject;
         let pairs = self.before.supplies().iter().zip(self.after.supplies().iter());
         let ended = pairs.filter(|(before, after)| after.stated_beside(new) < before.stated_beside(old));
-        ended.map(|(before, _)| before.detail.spelling()).collect()
+        let ended = ended.map(|(before, _)| &before.detail);
+        // A number of which only the country is corrected is screened for as before.
+        let weakened = ended.filter(|it| it.stated_in(&self.after.subject) < it.stated_in(&self.before.subject));
+        weakened.map(Detail::spelling).collect()
     }
 
-    /// The spellings that the tabled text lacks or doubts, and that the entry keeps from a merger all the same.
+    /// The spellings that the tabled text lacks or doubts, and that the entry keeps from a merger all the same. Among
+    /// them are the numbers that the tabled text has with other fields.
     pub fn staying(&self) -> BTreeSet<String> {
-        self.after.only_from_mergers()
+        let merged = self.after.merged_details().iter().map(|merged| &merged.detail);
+        let numbers = merged.filter(|detail| matches!(detail, Detail::Identifier(_))).map(Detail::spelling);
+        self.after.only_from_mergers().into_iter().chain(numbers).collect()
     }
 }

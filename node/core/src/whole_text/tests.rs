@@ -48,6 +48,10 @@ fn a_merged_copy_follows_only_what_amendments_after_the_merger_say() {
         ("Ivo", "Olm 7", &["Ivo Olm? 7?"], "Ivo Olm? 7?"),
         ("Ivo Olm 7", "Olm 7", &["Ivo Olm? 7?", "Ivo Olm 7"], "Ivo Olm 7"),
         ("Ivo Olm", "OLM", &["Ivo"], "Ivo OLM"),
+        // A merged number that is wrongly marked as forged.
+        ("Ivo", "Ivo 7?", &["Ivo 7"], "Ivo 7 7?"),
+        ("Ivo", "Ivo 7?", &["Ivo 7?", "Ivo 7"], "Ivo 7"),
+        ("Ivo", "Ivo 7?", &["Ivo 7", "Ivo", "Ivo 7"], "Ivo 7"),
     ] {
         assert_eq!(*amended(merged(stays, goes), amendments), part(whole), "{stays} + {goes}, {amendments:?}");
     }
@@ -69,6 +73,18 @@ fn an_amendment_says_which_merged_copies_end_and_which_stay() {
     assert_eq!(Vec::from_iter(amendment.staying()), ["Nadim"]);
     let details = json!([{"entry": id(2), "name": {"full": "Nadim", "kind": "alias", "quality": "strong"}}]);
     assert_eq!(json!(amendment.after().merged_details()), details);
+}
+
+#[test]
+fn a_merged_number_with_other_fields_is_shown_to_stay_until_it_is_corrected() {
+    let at_once = Amendment::new(merged("Ivo", "Ivo 7?"), part("Ivo 7"));
+    assert_eq!(Vec::from_iter(at_once.staying()), ["7"]);
+
+    let in_two_steps = Amendment::new(amended(merged("Ivo", "Ivo 7?"), &["Ivo 7?"]), part("Ivo 7"));
+    assert!(in_two_steps.staying().is_empty() && in_two_steps.ended_copies().is_empty());
+    let merged_again = WholeText::unmerged(part("Ivo")).merged_with(&id(1), in_two_steps.after());
+    assert_eq!(*merged_again, part("Ivo 7"));
+    assert_eq!(merged_again.in_ninth_edition(), part("Ivo 7 7?"));
 }
 
 #[test]

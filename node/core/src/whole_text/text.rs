@@ -6,7 +6,7 @@ use std::ops::Deref;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
 use crate::subject::Subject;
-use crate::whole_text::detail::{Detail, MergedDetail, Stated};
+use crate::whole_text::detail::{Detail, MergedDetail};
 use crate::whole_text::supplies::Supplies;
 
 /// An entry's text with what mergers have added. Its fields are those of the whole text: whoever needs the voted one
@@ -84,10 +84,10 @@ impl WholeText {
         subject
     }
 
-    /// The text as the files of edition 9 have it: no amendment makes a merged copy weak or forged.
+    /// The text as the files of edition 9 have it: no amendment makes a merged copy weak or forged, or corrects it.
     pub fn in_ninth_edition(&self) -> PublicPart {
         let mut part = self.voted.clone();
-        for supply in self.supplies.iter().filter(|it| it.stated_beside(&self.voted.subject) != Stated::Not) {
+        for supply in self.supplies.iter().filter(|it| !it.is_removed_by(&self.voted.subject)) {
             if !supply.detail.is_repeated_in(&part.subject) {
                 supply.detail.clone().without_primacy().append_to(&mut part.subject);
             }

@@ -1,8 +1,7 @@
 //! The history of an entry, the newest change last, with the changes of its text.
 
-use comity_client::answer::{PublicLeaf, Publication};
+use comity_client::answer::{PublicLeaf, Publication, TextHistory};
 use comity_core::list::{Authority, EntryId, PublishedEvent};
-use comity_core::proposal::PublicPart;
 
 use crate::language::Language;
 use crate::parts::{Cell, Change, Table};
@@ -43,16 +42,18 @@ pub(in crate::pages) async fn publications(visit: &Visit, entry: &EntryId) -> Re
 /// The history as a table, and the changes of the text.
 pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (mut rows, mut changes, mut before) = (Vec::new(), Vec::new(), None::<PublicPart>);
-    for leaf in publications(visit, entry).await? {
+    let leaves = publications(visit, entry).await?;
+    let mut texts = TextHistory::new(entry, &leaves);
+    while let Some(merged) = texts.next_merged() {
+        texts.add(&publications(visit, &merged).await?);
+    }
+    let mut rows = Vec::new();
+    let mut changes = Vec::new();
+    for leaf in leaves {
         let publication = &leaf.publication;
         let at = language.time(Some(publication.list_time.to_jiff()));
-        if leaf.sets_text() {
-            let text = leaf.public_part();
-            if let (Some(old), Some(new)) = (&before, &text) {
-                changes.push(TextChange::between(language, old, new).table(fill(words.changed, &[&at])));
-            }
-            before = text.or(before);
+        if let Some([old, new]) = texts.around(&leaf) {
+            changes.push(TextChange::between(language, &old, &new).table(fill(words.changed, &[&at])));
         }
         let note = leaf.statement().unwrap_or_default();
         rows.push(vec![Cell::from(at), event(language, &publication.event).note(note), by(language, &publication.by)]);

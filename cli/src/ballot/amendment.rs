@@ -1,0 +1,30 @@
+//! Shows what an open amendment would change in its entry.
+
+use comity_client::answer::Entry;
+use comity_client::{Node, Tabled, TabledText};
+use comity_core::list::Motion;
+use comity_core::proposal::PublicPart;
+use comity_core::whole_text::Amendment;
+
+use crate::approve;
+use crate::failure::Failure;
+use crate::output::Format;
+use crate::page::Page;
+use crate::refusal::Asked;
+use crate::session::Session;
+
+/// It shows nothing for any other motion, and if a text is missing.
+pub(super) async fn show(session: &mut Session<'_>, node: &Node, tabled: &Tabled) -> Result<(), Failure> {
+    let (Motion::Amend { entry, .. }, TabledText::Subject(new), Format::Table) =
+        (tabled.motion(), tabled.text(), session.output.format())
+    else {
+        return Ok(());
+    };
+    let entries = Entry::with_texts(node, std::slice::from_ref(entry)).await;
+    let entries = entries.map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
+    let Some(old) = entries.first().and_then(Entry::unchecked_text) else { return Ok(()) };
+    let style = session.output.style();
+    let mut page = Page::new(&style);
+    approve::show_amendment(&mut page, &Amendment::new(old, PublicPart::clone(new)), true);
+    session.output.line(&format!("\n{}", page.finish().trim_end()))
+}
