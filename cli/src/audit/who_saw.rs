@@ -48,6 +48,9 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
     } else if watched.lacks_ballots {
         session.output.note("left out: who read only its name in a list of ballots. Upgrade the node to see them");
     }
+    if watched.is_case() {
+        session.output.note("left out: who exported or followed the whole list. See comity audit log --record list");
+    }
     if watched.is_shown_with_another() {
         session
             .output

@@ -8,6 +8,7 @@ mod any_client;
 mod asked_again;
 mod audit;
 mod audit_bundle;
+mod audit_case;
 mod audit_report;
 mod audit_retention;
 mod audit_review;

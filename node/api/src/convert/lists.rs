@@ -1,6 +1,7 @@
 //! Entries, measures, publications and the list's status.
 
 use comity_app::{EntryView, ListView, PublicationView, Quorum};
+use comity_core::access::Touched;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{AttachedMeasure, EntryStatus, Measure};
 use comity_core::subject::Slug;
@@ -8,6 +9,7 @@ use comity_core::{FieldProblem, Violations};
 use comity_proto::v1;
 use tonic::Status;
 
+use crate::caller::AccessScope;
 use crate::convert::fields::{names, parse, parse_optional, time};
 use crate::status;
 
@@ -19,8 +21,11 @@ pub(crate) const fn entry_status(status: &EntryStatus) -> &'static str {
     }
 }
 
-pub(crate) fn entry(view: EntryView, whole: bool) -> v1::Entry {
+/// INVARIANT: no entry gets into an answer without a leaf that says what of it was shown.
+pub(crate) fn entry(view: EntryView, whole: bool, scope: &AccessScope) -> v1::Entry {
     let e = view.entry;
+    let shown = view.whole_text.as_ref().map(|_| if whole { "public_part" } else { "name" }.to_owned());
+    scope.touch(Touched { view: shown, ..Touched::resource(e.id.to_string()) });
     let subject = view.whole_text.as_ref().map(|text| &text.subject);
     let supplies = view.whole_text.as_ref().filter(|_| whole).map(|text| text.supplies().to_bytes());
     let (ground, merged_into, end_time) = match &e.status {

@@ -31,8 +31,7 @@ impl v1::case_service_server::CaseService for Cases {
             scope.touch(Touched::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
         }
         let (entry, ballots) = case.map_err(status::of)?;
-        let entry = entry.map(|view| convert::entry(view, false));
-        scope.touch_all(entry.iter().map(|entry| Touched::resource(&entry.id)));
+        let entry = entry.map(|view| convert::entry(view, false, &scope));
         scope.touch_all(ballots.iter().map(comity_app::BallotView::touched));
         let ballots = ballots.into_iter().map(|view| convert::ballot(view, false)).collect();
         Ok(Response::new(v1::Case { entry, ballots }))

@@ -68,21 +68,27 @@ fn attack((key, Attack { mention, entries }): (&str, &Attack)) -> v1::Attack {
     }
 }
 
-fn with_annulled(view: EntryView, whole: bool, naming: &BTreeMap<EntryId, BTreeSet<EntryId>>) -> v1::Entry {
+fn with_annulled(
+    view: EntryView,
+    whole: bool,
+    naming: &BTreeMap<EntryId, BTreeSet<EntryId>>,
+    scope: &AccessScope,
+) -> v1::Entry {
     let names_annulled = naming.get(&view.entry.id).into_iter().flatten().map(ToString::to_string).collect();
-    v1::Entry { names_annulled, ..convert::entry(view, whole) }
+    v1::Entry { names_annulled, ..convert::entry(view, whole, scope) }
 }
 
 #[tonic::async_trait]
 impl v1::list_service_server::ListService for Lists {
     async fn get_entry(&self, request: Request<v1::GetEntryRequest>) -> Result<Response<v1::Entry>, Status> {
         let (_, scope) = context(&request)?;
-        let id = entry_id("id", &request.into_inner().id, &scope)?;
-        let entry = self.node.agreed_list.entry(&id).await.map_err(status::of)?;
+        let id: EntryId = convert::parse("id", &request.into_inner().id)?;
+        let entry = self.node.agreed_list.entry(&id).await.map_err(status::of);
+        let entry = entry.inspect_err(|_| scope.touch(Touched::resource(id.to_string())))?;
         let network = self.node.agreed_list.network().await.map_err(status::of)?;
         let naming = self.node.ballots.naming_annulled(false).await.map_err(status::of)?;
         let ties = network.ties(&id).iter().take(TIES_MAX).map(tie).collect();
-        Ok(Response::new(v1::Entry { ties, ..with_annulled(entry, true, &naming) }))
+        Ok(Response::new(v1::Entry { ties, ..with_annulled(entry, true, &naming, &scope) }))
     }
 
     async fn list_entries(
@@ -131,8 +137,7 @@ impl v1::list_service_server::ListService for Lists {
         let read = |after, count| self.node.agreed_list.entries_among(among, after, count);
         let (found, next) =
             wanted(size, after, read, |view| view.entry.id.clone(), is_wanted).await.map_err(status::of)?;
-        let entries: Vec<v1::Entry> = found.into_iter().map(|view| with_annulled(view, false, &naming)).collect();
-        scope.touch_all(entries.iter().map(|entry| Touched::resource(&entry.id)));
+        let entries = found.into_iter().map(|view| with_annulled(view, false, &naming, &scope)).collect();
         let next_page_token = next.map(|last| last.to_string()).unwrap_or_default();
         Ok(Response::new(v1::ListEntriesResponse { entries, next_page_token, status: Some(self.status()) }))
     }

@@ -86,11 +86,14 @@ impl Approvals {
     /// What the access log says of the documents in some details.
     pub(super) fn documents_in(&self, details: &Details, shown: Shown<'_>) -> Vec<Touched> {
         let member = self.members.member();
-        details
-            .records
-            .iter()
-            .map(|it| Touched::record(it.id, shown.version(it.id)).by(it.view_at(member).as_str()))
-            .collect()
+        let records = details.records.iter();
+        let records = records.map(|it| Touched::record(it.id, shown.version(it.id)).by(it.view_at(member).as_str()));
+        // The text of a ballot's details is the tabled one, and the old side of an amendment is the entry's.
+        let has_entry_text = (details.public_part.is_some() && details.motion.is_none())
+            || details.change.as_ref().is_some_and(|change| change.before.is_some());
+        let entry = self.agreed_list.consensus().read(|list| Some(shown.entry(list)?.id.to_string()));
+        let entry = entry.filter(|_| has_entry_text).map(|id| Touched::resource(id).by("public_part"));
+        records.chain(entry).collect()
     }
 
     /// The etag of the first page, whose `changed_since` covers all pages.

@@ -70,11 +70,14 @@ impl ApprovalView {
         named
     }
 
-    /// Those, and the other records and ballots whose subject it names. At most five.
+    /// Those, and the other records, ballots and entries whose subject it names. At most six.
     pub fn named_records(&self) -> Vec<Touched> {
         let mut named = self.titled_versions();
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
+        let entry = self.act.entry.as_ref().or_else(|| self.act.motion.as_ref()?.entry());
+        let entry = entry.filter(|_| !self.act.subject.is_empty());
+        named.extend(entry.map(|entry| Touched::resource(entry.to_string()).by("name")));
         named.extend(self.named_ballots());
         named.extend(self.future_record());
         named

@@ -86,7 +86,11 @@ impl<'a> Case<'a> {
         let counts = |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || has_happened(ballot.tabled_at);
         let is_on_entries = |ballot: &&Ballot| entries_of_ballot(ballot).any(|id| entries.contains(id));
         let on_entries = list.ballots().filter(counts).filter(is_on_entries);
-        let tabled: BTreeSet<RecordId> = on_entries.filter_map(Ballot::proposal).collect();
+        let mut tabled: BTreeSet<RecordId> = on_entries.filter_map(Ballot::proposal).collect();
+        // A failed amendment that the members have then adopted for another entry is about that one's subject.
+        let (here, elsewhere): (Vec<_>, Vec<_>) = list.ballots().filter(is_adopted).partition(is_on_entries);
+        let strangers = &proposals_of(&elsewhere) - &proposals_of(&here);
+        tabled.retain(|proposal| !strangers.contains(proposal));
         // A proposal can have failed before it was adopted, and it can have been tabled for another entry, too.
         let belongs = |ballot: &&Ballot| {
             let is_attempt =
@@ -95,7 +99,8 @@ impl<'a> Case<'a> {
         };
         let mut ballots: Vec<&Ballot> = list.ballots().filter(counts).filter(belongs).collect();
         ballots.sort_unstable_by_key(|ballot| ballot.number);
-        let proposals = ballots.iter().filter_map(|ballot| ballot.proposal()).collect();
+        let mut proposals = proposals_of(&ballots);
+        proposals.retain(|proposal| tabled.contains(proposal) || Some(*proposal) == asked);
         Self { entry: entry.and_then(|id| list.entry(id)), entries, proposals, ballots, asked }
     }
 
@@ -180,6 +185,14 @@ pub fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
             ballot.motion.entry()
         }
     }
+}
+
+fn is_adopted(ballot: &&Ballot) -> bool {
+    matches!(ballot.state, BallotState::Adopted(_))
+}
+
+fn proposals_of(ballots: &[&Ballot]) -> BTreeSet<RecordId> {
+    ballots.iter().filter_map(|ballot| ballot.proposal()).collect()
 }
 
 /// A merger is about both of its entries.

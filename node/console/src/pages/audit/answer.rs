@@ -39,6 +39,8 @@ texts! { struct Words {
         "Ceux qui n’ont lu que son nom dans une liste de scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
     no_case: "Those who read its proposals or ballots are not shown until your node is upgraded.",
         "Ceux qui ont lu ses propositions ou ses scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
+    whole_list: "Those who exported or followed the whole list are not shown.",
+        "Ceux qui ont exporté ou suivi la liste entière n’apparaissent pas.";
     with_another: "If it is about another record, ask for that, too: its readers may have seen parts of this one.",
         "S’il porte sur un autre document, interrogez aussi celui-ci : ses lecteurs ont pu en voir des éléments.";
     others: "Access to a partner’s copy is recorded in that partner’s own log.", "Les accès à la copie d’un partenaire sont consignés dans le journal de ce partenaire.";
@@ -122,6 +124,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
             .filter(|it| it.lacks_ballots)
             .map(|_| if is_case { words.no_case } else { words.no_ballots }.to_owned()),
         question.watched.as_ref().filter(|it| it.is_shown_with_another()).map(|_| words.with_another.to_owned()),
+        is_case.then(|| words.whole_list.to_owned()),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];
     let notes = rows::notes(language, &titles, unsearched).chain(notes.into_iter().flatten()).collect();

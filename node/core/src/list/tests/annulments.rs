@@ -190,3 +190,24 @@ fn every_id_of_a_case_leads_to_all_of_them_and_to_no_other() {
     }
     assert_eq!(Case::of(&history.state, &CaseId::Proposal(proposal_id(fr(), 901))).ids().count(), 0);
 }
+
+#[test]
+fn a_failed_amendment_that_is_listed_by_itself_leaves_only_its_ballot_in_the_case() {
+    use crate::list::{Case, CaseId};
+
+    let (mut history, entry) = listed(4);
+    let proposal = proposal_id(fr(), 900);
+    let failed = history.motion(fr(), Motion::Amend { entry: entry.clone(), proposal });
+    for voter in [de(), ca()] {
+        if history.ballot(failed).is_open() {
+            history.vote(voter, failed, Choice::No);
+        }
+    }
+    let id = CaseId::Entry(entry);
+    assert!(Case::of(&history.state, &id).proposals.contains(&proposal));
+
+    history.decide(fr(), Motion::List { proposal });
+    let case = Case::of(&history.state, &id);
+    assert_eq!([case.entries.len(), case.proposals.len(), case.ballots.len()], [1, 1, 2]);
+    assert_eq!(case.ballots[1].id, failed);
+}
