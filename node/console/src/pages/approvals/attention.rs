@@ -275,12 +275,26 @@ pub(in crate::pages) fn sentences(language: Language, all: &[Coded<Attention>]) 
 
 /// Each [`kind`] with its [`detail`], for a running text.
 pub(crate) fn in_full(language: Language, all: &[Coded<Attention>]) -> Vec<String> {
-    let sentence = |caution: Cell| match caution.note.as_str() {
+    let sentence = |(attention, caution): (&Coded<Attention>, Cell)| match caution.note.as_str() {
         "" => format!("{}.", caution.text),
-        note if note.ends_with('.') => format!("{}. {note}", caution.text),
+        note if note.ends_with('.') && !quotes_a_text(attention) => format!("{}. {note}", caution.text),
         note => format!("{} ({note}).", caution.text),
     };
-    cautions(language, all).into_iter().map(sentence).collect()
+    all.iter().zip(cautions(language, all)).map(sentence).collect()
+}
+
+/// A passage of somebody's text must not read as the console's own sentence.
+const fn quotes_a_text(attention: &Coded<Attention>) -> bool {
+    matches!(
+        attention.code,
+        Some(
+            Attention::Removes { .. }
+                | Attention::Restores { .. }
+                | Attention::MergerLoses { .. }
+                | Attention::AmendedSince { .. }
+                | Attention::ErasesText { .. }
+        )
+    )
 }
 
 /// What there is to say beyond the [`kind`].
