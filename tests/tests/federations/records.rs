@@ -137,8 +137,9 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
 
     // An edit says who loses the record, and the same file cannot be put back over a later version.
     for (noun, id) in [("proposal", &shown), ("incident", &incident), ("evidence", &evidence)] {
-        let taken =
-            setup.file("taken.yaml", &setup.read("FR", Role::Operator, &[noun, "show", id, "--document"]).await);
+        let saved = setup.read("FR", Role::Operator, &[noun, "show", id, "--document"]).await;
+        let lines = saved.lines().map(|line| if line.starts_with("title:") { "title: Corrected" } else { line });
+        let taken = setup.file("taken.yaml", &Vec::from_iter(lines).join("\n"));
         let edit = [noun, "edit", id, "-f", &taken];
         let edited = setup.run("FR", Role::Operator, &edit).await;
         assert!(edited.exit == Exit::Ok && edited.err.contains("is withdrawn from DE"), "{}", edited.err);

@@ -145,7 +145,7 @@ async fn france_answers(setup: &Setup, visitor: &Visitor, id: &str, entry: &str)
     let overtaken = setup.ok("FR", Operator, &["inquiry", "answer", id, &earlier]).await;
     let overtaken = overtaken["id"].as_str().unwrap();
     setup.approved("FR", Operator, &["incident", "share", &earlier, "--with", "OPCW", "--until", "90d"]).await;
-    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", overtaken], &["must not lift"]).await;
+    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", overtaken], &["DECIDED_SINCE"]).await;
 
     let people = setup.file("people.yaml", "default: {tier: secret}\npeople: {desk-1: {tier: official}}");
     setup.approved("FR", Policy, &["policy", "people", "--apply", &people]).await;

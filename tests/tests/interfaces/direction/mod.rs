@@ -71,7 +71,11 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("comity-intake", &["comity-core", "comity-system"]),
     ("comity-import", &["comity-core", "comity-system"]),
     ("comity-publish", &["comity-core", "comity-system", "comity-design"]),
-    ("comity-screen", &["comity-core", "comity-system", "comity-names", "comity-import", "comity-publish"]),
+    // Only its test that all readers of a list agree uses the dossiers.
+    (
+        "comity-screen",
+        &["comity-core", "comity-system", "comity-names", "comity-import", "comity-publish", "comity-dossier"],
+    ),
     (
         "comity-verdict",
         &["comity-core", "comity-system", "comity-names", "comity-dossier", "comity-intake", "comity-publish"],

@@ -28,7 +28,11 @@ fn what_was_handed_out_stays_valid() {
                 let case = format!("the {name} of {} after {age:#}", release.name);
                 let message = String::from_utf8_lossy(&output.stderr);
                 assert_eq!(output.status.code(), Some(code.parse().unwrap()), "{case}: {message}");
-                let then: Value = serde_json::from_str(&release.read(&format!("handed-out/{name}.json"))).unwrap();
+                let mut then: Value = serde_json::from_str(&release.read(&format!("handed-out/{name}.json"))).unwrap();
+                // Only the pages of the newest edition can be made again, and the answer must say so.
+                if let Some(pages_proven) = then.get_mut("pages_proven") {
+                    *pages_proven = false.into();
+                }
                 let different = differences(&then, &serde_json::from_slice(&output.stdout).unwrap(), name);
                 assert!(different.is_empty(), "{case}: {different:?}");
             }
