@@ -63,7 +63,7 @@ pub struct Fields {
 
 impl Confirmation {
     pub(crate) fn new(members: Members, consensus: Consensus, access_log: AccessLog) -> Self {
-        Self(KnownSync::new(Fields {
+        let confirmation = Self(KnownSync::new(Fields {
             size_at_start: access_log.stored.head().size,
             members,
             consensus,
@@ -74,7 +74,10 @@ impl Confirmation {
             deciding: tokio::sync::Mutex::default(),
             offering: tokio::sync::Mutex::default(),
             offers: Semaphore::new(OFFERS_MAX),
-        }))
+        }));
+        // People can ask for the status before the first decision.
+        confirmation.state.send_replace(ServingState::Waiting { heard: 0, needed: confirmation.answers_needed() });
+        confirmation
     }
 
     /// Whether this node serves, or why it does not.

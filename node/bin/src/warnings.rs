@@ -80,7 +80,6 @@ pub(crate) const STORE_ROLLED_BACK_ADVICE: &str =
 
 fn log_serving_state(state: &ServingState) {
     match state {
-        // Nobody is needed before the first decision.
         ServingState::Serving | ServingState::Waiting { needed: 0, .. } => {}
         ServingState::Waiting { heard, needed } => {
             tracing::info!(
