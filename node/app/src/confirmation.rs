@@ -61,6 +61,13 @@ pub struct Fields {
     offers: Semaphore,
 }
 
+/// The leaf of the access log that declares a loss.
+struct Declaration {
+    leaf: u64,
+    at: comity_core::Timestamp,
+    loss: DeclaredLoss,
+}
+
 impl Confirmation {
     pub(crate) fn new(members: Members, consensus: Consensus, access_log: AccessLog) -> Self {
         let confirmation = Self(KnownSync::new(Fields {
@@ -405,14 +412,20 @@ impl Confirmation {
         if signed { Ok(()) } else { Err(InvalidCheckpoint::Unsigned(origin.clone())) }
     }
 
-    /// The declared losses of all incarnations. A declaration that this member's node did not sign is forged, and is
-    /// ignored.
     pub(crate) async fn declared_losses(&self) -> Result<Vec<DeclaredLoss>, AppError> {
+        Ok(self.declarations().await?.into_iter().map(|declaration| declaration.loss).collect())
+    }
+
+    /// Those of all incarnations, the oldest first. One that this member's node did not sign is forged, and is ignored.
+    async fn declarations(&self) -> Result<Vec<Declaration>, AppError> {
         let openings = self.access_log.stored.openings().await.map_err(InternalError::from)?;
         let mut keys = self.members.node_keys_ever(self.members.member());
         keys.push(self.members.keys().node.verifying_key());
-        let losses = openings.iter().filter_map(|leaf| leaf.record().ok()?.loss);
-        Ok(losses.map(|loss| *loss).filter(|loss| loss.is_signed_by(&keys)).collect())
+        let declarations = openings.iter().filter_map(|opening| {
+            let record = opening.record().ok()?;
+            Some(Declaration { leaf: opening.n, at: record.at, loss: *record.loss? })
+        });
+        Ok(declarations.filter(|declaration| declaration.loss.is_signed_by(&keys)).collect())
     }
 
     /// Waits until no other round of cosigning runs. Returns `None` if another round is already waiting, which makes

@@ -10,6 +10,7 @@ use crate::approvals::futility::Futility;
 use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, is_a_set};
 use crate::boxed::boxed;
+use crate::confirmation::restore::LossPlan;
 use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
 use crate::plan::{ActionObstacle, Occasion, Planned};
@@ -63,7 +64,9 @@ impl Approvals {
             Action::Recall(action) => self.recalls.plan(occasion, action).await,
             Action::Policy(action) => self.policies.plan(action).await,
             Action::Pins(action) => self.pins.plan(action),
-            Action::Log(LogAction::DeclareLoss { .. }) => Ok(self.confirmation.plan_loss().map(drop)?),
+            Action::Log(LogAction::DeclareLoss { lost, reason }) => {
+                Ok(self.confirmation.plan_loss(occasion, lost, reason).await.map(drop)?)
+            }
             Action::Set(_) => Ok(()),
         }
     }
@@ -126,11 +129,15 @@ impl Approvals {
             }
             Action::Pins(action) => self.pins.commit(action, author, approver).await,
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                let known = self.confirmation.plan_loss()?;
-                self.pins.note_restored().await?;
-                let lost = known.complete(lost.clone());
-                let declared = self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone());
-                let declared = declared.await?;
+                let declared = match self.confirmation.plan_loss(occasion, lost, reason).await? {
+                    LossPlan::Declare { lost } => {
+                        self.pins.note_restored().await?;
+                        self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone()).await?
+                    }
+                    LossPlan::Declared { leaf, incarnation } => {
+                        self.confirmation.outcome_of_loss(leaf, incarnation, 0).await?
+                    }
+                };
                 self.warn_of_restored_policies().await.map(|()| declared)
             }
             Action::Set(_) => Err(is_a_set(&view.approval.id)),

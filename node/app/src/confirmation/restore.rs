@@ -15,21 +15,34 @@ use comity_store::{LostWrites, NationalStore};
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::confirmation::serving_state::ServingState;
-use crate::confirmation::{Confirmation, check_reason, consensus_restored};
+use crate::confirmation::{Confirmation, Declaration, check_reason, consensus_restored};
 use crate::error::{AppError, InternalError};
+use crate::plan::Occasion;
 
 /// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
 
 /// What is lost of the access log, and the members that have seen it.
-pub(crate) struct KnownLoss {
+struct KnownLoss {
     lost: Vec<LostRange>,
     known_by: Vec<MemberId>,
 }
 
+/// What is left to do for an approved declaration.
+pub(crate) enum LossPlan {
+    Declare {
+        lost: Vec<LostRange>,
+    },
+    /// An attempt before a crash has opened this incarnation.
+    Declared {
+        leaf: u64,
+        incarnation: u64,
+    },
+}
+
 impl KnownLoss {
     /// Members that have answered since the request may confirm more leaves.
-    pub(crate) fn complete(&self, mut requested: Vec<LostRange>) -> Vec<LostRange> {
+    fn complete(&self, mut requested: Vec<LostRange>) -> Vec<LostRange> {
         for range in requested.iter_mut().filter(|range| range.first == 0) {
             let same =
                 self.lost.iter().filter(|it| (&it.origin, it.end, it.root) == (&range.origin, range.end, range.root));
@@ -52,7 +65,7 @@ impl Confirmation {
             // A node that is behind by its own account may not have compared the last answers yet.
             self.decide_serving_state().await?;
         }
-        let KnownLoss { lost, known_by } = self.plan_loss()?;
+        let KnownLoss { lost, known_by } = self.known_loss()?;
         if lost.len() > LOST_RANGES_MAX {
             return Err(Violations::one(
                 "lost",
@@ -70,8 +83,26 @@ impl Confirmation {
         Ok(Asked::new(author, LogAction::DeclareLoss { lost, reason }, summary, None))
     }
 
+    /// A declaration ends all other approvals that wait, so one that is newer than an open approval is its own.
+    pub(crate) async fn plan_loss(
+        &self,
+        occasion: Occasion<'_>,
+        lost: &[LostRange],
+        reason: &str,
+    ) -> Result<LossPlan, AppError> {
+        if let Some(approval) = occasion.approval().filter(|_| occasion.is_open())
+            && let Some(Declaration { leaf, at, loss }) = self.declarations().await?.pop()
+            && at >= approval.created
+            && loss.declared_by == approval.author
+            && loss.reason == reason
+        {
+            return Ok(LossPlan::Declared { leaf, incarnation: loss.incarnation });
+        }
+        Ok(LossPlan::Declare { lost: self.known_loss()?.complete(lost.to_vec()) })
+    }
+
     /// The loss that can be declared now.
-    pub(crate) fn plan_loss(&self) -> Result<KnownLoss, AppError> {
+    fn known_loss(&self) -> Result<KnownLoss, AppError> {
         match self.serving_state() {
             ServingState::Behind { lost, known_by } => {
                 self.ensure_enough_heard().map(|()| KnownLoss { lost, known_by })
@@ -175,7 +206,7 @@ impl Confirmation {
         Err(AppError::Precondition { reason: Reason::TooFewHeard, problem })
     }
 
-    /// Opens a new incarnation of the access log with the declaration, and checks again whether this node may serve.
+    /// Opens a new incarnation of the access log with the declaration.
     pub(crate) async fn declare_loss(
         &self,
         store: &NationalStore,
@@ -209,6 +240,11 @@ impl Confirmation {
             ..AccessRecord::new(comity_system::now(), "this node", "declare loss")
         };
         let leaf = self.access_log.stored.open_incarnation(record).await.map_err(InternalError::from)?;
+        self.outcome_of_loss(leaf, incarnation, ended).await
+    }
+
+    /// Checks again whether this node may serve. `ended` counts the approvals that the declaration has ended.
+    pub(crate) async fn outcome_of_loss(&self, leaf: u64, incarnation: u64, ended: usize) -> Result<Outcome, AppError> {
         self.decide_serving_state().await?;
         let node = match self.serving_state() {
             ServingState::Serving => NodeAfterLoss::Serving,

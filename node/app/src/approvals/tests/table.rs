@@ -9,6 +9,7 @@ use comity_core::code::Code as _;
 use comity_core::list::Consequence;
 use comity_core::outcome::Outcome;
 use comity_core::release::{Party, PartyStatus};
+use comity_core::testing::member;
 use comity_store::approvals::ApprovalState;
 use serde_json::json;
 
@@ -16,9 +17,10 @@ use super::events::{APPROVER_KEY, Event};
 use super::rows::{self, Row, Scene};
 use crate::approvals::set_items::ItemQuery;
 use crate::approvals::view::{Decided, SetDecision};
+use crate::confirmation::serving_state::ServingState;
 use crate::recalls::take_back_tests::{Partner, ask_policy};
 use crate::tasks::TaskFilter;
-use crate::test_node::{TestNode, approver, policy_officer};
+use crate::test_node::{TestNode, approver, person, policy_officer};
 
 /// What an approver is shown.
 #[derive(Debug)]
@@ -158,6 +160,26 @@ async fn column(event: Event) {
     }
     assert!(has_happened, "{event:?} happened to no row");
     assert!(wrong.is_empty(), "after {event:?}:\n{}", wrong.join("\n"));
+}
+
+/// The table has no node that is behind, because the declaration of its loss would end all other rows.
+#[tokio::test]
+async fn a_loss_is_declared_once_although_a_crash_came_between() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join(comity_store::RESTORED_FILE), "").unwrap();
+    let node = TestNode::in_folder(folder, 1).await;
+    for witness in ["DE", "CA"] {
+        node.confirmation.note_witness_heads(member(witness), Vec::new()).await.unwrap();
+    }
+    let asked = node.confirmation.ask_declare_loss(&person("admin", "ops-1"), "The disk failed.".into()).await;
+    let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
+    crash(&node, &id).await;
+
+    let page = Page::of(&node, &id).await;
+    assert!(!page.is_futile, "{page:?}");
+    assert!(approve(&node, &id, &page.etag).await);
+    assert_eq!(node.confirmation.declared_losses().await.unwrap().len(), 1);
+    assert_eq!(node.confirmation.serving_state(), ServingState::Serving);
 }
 
 /// One test for each event. The match makes sure that none is left out.
