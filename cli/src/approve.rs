@@ -4,6 +4,7 @@ mod calls;
 mod change;
 pub(crate) mod dossier;
 mod item_page;
+mod list;
 mod outcome;
 mod seen;
 mod set_decision;
@@ -16,7 +17,7 @@ mod summary;
 mod take_back;
 pub(crate) mod warnings;
 
-use clap::{Subcommand, ValueEnum};
+use clap::Subcommand;
 use comity_client::Node;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest, ListedAlready};
 use comity_client::signing::{self, ToSign};
@@ -25,24 +26,19 @@ use comity_core::approval::Attention;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::reason::Reason;
-use comity_core::subject::SubjectKind;
 use comity_identity::SigningKeyFile;
-use comity_names::NameSearch;
-use serde::Serialize;
 
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
+use self::list::{Filter, StatusFilter, WAITING_MAX};
 pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::links;
-use crate::page::{Page, clean, table};
+use crate::page::{Page, clean};
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{tabled_page, typed, when, wire};
-
-/// The most pending approvals that are fetched. A node keeps fewer.
-const WAITING_MAX: usize = 100_000;
+use crate::{tabled_page, typed, wire};
 
 /// The verbs of `comity approve`.
 #[derive(Debug, Clone, Subcommand)]
@@ -128,7 +124,7 @@ pub(crate) enum ApproveCommand {
 pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         ApproveCommand::List { all, name, status, limit } => {
-            list(session, &Filter { all, name, status }, limit as usize).await
+            list::run(session, &Filter { all, name, status }, limit as usize).await
         }
         ApproveCommand::Show { id, pages } => {
             let node = session.node_for_approval().await?;
@@ -332,85 +328,6 @@ fn why_not_approvable(approval: &Approval) -> Option<String> {
     (!details.changed_since.is_empty()).then(|| why.to_owned())
 }
 
-/// The status of an approval.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum StatusFilter {
-    /// Waits for another person
-    Pending,
-    /// Approved, and carried out
-    Done,
-    /// Refused, or withdrawn by its author
-    Refused,
-    /// Approved, but could not be carried out
-    Failed,
-    /// Nobody decided in time
-    Expired,
-}
-
-impl StatusFilter {
-    const fn state(self) -> ApprovalState {
-        match self {
-            Self::Pending => ApprovalState::Pending,
-            Self::Done => ApprovalState::Done,
-            Self::Refused => ApprovalState::Refused,
-            Self::Failed => ApprovalState::Failed,
-            Self::Expired => ApprovalState::Expired,
-        }
-    }
-}
-
-/// Which approvals are listed.
-struct Filter {
-    all: bool,
-    name: Option<String>,
-    status: Option<StatusFilter>,
-}
-
-impl Filter {
-    /// Whether decided approvals are included.
-    fn is_all(&self) -> bool {
-        self.all || self.status.is_some_and(|status| status != StatusFilter::Pending)
-    }
-
-    fn fits(&self, approval: &Approval) -> bool {
-        let text = format!("{} {}", approval.id, approval.summary).to_lowercase();
-        let is_subject =
-            |name: NameSearch| approval.act.as_ref().is_some_and(|act| name.is_in(&act.subject, SubjectKind::Person));
-        let has_name =
-            |name: &str| text.contains(&name.trim().to_lowercase()) || NameSearch::new(name).is_some_and(is_subject);
-        self.status.is_none_or(|status| status.state() == approval.state) && self.name.as_deref().is_none_or(has_name)
-    }
-}
-
-async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Result<(), Failure> {
-    let all = wanted.is_all();
-    let node = session.node().await?;
-    let asked = Asked::about("approvals", "comity node status");
-    // Pending approvals are sorted by expiry, so fetch all of them before applying the limit.
-    let is_filtered = wanted.name.is_some() || wanted.status.is_some();
-    let fetch_max = if all && !is_filtered { limit } else { WAITING_MAX };
-    let filter = ApprovalFilter { decided: all, about: None };
-    let (mut approvals, mut more) = Approval::list(&node, &filter, fetch_max).await.map_err(|s| asked.refused(s))?;
-    approvals.retain(|approval| wanted.fits(approval));
-    if !all {
-        approvals.sort_by_key(|approval| approval.expire_time);
-    }
-    more |= approvals.len() > limit;
-    approvals.truncate(limit);
-    let view = ApprovalsView { approvals };
-    session.output.show(&view, |style| {
-        let rows = view.approvals.iter().map(|a| {
-            let (author, expires) = (wire::short_id(&a.author.to_string()), when::local(a.expire_time));
-            vec![a.id.to_string(), a.state.to_string(), a.kind_name.clone(), author, expires, summary::of(a)]
-        });
-        table(style, &["ID", "STATUS", "KIND", "AUTHOR", "EXPIRES", "WHAT"], rows.collect())
-    })?;
-    if more {
-        session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
-    }
-    Ok(())
-}
-
 async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: bool) -> Result<(), Failure> {
     let node = session.node_for_approval().await?;
     let id = full_id(&node, id).await?;
@@ -494,9 +411,4 @@ fn report_decided(session: &mut Session<'_>, view: Approval) -> Result<(), Failu
         session.output.note(&format!("next:  {next}"));
     }
     Ok(())
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ApprovalsView {
-    approvals: Vec<Approval>,
 }

@@ -6,6 +6,7 @@ pub(crate) mod lost_version;
 mod revising;
 pub(crate) mod rows;
 mod sets;
+mod sharing;
 pub(crate) mod types;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,20 +18,18 @@ use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 pub use ended_terms::{EndedTerms, EndedTermsByParty};
 pub use later_decisions::LaterDecision;
 pub use types::{
-    InvalidRecordState, LostVersion, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare,
-    VersionInfo,
+    InvalidRecordState, LostVersion, NewRecord, NewShare, Onward, RecordError, RecordState, Revision, StoredRecord,
+    StoredShare, VersionInfo,
 };
 
 use self::revising::{Change, revise};
-use self::rows::Doubt;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, Judgement};
 use crate::markings;
-use crate::outbox::{queue, refused, withheld};
+use crate::outbox::{queue, withheld};
 use crate::page::Page;
 use crate::seal::Sealer;
 use crate::sql::{query, select_in};
@@ -45,16 +44,6 @@ pub struct Records {
     sealer: Sealer,
     member: MemberId,
     erasures: Erasures,
-}
-
-/// A decision to share records with parties. It is carried out completely or not at all.
-#[derive(Debug, Clone)]
-pub struct NewShare {
-    /// The records, in the versions that the two people saw.
-    pub records: Vec<(RecordId, VersionId)>,
-    pub parties: BTreeSet<MemberId>,
-    pub terms: StoredShare,
-    pub at: Timestamp,
 }
 
 impl Records {
@@ -254,70 +243,6 @@ impl Records {
         columns::count(&row, "n")
     }
 
-    /// Shares records with more parties, or on other terms: all of them or none. How much each party gets is decided when it fetches
-    /// them. A draft becomes shared. Repeating the call only makes the decisions again.
-    ///
-    /// # Errors
-    /// One of the records does not exist, has another version by now, is withdrawn, recalled or known to be replaced, or
-    /// the database failed.
-    #[boxed]
-    pub async fn share(&self, new: NewShare) -> Result<(), RecordError> {
-        self.create_and_share(Vec::new(), vec![new], Vec::new(), None).await
-    }
-
-    /// What a share would undo, if the approval at this position asks for it.
-    #[boxed]
-    pub async fn later_decisions(&self, share: &NewShare, approval: u64) -> Result<Vec<LaterDecision>, StoreError> {
-        later_decisions(&mut self.database.read().await?, share, approval).await
-    }
-
-    /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not
-    /// active and `may_hold_any`, it gets one of each.
-    #[boxed]
-    pub async fn take_back(
-        &self,
-        party: MemberId,
-        records: BTreeSet<RecordId>,
-        may_hold_any: bool,
-    ) -> Result<(), StoreError> {
-        let erasures = self.erasures.clone();
-        let ended = self.database.write(move |c| {
-            Box::pin(async move { taken_back::end_shares(c, &erasures, party, &records, may_hold_any).await })
-        });
-        self.notified(ended.await)
-    }
-
-    /// Stores records and shares records, as one decision that is carried out completely or not at all. It can be carried out again
-    /// without further effect. `notes` are about the shares, and `approval` is the position of the one that asks for it.
-    ///
-    /// # Errors
-    /// As [`Records::create`] and [`Records::share`], or it would undo a [`LaterDecision`].
-    #[boxed]
-    pub async fn create_and_share(
-        &self,
-        new: Vec<NewRecord>,
-        shares: Vec<NewShare>,
-        notes: Vec<Judgement>,
-        approval: Option<u64>,
-    ) -> Result<(), RecordError> {
-        new.iter().try_for_each(|new| self.ensure_ours(new))?;
-        let sealer = self.sealer.clone();
-        let erasures = self.erasures.clone();
-        let result = self
-            .database
-            .write(move |c| {
-                Box::pin(async move {
-                    if let Some(approval) = approval {
-                        expect_no_later_decision(c, &shares, approval).await?;
-                    }
-                    judgements::append(c, &sealer, notes).await?;
-                    create_and_share(c, &sealer, &erasures, new, shares).await
-                })
-            })
-            .await;
-        self.notified(result)
-    }
-
     /// Withdraws a record: every party that ever received it gets a retraction. Repeating the call changes nothing.
     ///
     /// # Errors
@@ -431,61 +356,6 @@ async fn save_all(
     Ok(versions)
 }
 
-async fn later_decisions(
-    connection: &mut Connection,
-    share: &NewShare,
-    approval: u64,
-) -> Result<Vec<LaterDecision>, StoreError> {
-    let records: Vec<RecordId> = share.records.iter().map(|(record, _)| *record).collect();
-    let mut found = Vec::new();
-    for party in &share.parties {
-        found.extend(later_decisions::find(connection, &records, *party, &share.terms, approval).await?);
-    }
-    Ok(found)
-}
-
-async fn expect_no_later_decision(
-    connection: &mut Connection,
-    shares: &[NewShare],
-    approval: u64,
-) -> Result<(), RecordError> {
-    for share in shares {
-        if let Some(later) = later_decisions(connection, share, approval).await?.pop() {
-            return Err(later.into());
-        }
-    }
-    Ok(())
-}
-
-/// Stores and shares what one decision asks for, all of it or nothing. A record that already exists with the same content was stored by
-/// the same decision before.
-async fn create_and_share(
-    connection: &mut Connection,
-    sealer: &Sealer,
-    erasures: &Erasures,
-    new: Vec<NewRecord>,
-    shares: Vec<NewShare>,
-) -> Result<(), RecordError> {
-    for new in new {
-        match rows::load(connection, sealer, new.id).await? {
-            Some(found) if found.document == new.document => {}
-            Some(_) => return Err(RecordError::IdTaken { id: new.id }),
-            None => insert(connection, sealer, new).await?,
-        }
-    }
-    for new in &shares {
-        share(connection, sealer, erasures, new).await?;
-    }
-    // Last, because a rollback does not undo a line in the file.
-    for new in &shares {
-        let records = Vec::from_iter(new.records.iter().map(|(record, _)| *record));
-        for party in &new.parties {
-            taken_back::note_shared(connection, erasures, *party, &records, &new.terms).await?;
-        }
-    }
-    Ok(())
-}
-
 /// Stores a new record within the caller's transaction.
 pub(crate) async fn insert(connection: &mut Connection, sealer: &Sealer, new: NewRecord) -> Result<(), RecordError> {
     if rows::position(connection, new.id).await?.is_some() {
@@ -494,34 +364,6 @@ pub(crate) async fn insert(connection: &mut Connection, sealer: &Sealer, new: Ne
     let marking = markings::intern(connection, new.document.marking()).await?;
     let position = rows::next_position(connection).await?;
     Ok(rows::insert(connection, sealer, new, marking, position).await?)
-}
-
-async fn share(
-    connection: &mut Connection,
-    sealer: &Sealer,
-    erasures: &Erasures,
-    new: &NewShare,
-) -> Result<(), RecordError> {
-    for (id, expected) in &new.records {
-        let found = rows::require(connection, sealer, *id).await?;
-        found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
-        found.expect_version(*expected)?;
-        lost_version::expect_up_to_date(erasures, &found)?;
-        let key = rows::key_of(connection, sealer, *id).await?.ok_or(RecordError::NotFound { id: *id })?;
-        for party in &new.parties {
-            rows::put_share(connection, &key, *id, *party, &new.terms, new.at).await?;
-            refused::offer_again(connection, *party, *id).await?;
-            queue::enqueue(connection, *party, *id).await?;
-        }
-        // Two people have been told of the lost version now.
-        if found.lost_version.is_some() {
-            rows::set_doubt(connection, *id, Doubt::None).await?;
-        }
-        if found.state == RecordState::Draft {
-            rows::set_state(connection, *id, RecordState::Shared, new.at).await?;
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ mod decision;
 mod documents;
 pub(super) mod dossier;
 mod endings;
+pub(super) mod item_words;
 mod items;
 mod measures;
 mod names;

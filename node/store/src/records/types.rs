@@ -1,6 +1,6 @@
 //! The types that the store of records takes and returns.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 
@@ -233,4 +233,14 @@ fn whom_to_ask(holders: &[MemberId]) -> String {
 
 fn one_of(states: &[RecordState]) -> String {
     states.iter().map(|state| state.as_str()).collect::<Vec<_>>().join(" or ")
+}
+
+/// A decision to share records with parties. It is carried out completely or not at all.
+#[derive(Debug, Clone)]
+pub struct NewShare {
+    /// The records, in the versions that the two people saw.
+    pub records: Vec<(RecordId, VersionId)>,
+    pub parties: BTreeSet<MemberId>,
+    pub terms: StoredShare,
+    pub at: Timestamp,
 }

@@ -1,27 +1,25 @@
-//! An item of a set in words: its name, why it needs attention, and its result.
+//! In words, why an approval, an item of a set or a ballot needs attention.
 
 use comity_client::Coded;
-use comity_client::answer::{Ballot, CaseOutline, ItemState, ListStatus, SetItem};
+use comity_client::answer::{Ballot, CaseOutline, ListStatus};
 use comity_core::approval::Attention;
 use comity_core::document::IntendedUse;
-use comity_core::list::{BallotId, CaseId, EntryId, Ground, Motion};
-use comity_core::outcome::Outcome;
+use comity_core::list::{CaseId, EntryId, Ground, Motion};
 use comity_core::{MemberId, RecordId};
 
-use super::outcome;
+use super::item_words;
 use crate::case::incident_cell;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::record_page;
-use crate::parts::{Cell, Tone};
+use crate::parts::Cell;
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 use crate::{ballot_outcome, motion};
 
 texts! { struct Words {
-    name: "Item {}: {}", "Élément {} : {}";
     listed: "May already be listed", "Figure peut-être déjà sur la liste";
     tabled: "May already have been tabled", "Fait peut-être déjà l’objet d’un scrutin";
     same: "May appear twice in this batch", "Figure peut-être deux fois dans ce lot";
@@ -145,14 +143,6 @@ texts! { struct Words {
     voted: "Will not be done: your state has already cast another vote", "Ne sera pas exécuté : votre État a déjà émis un autre vote";
     cannot: "Will not be done", "Ne sera pas exécuté";
     unknown: "Needs attention for a reason that this console does not know", "Demande votre attention pour un motif inconnu de cette console";
-    waiting: "Pending", "En attente";
-    never: "Not carried out", "Non exécuté";
-    submitted: "Approved, result not known yet", "Approuvé, résultat encore inconnu";
-    unconfirmed: "Not confirmed: it may still take effect", "Non confirmé : il peut encore prendre effet";
-    done: "Done", "Exécuté";
-    not_done: "Not done", "Non exécuté";
-    struck: "Struck out", "Écarté";
-    unknown_state: "Unknown to this console", "Inconnu de cette console";
     condition: "Condition of the evidence’s provider", "Condition du fournisseur de la pièce";
     condition_removed: "Removed condition of the evidence’s provider",
         "Condition du fournisseur de la pièce, supprimée";
@@ -170,26 +160,6 @@ texts! { struct Words {
     earlier_terms: "{}, until now: {}", "{}, jusqu’ici : {}";
     expiry: "expiry: {}", "expiration : {}";
 } }
-
-pub(super) fn name(language: Language, item: &SetItem) -> String {
-    let name = if item.name.is_empty() { &item.id } else { &item.name };
-    fill(Words::of(language).name, &[&item.number.to_string(), name])
-}
-
-/// Its name, as a link to its proposal, ballot or entry.
-pub(super) fn link(language: Language, item: &SetItem) -> Cell {
-    Cell::link(name(language, item), address_of(&item.id))
-}
-
-/// The page of a proposal, ballot or entry. Empty for any other id.
-pub(in crate::pages) fn address_of(id: &str) -> String {
-    match id {
-        id if id.parse::<RecordId>().is_ok() => format!("/proposals/{id}"),
-        id if id.parse::<BallotId>().is_ok() => format!("/ballots/{id}"),
-        id if id.parse::<EntryId>().is_ok() => format!("/list/{id}"),
-        _ => String::new(),
-    }
-}
 
 /// The kind of attention, the same for all items.
 pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -> &'static str {
@@ -307,9 +277,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             Cell::link(format!("{entry} ({name})"), format!("/list/{entry}"))
         }
         Some(Attention::TabledAlready { ballot, name }) => Cell::link(name, format!("/ballots/{ballot}")),
-        Some(Attention::SameSubject { item, name }) => {
-            fill(Words::of(language).name, &[&item.to_string(), name]).into()
-        }
+        Some(Attention::SameSubject { item, name }) => item_words::numbered(language, item, name).into(),
         Some(Attention::SecretWords { words }) => words.into(),
         Some(Attention::HigherMarking { marking }) => Cell::marking(marking),
         Some(Attention::DelistedBefore { entry, ground }) => {
@@ -506,26 +474,4 @@ pub(in crate::pages) async fn ballot_in_the_way(
         }
     }
     Ok(None)
-}
-
-/// Its status, with what it did or why it was not done. `has_ended` is about the set.
-pub(super) fn result(language: Language, item: &SetItem, has_ended: bool) -> Cell {
-    let words = Words::of(language);
-    if item.outcome.as_ref().is_some_and(|outcome| outcome.code == Some(Outcome::Submitted)) {
-        return Cell::tag(words.unconfirmed, Tone::Alarm);
-    }
-    let (text, tone) = match item.state {
-        ItemState::Waiting if has_ended => (words.never, Tone::Neutral),
-        ItemState::Waiting => (words.waiting, Tone::Waiting),
-        ItemState::Submitted => (words.submitted, Tone::Active),
-        ItemState::Done => (words.done, Tone::Calm),
-        ItemState::NotDone => (words.not_done, Tone::Alarm),
-        ItemState::Struck => (words.struck, Tone::Neutral),
-        ItemState::Unknown => (words.unknown_state, Tone::Neutral),
-    };
-    let why = item.outcome.as_ref().filter(|_| !item.is_open()).map(|outcome| match &outcome.code {
-        Some(code) => outcome::sentences(language, code).join(" "),
-        None => language.in_english(&outcome.english),
-    });
-    Cell::tag(text, tone).note(why.unwrap_or_default())
 }

@@ -7,8 +7,8 @@ use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
 use comity_core::Role;
 use comity_core::approval::ApprovalId;
 
-use super::attention;
 use super::content::{Content, Source};
+use super::{attention, item_words};
 use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
@@ -170,7 +170,7 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
     let is_waiting = item.state == ItemState::Waiting;
     Ok(ItemText {
         number: item.number,
-        name: attention::name(language, item),
+        name: item_words::name(language, item),
         draft: if item.author.is_empty() {
             String::new()
         } else {
@@ -181,7 +181,7 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
             .iter()
             .map(|it| (attention::kind(language, it), attention::detail(language, it)))
             .collect(),
-        result: (!is_waiting).then(|| attention::result(language, item, has_ended(approval))),
+        result: (!is_waiting).then(|| item_words::result(language, item, has_ended(approval))),
         effect: if item.consequences.is_empty() {
             String::new()
         } else {

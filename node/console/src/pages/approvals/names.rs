@@ -4,7 +4,7 @@ use comity_client::answer::SetItem;
 use comity_core::approval::ApprovalId;
 
 use super::measures::MeasureColumns;
-use super::{attention, items};
+use super::{attention, item_words, items};
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::texts;
 use crate::visit::Visit;
@@ -30,7 +30,7 @@ pub(super) fn table(
     let row = |item: &SetItem| {
         let place = order.iter().position(|number| *number == item.number).unwrap_or_default();
         let name =
-            Cell::link(attention::name(language, item), format!("{}#item-{}", items::address(id, place), item.number));
+            Cell::link(item_words::name(language, item), format!("{}#item-{}", items::address(id, place), item.number));
         let mut row = vec![name.note(if item.title == item.name { "" } else { &item.title })];
         if has_drafts {
             row.extend([Cell::marking(&item.banner), visit.colleague(&item.author).into()]);

@@ -10,7 +10,7 @@ use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::items::{self, can_strike, has_ended};
 use super::measures::MeasureColumns;
-use super::{attention, names};
+use super::{attention, item_words, names};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -145,7 +145,7 @@ fn attention_summary(language: Language, items: &[&SetItem]) -> Fact {
 fn struck_table(language: Language, items: &[SetItem], review: &Review) -> Option<Table> {
     let words = Words::of(language);
     let struck = items.iter().filter(|item| review.struck.contains(&item.number));
-    let rows: Vec<_> = struck.map(|item| vec![attention::link(language, item)]).collect();
+    let rows: Vec<_> = struck.map(|item| vec![item_words::link(language, item)]).collect();
     (!rows.is_empty()).then(|| Table::new(language, words.struck, &[words.item], rows))
 }
 
@@ -159,7 +159,7 @@ fn results(visit: &Visit, approval: &Approval, items: &[SetItem], measures: &Mea
     items.sort_by_key(|item| (item.state != ItemState::NotDone, item.state == ItemState::Done, item.number));
 
     let row = |item: &SetItem| {
-        let cells = [attention::link(language, item), attention::result(language, item, has_ended(approval))];
+        let cells = [item_words::link(language, item), item_words::result(language, item, has_ended(approval))];
         cells.into_iter().chain(measures.cells(item.number)).collect()
     };
     let columns = [&[words.item, words.result], measures.headings.as_slice()].concat();

@@ -13,7 +13,7 @@ use super::selection::IDS;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention::address_of;
+use crate::pages::approvals::item_words::address_of;
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::set_signatures;
