@@ -16,7 +16,10 @@ pub(crate) async fn show_entries(
     node: &Node,
     motion: Option<&Motion>,
 ) -> Result<(), Failure> {
-    let (Some(Motion::Merge { entry, into }), Format::Table) = (motion, session.output.format()) else { return Ok(()) };
+    if session.output.format() != Format::Table {
+        return Ok(());
+    }
+    let Some(Motion::Merge { entry, into }) = motion else { return Ok(()) };
     let entries = Entry::with_texts(node, &[entry.clone(), into.clone()]).await;
     let entries = entries.map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
     let texts: Vec<_> = entries.iter().filter_map(Entry::unchecked_text).collect();

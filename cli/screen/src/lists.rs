@@ -244,7 +244,8 @@ impl Entry {
         });
         let SourceRecord { list, id: record } = SourceRecord::of_entry(&entry.id);
         let former = entry.status != PublishedStatus::Listed;
-        let (primary_name, other_text) = (text.subject.primary_name().to_owned(), digest(text.voted()));
+        let primary_name = text.subject.primary_name().to_owned();
+        let other_text = digest(text.voted());
         Self { list, record, primary_name, former, measures: measures.collect(), merged: Vec::new(), other_text }
     }
 

@@ -15,11 +15,11 @@ use crate::session::Session;
 
 /// It shows nothing for any other motion, and if a text is missing.
 pub(super) async fn show(session: &mut Session<'_>, node: &Node, tabled: &Tabled) -> Result<(), Failure> {
-    let (Motion::Amend { entry, .. }, TabledText::Subject(new), Format::Table) =
-        (tabled.motion(), tabled.text(), session.output.format())
-    else {
+    if session.output.format() != Format::Table {
         return Ok(());
-    };
+    }
+    let Motion::Amend { entry, .. } = tabled.motion() else { return Ok(()) };
+    let TabledText::Subject(new) = tabled.text() else { return Ok(()) };
     let entries = Entry::with_texts(node, std::slice::from_ref(entry)).await;
     let entries = entries.map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
     let Some(old) = entries.first().and_then(Entry::unchecked_text) else { return Ok(()) };

@@ -176,7 +176,8 @@ mod tests {
 
     #[test]
     fn a_table_has_translated_labels_and_marks_only_changed_values() {
-        let (old, new) = (part(&["A", "B"], "He signed."), part(&["A", "C"], "He signed twice."));
+        let old = part(&["A", "B"], "He signed.");
+        let new = part(&["A", "C"], "He signed twice.");
         let change = TextChange::between(Language::French, &old, &new).table("x");
         let rows: Vec<&str> = change.rows.iter().map(|row| row.field.as_str()).collect();
         assert_eq!(rows, ["Noms", "Exposé des motifs"]);

@@ -39,7 +39,8 @@ impl Ballots {
     pub async fn case(&self, id: &CaseId) -> Result<(Option<EntryView>, Vec<BallotView>), AppError> {
         let (entry, ballots) = self.consensus.read(|list| {
             let case = Case::of(list, id);
-            let (entry, ballots) = (case.entry.map(|entry| entry.id.clone()), case.ballots_of_entry());
+            let entry = case.entry.map(|entry| entry.id.clone());
+            let ballots = case.ballots_of_entry();
             let older = ballots.len().saturating_sub(BALLOTS_MAX);
             (entry, ballots.into_iter().skip(older).cloned().collect::<Vec<Ballot>>())
         });

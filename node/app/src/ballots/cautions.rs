@@ -230,7 +230,8 @@ impl Ballots {
     }
 
     async fn cautions_of_amendment(&self, entry: &EntryId, amendment: &Amendment) -> Result<Vec<Attention>, AppError> {
-        let (before, after) = (amendment.before(), amendment.after());
+        let before = amendment.before();
+        let after = amendment.after();
         let network = self.agreed_list.network().await?;
         let restored =
             self.agreed_list.removed_from(entry, before, &network).await?.restored_by(after, before, &network);

@@ -54,9 +54,9 @@ impl Ballots {
     /// The open ballot that keeps a motion from being tabled.
     pub(super) fn other_ballot(&self, motion: &Motion) -> Option<Attention> {
         self.consensus.read(|list| {
-            let (ballot, proposer, motion) =
-                list.ballot_in_the_way(motion).map(|it| (it.id, it.proposer, Box::new(it.motion.clone())))?;
-            Some(Attention::OtherBallotOpen { ballot, proposer, motion })
+            let other = list.ballot_in_the_way(motion)?;
+            let motion = Box::new(other.motion.clone());
+            Some(Attention::OtherBallotOpen { ballot: other.id, proposer: other.proposer, motion })
         })
     }
 

@@ -44,7 +44,8 @@ impl OfficialLists {
         let network = self.agreed_list.network().await?;
         let mut gaps = Vec::new();
         for view in subjects.entries.iter().chain(former) {
-            let (entry, Some(part)) = (&view.entry, &view.whole_text) else { continue };
+            let Some(part) = &view.whole_text else { continue };
+            let entry = &view.entry;
             let histories = self.histories_of(subjects, entry, part).await?;
             let removed = match entry.is_listed() && !histories.is_empty() {
                 true => self.agreed_list.removed_from(&entry.id, part, &network).await?,

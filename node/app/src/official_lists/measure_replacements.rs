@@ -83,7 +83,8 @@ impl OfficialLists {
         let kept = kept_on_purpose(surveyed, member);
         for gap in wanted_bases(surveyed, filter) {
             let Some(view) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)) else { continue };
-            let (entry, Some(part)) = (&view.entry, &view.whole_text) else { continue };
+            let Some(part) = &view.whole_text else { continue };
+            let entry = &view.entry;
             let histories = self.histories_of(&surveyed.subjects, entry, part).await?;
             let (standing, unfinished) = self.own_measures(entry).await?;
             // A successor that is attached already takes no record from the measure that it replaces.

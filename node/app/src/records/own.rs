@@ -30,7 +30,8 @@ impl Records {
         for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
             holders.entry(held.record).or_default().push(held.holder);
         }
-        let (mut own, mut sets) = (Vec::with_capacity(rows.len()), VisibleSets::new());
+        let mut own = Vec::with_capacity(rows.len());
+        let mut sets = VisibleSets::new();
         for row in rows {
             let of = row.id;
             let blind = causes.remove(&of).unwrap_or_default();

@@ -246,8 +246,8 @@ impl TryFrom<v1::Approval> for Approval {
 
     fn try_from(approval: v1::Approval) -> Result<Self, CallError> {
         let has_outcome = approval.outcome_code.is_some() || !approval.outcome.is_empty();
-        let (state, details) =
-            (approval.state().into(), read_details(&approval.details, &approval.supplies, approval.obstacles));
+        let state = approval.state().into();
+        let details = read_details(&approval.details, &approval.supplies, approval.obstacles);
         Ok(Self {
             id: parse("id", &approval.id)?,
             kind: approval.kind.parse().ok(),

@@ -157,7 +157,9 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let found = found.map_err(Problem::from);
     let banners = found.iter().flatten().flat_map(|found| &found.tasks).map(|task| task.banner.as_str());
     let marking = HighestMarking::of(banners).and(&file.marking());
-    let (mut proposal, entry, ballot) = (proposal.transpose()?, entry.transpose()?, ballot.transpose()?);
+    let mut proposal = proposal.transpose()?;
+    let entry = entry.transpose()?;
+    let ballot = ballot.transpose()?;
     if let (Some(section), Some(_)) = (&mut proposal, &entry) {
         put_below_entry(visit, &file, section)?;
     }
