@@ -119,9 +119,9 @@ impl Clash {
     fn refusal(self) -> AppError {
         let Self { other, amended, cleared } = self;
         let problem = format!(
-            "ballot {0:.10} is open. If the merger is adopted first, the amendment of {amended} also ends screening \
-             for these of the merged entry: {1}. Table this when that ballot is decided or withdrawn; see comity \
-             ballot show {0:.10}",
+            "ballot {0:.10} is open. If the merger is adopted first, the amendment of {amended} also ends or weakens \
+             screening for these of the merged entry: {1}. Table this when that ballot is decided or withdrawn; see \
+             comity ballot show {0:.10}",
             other.to_string(),
             named(cleared).join("; ")
         );

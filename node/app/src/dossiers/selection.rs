@@ -183,7 +183,10 @@ impl Dossiers {
         let found = self.consensus.read(|list| Some((list.is_annulled(entry), list.entry(entry)?.status.clone())));
         let problem = match found.ok_or(AppError::NotFound("entry"))? {
             (true, _) => format!("{entry} was annulled, and its text is erased: there can be no dossier on it"),
-            (_, EntryStatus::Merged { into, .. }) => format!("{entry} was merged: ask for a dossier on {into}"),
+            (_, EntryStatus::Merged { .. }) => {
+                let survivor = self.consensus.read(|list| list.mergers().survivor(entry).clone());
+                format!("{entry} was merged: ask for a dossier on {survivor}")
+            }
             _ if self.consensus.read(|list| list.is_without_text(entry)) => {
                 format!("the members have erased the text of {entry}: there can be no dossier on it")
             }

@@ -49,7 +49,7 @@ crate::code::codes! {
         #[error("the subject seems to be that of {entry}, which the members have delisted ({ground})")]
         DelistedBefore = "DELISTED_BEFORE" { entry: EntryId, ground: Ground },
         /// `removed` are the first parts of the entry's present text that the new one lacks.
-        #[error("the amendment removes from {entry}: {}", .removed.join("; "))]
+        #[error("the amendment removes or changes these parts of {entry}: {}", .removed.join("; "))]
         Removes = "REMOVES" { entry: EntryId, removed: Vec<String> },
         #[error("it brings back what an earlier amendment removed from {entry}: {}", .restored.join("; "))]
         Restores = "RESTORES" { entry: EntryId, restored: Vec<String> },
@@ -223,7 +223,8 @@ crate::code::codes! {
         #[error("banks go on screening for these, which {entry} has only from a merger: {}", .details.join("; "))]
         ScreeningGoesOn = "SCREENING_GOES_ON" { entry: EntryId, details: Vec<String> },
         #[error(
-            "after the merger, the amendment of {entry} also ends screening for these spellings of the merged entry: {}",
+            "after the merger, the amendment of {entry} also ends or weakens screening for these spellings of the \
+             merged entry: {}",
             .details.join("; ")
         )]
         ScreeningEnds = "SCREENING_ENDS" { entry: EntryId, details: Vec<String> },

@@ -34,7 +34,7 @@ texts! { struct Words {
     replaces: "Replaces a measure", "Remplace une mesure";
     instead: "{}, where the list gives {}", "{}, alors que la liste indique {}";
     delisted: "The states seem to have delisted this subject", "Semble avoir déjà fait l’objet d’une radiation";
-    removes: "Removes something from the entry", "Supprime des éléments de l’inscription";
+    removes: "Removes or changes parts of the entry", "Supprime ou modifie des éléments de l’inscription";
     restores: "Brings back what an earlier amendment removed", "Rétablit ce qu’une modification antérieure a supprimé";
     ended_before: "Your state had ended its measure, and this one begins before that day",
         "Votre État avait levé sa mesure, et celle-ci débute avant cette date";
@@ -104,8 +104,10 @@ texts! { struct Words {
         "L’inscription conservée n’a pas ces éléments de l’autre : modifiez-la d’abord s’ils doivent subsister";
     screening_goes_on: "Banks go on screening for what only the merged entry has",
         "Les banques continueront de filtrer sur ce qui figure seulement dans l’inscription fusionnée";
-    screening_ends: "After the merger, the amendment also ends screening for these spellings of the merged entry",
-        "Après la fusion, la modification met aussi fin au filtrage sur ces graphies de l’inscription fusionnée";
+    screening_ends: "After the merger, the amendment also ends or weakens screening for these spellings of the merged \
+        entry",
+        "Après la fusion, la modification supprime ou affaiblit aussi le filtrage sur ces graphies de l’inscription \
+        fusionnée";
     shares_return: "It gets what is still shared with it, under its old policy: take that back or narrow it first",
         "Il recevra ce qui reste partagé avec lui, selon son ancienne politique : reprenez-le ou restreignez-la avant";
     later: "This does not all take effect at once", "Tout ne prend pas effet immédiatement";

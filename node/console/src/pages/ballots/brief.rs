@@ -110,7 +110,8 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
         sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
     }
     let sought = (!sought.is_empty()).then(|| Excerpt::of(&sought.join(", "), WHY_CHARS).text);
-    let [goes, comes, stays] = amendment(language, &ballot, &tabled, &texts);
+    let amendment = amendment(&ballot, &tabled, &texts);
+    let [goes, comes, stays] = changes(language, amendment.as_ref());
     let has_both_rows = goes.is_some() && comes.is_some();
     let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
     let text = text_of_subject(&tabled, &texts);
@@ -135,7 +136,7 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
     let (title, mut cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
     cautions.iter_mut().for_each(|caution| caution.note = Excerpt::of(&caution.note, WHY_CHARS).text);
-    let who = who(language, &tabled, &texts);
+    let who = who(language, &tabled, amendment.as_ref(), &texts);
     // The reasons get what the rest leaves of the sheet.
     let cells = after.iter().flat_map(|fact| &fact.values).chain(&cautions).flat_map(|cell| [&cell.text, &cell.note]);
     let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
@@ -166,7 +167,8 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
         let labelled = |label: &str, text: &str| fill(words.labelled, &[label, text]);
         let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
         let deadline = labelled(words.deadline, &deadline(visit, ballot));
-        let changes = amendment(language, ballot, &tabled, &texts).into_iter().flatten();
+        let amendment = amendment(ballot, &tabled, &texts);
+        let changes = changes(language, amendment.as_ref()).into_iter().flatten();
         let changes = changes.map(|fact| labelled(&fact.label, &in_one_line(&fact)));
         // Unlike a vote, these can end without any answer.
         let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
@@ -175,7 +177,7 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
         let translated = translation(language, &tabled).map(|_| words.translated.to_owned());
         items.push(AgendaItem {
             title: Cell::link(title(language, ballot, &tabled), format!("{}/brief", address(ballot))),
-            who: who(language, &tabled, &texts),
+            who: who(language, &tabled, amendment.as_ref(), &texts),
             why: why(language, &tabled, WHY_CHARS).text,
             notes: translated.into_iter().chain(changes).chain(silence).collect(),
             standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
@@ -210,8 +212,11 @@ async fn texts_of(visit: &Visit, tabled: &[Tabled]) -> Result<Texts, Problem> {
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
 }
 
-/// By the tabled text, or else by those of the entries. Empty for a motion about members or rules.
-fn who(language: Language, tabled: &Tabled, texts: &Texts) -> String {
+/// By the text that the entry would have, or else by the present ones. Empty for a motion about members or rules.
+fn who(language: Language, tabled: &Tabled, amendment: Option<&Amendment>, texts: &Texts) -> String {
+    if let Some(amendment) = amendment {
+        return gist::who(language, &amendment.after().subject);
+    }
     if let TabledText::Subject(part) = tabled.text() {
         return gist::who(language, &part.subject);
     }
@@ -219,12 +224,18 @@ fn who(language: Language, tabled: &Tabled, texts: &Texts) -> String {
     language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), gist::who(language, it))).collect())
 }
 
-/// What an open amendment takes from its entry, what it puts there, and what a merger keeps there. A changed value is in
-/// the first two. They are never shortened, even if the brief then takes another sheet.
-fn amendment(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> [Option<Fact>; 3] {
-    let old = tabled.motion().entry().and_then(|entry| texts.get(entry)).filter(|_| ballot.is_open());
-    let (Some(old), TabledText::Subject(new)) = (old, tabled.text()) else { return [None, None, None] };
-    let change = TextChange::of(language, &Amendment::new(old.clone(), PublicPart::clone(new)));
+/// `None` unless the ballot is on an amendment, and open.
+fn amendment(ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> Option<Amendment> {
+    let old = texts.get(tabled.motion().entry()?).filter(|_| ballot.is_open())?;
+    let TabledText::Subject(new) = tabled.text() else { return None };
+    Some(Amendment::new(old.clone(), PublicPart::clone(new)))
+}
+
+/// What an amendment takes from its entry, what it puts there, and what a merger keeps there. A changed value is in the
+/// first two. They are never shortened, even if the brief then takes another sheet.
+fn changes(language: Language, amendment: Option<&Amendment>) -> [Option<Fact>; 3] {
+    let Some(amendment) = amendment else { return [None, None, None] };
+    let change = TextChange::of(language, amendment);
     let words = Words::of(language);
     let [goes, comes] = change.lines();
     let stays = Fact::several(text_change::Words::of(language).stays, change.staying);
