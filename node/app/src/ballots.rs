@@ -115,7 +115,8 @@ impl BallotView {
     /// For the access log. A ballot without a view there means that its reader saw the subject's name.
     pub fn touched(&self) -> Touched {
         let touched = Touched::resource(self.ballot.id.to_string());
-        if self.ballot.motion.has_subject() && self.subject.is_empty() { touched.by("no_text") } else { touched }
+        let is_about_subject = self.ballot.motion.has_subject() || self.ballot.motion.entry().is_some();
+        if is_about_subject && self.subject.is_empty() { touched.by("no_text") } else { touched }
     }
 }
 

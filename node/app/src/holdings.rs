@@ -12,6 +12,7 @@ use comity_core::{SpiffeId, canonical};
 use comity_names::{Fit, NameSearch};
 
 use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, Holding};
+use crate::ballots::BallotView;
 use crate::ballots::wording::reasons;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -103,28 +104,14 @@ impl Node {
             let Some(last) = ballots.last() else { break };
             below = Some(last.ballot.leaf);
             for view in &ballots {
-                let (ballot, motion) = (&view.ballot, &view.ballot.motion);
-                let entry = match &ballot.state {
-                    BallotState::Adopted(new) => new.as_ref().or(motion.entry()).and_then(|id| entries.get_mut(id)),
-                    _ => None,
+                let entry = match &view.ballot.state {
+                    BallotState::Adopted(new) => new.as_ref().or(view.ballot.motion.entry()),
+                    BallotState::Open | BallotState::Rejected(_) | BallotState::Withdrawn => None,
                 };
-                let field =
-                    if motion.has_subject() { entry.is_some().then_some(EARLIER_VERSION) } else { Some("statement") };
-                let mut alone = Candidate::new(Holding::new(Place::Ballot, ballot.id.to_string(), &view.subject));
-                alone.target = ballot.proposal().map(LinkTarget::Record);
-                if entry.is_none() {
-                    let entries =
-                        [motion.entry(), if let Motion::Merge { into, .. } = motion { Some(into) } else { None }];
-                    entries.into_iter().flatten().for_each(|id| alone.add("statement", id.to_string(), None));
+                match entry.and_then(|id| entries.get_mut(id)) {
+                    Some(entry) => add_texts(entry, view, Some(EARLIER_VERSION)),
+                    None => candidates.send(ballot_alone(view)).await?,
                 }
-                let candidate = entry.unwrap_or(&mut alone);
-                if !(view.is_annulled && motion.has_subject()) {
-                    candidate.add_json(&view.text, field, None);
-                }
-                for reason in reasons(ballot) {
-                    candidate.add("votes", reason, None);
-                }
-                candidates.send(alone).await?;
                 count += 1;
             }
         }
@@ -133,6 +120,31 @@ impl Node {
             candidates.send(entry).await?;
         }
         Ok(searched)
+    }
+}
+
+/// A ballot that is in no entry's history.
+fn ballot_alone(view: &BallotView) -> Candidate {
+    let motion = &view.ballot.motion;
+    let mut candidate = Candidate::new(Holding::new(Place::Ballot, view.ballot.id.to_string(), &view.subject));
+    candidate.target = motion.proposal().map(LinkTarget::Record);
+    let into = if let Motion::Merge { into, .. } = motion { Some(into) } else { None };
+    for entry in motion.entry().into_iter().chain(into) {
+        candidate.add("statement", entry.to_string(), None);
+    }
+    add_texts(&mut candidate, view, None);
+    candidate
+}
+
+/// Adds a ballot's text and the reasons of its votes. A subject's text goes under `field`, or else under its own fields.
+fn add_texts(candidate: &mut Candidate, view: &BallotView, field: Option<&str>) {
+    if !view.ballot.motion.has_subject() {
+        candidate.add_json(&view.text, Some("statement"), None);
+    } else if !view.is_annulled {
+        candidate.add_json(&view.text, field, None);
+    }
+    for reason in reasons(&view.ballot) {
+        candidate.add("votes", reason, None);
     }
 }
 

@@ -99,6 +99,8 @@ impl Action {
     /// The record by whose title people know it: its only one, or the case among those that it shares.
     pub fn named_record(&self) -> Option<RecordId> {
         match (self, self.records().as_slice()) {
+            // A dossier is known by its entry, even if it has only one exhibit.
+            (Self::Record(RecordAction::Dossier(_)), _) => None,
             (_, [only]) => Some(*only),
             (Self::Record(RecordAction::Share { .. }), several) => {
                 several.iter().find(|id| id.kind() == RecordKind::Proposal).or(several.first()).copied()

@@ -142,6 +142,10 @@ impl Candidate {
         let mut seen = BTreeSet::new();
         let mut fit_of_subject = None;
         let mut mentions = Vec::new();
+        // What belongs to a case can have another name than the one that leads to the case.
+        if search.is_some() && self.target.is_some() {
+            mentions.push((holding.id.clone(), None));
+        }
         for Text { field, text, marking, is_of_subject } in &self.texts {
             if !seen.insert((text, is_of_subject)) && field == EARLIER_VERSION {
                 continue;
@@ -154,7 +158,7 @@ impl Candidate {
                 fit_of_subject = fit_of_subject.max(is_of_subject.then_some(fit));
             }
         }
-        // A partner's copy has its own id, which says nothing new of one that has the name.
+        // Its own id says nothing new of one that has the name.
         mentions.retain(|(id, _)| *id != holding.id || holding.fields.is_empty());
         let is_wanted = !holding.fields.is_empty() || !mentions.is_empty();
         is_wanted.then(|| Compared { holding, subject: self.target.zip(fit_of_subject), mentions })

@@ -135,3 +135,22 @@ async fn a_closed_copy_and_an_approval_are_found_only_within_the_clearance_and_w
     assert_eq!(found(&node, &operator(), "Anna Orlo").await, [""; 0]);
     assert_eq!(search(&node, &operator(), "Anna Orlo").await.searched, before);
 }
+
+#[tokio::test]
+async fn either_name_of_a_merger_finds_both_entries_and_both_proposals() {
+    let node = TestNode::with_rules(2).await;
+    let who = operator();
+    let first = node.draft().await.id;
+    let second = node.draft().await.id;
+    node.edit(second, &proposal("Another").replace("DOE, Ada", "ORLO, Anna")).await;
+    let stays = table(&node, first, None).await;
+    let goes = table(&node, second, None).await;
+    let motion = json!({ "merge": { "entry": goes, "into": stays } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap()).await;
+    for name in ["Ada Doe", "Anna Orlo"] {
+        let ids: Vec<String> = search(&node, &who, name).await.found.into_iter().map(|it| it.id).collect();
+        for id in [stays.to_string(), goes.to_string(), first.to_string(), second.to_string()] {
+            assert!(ids.contains(&id), "{name} does not find {id}: {ids:?}");
+        }
+    }
+}
