@@ -1,6 +1,7 @@
 //! `comity gaps`: what official lists have and the agreed list lacks.
 
 mod advice;
+mod dismissing;
 mod drafting;
 mod drafts_view;
 mod incomplete;
@@ -11,7 +12,7 @@ mod scope;
 use clap::{Args, Subcommand, ValueEnum};
 use comity_core::subject::SourceRecord;
 
-use self::options::{DraftOptions, FilterOptions, JudgeOptions};
+use self::options::{DismissOptions, DraftOptions, FilterOptions, JudgeOptions};
 use crate::failure::Failure;
 use crate::marking::MarkingOptions;
 use crate::selection::Selection;
@@ -63,9 +64,11 @@ enum GapVerb {
         after_long_help = "Examples:\n  comity gaps draft --kind missing_entry --tier official\n  comity gaps draft\n  comity gaps draft --programme CHEM --legal-act 'Decree 2026-14' --from 2026-02-03"
     )]
     Draft(Box<DraftOptions>),
-    /// Dismiss a false gap, and give a reason
-    #[command(after_long_help = "Examples:\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'")]
-    Dismiss(JudgeOptions),
+    /// Dismiss gaps that are false or need no action, and give a reason
+    #[command(
+        after_long_help = "Examples:\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'\n  comity gaps dismiss G-8K3M9QXT G-5ZWRBR5B --reason 'only the schedule was renamed'"
+    )]
+    Dismiss(DismissOptions),
     /// Reopen a gap that was dismissed
     Reopen(JudgeOptions),
     /// Show what was dismissed, by whom and why
@@ -101,9 +104,9 @@ pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Resu
     let marking = marking.marking(session).await?;
     match (verb, apply, marking) {
         (Some(GapVerb::Draft(options)), ..) => drafting::together(*options, session).await,
-        (Some(GapVerb::Dismiss(options)), ..) => report::judge(options, false, session).await,
-        (Some(GapVerb::Reopen(options)), ..) => report::judge(options, true, session).await,
-        (Some(GapVerb::Dismissed(selection)), ..) => report::dismissed(&selection, session).await,
+        (Some(GapVerb::Dismiss(options)), ..) => dismissing::dismiss(options, session).await,
+        (Some(GapVerb::Reopen(options)), ..) => dismissing::judge(options, true, session).await,
+        (Some(GapVerb::Dismissed(selection)), ..) => dismissing::dismissed(&selection, session).await,
         (Some(GapVerb::Scope(command)), ..) => scope::run(command, session).await,
         (Some(GapVerb::Include(SubjectOptions { record, reason })), ..) => {
             scope::include(record, reason, session).await

@@ -179,6 +179,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::AnswerRelease { request, .. } => format!("comity release list --name {request}"),
         TaskKind::AnswerQuestion { proposal, .. } => format!("comity opinion list --on {proposal}"),
         TaskKind::ImportList { .. } => "comity import lists".to_owned(),
+        TaskKind::DecideMatch { .. } => "comity match review".to_owned(),
         TaskKind::CloseGap { .. } => format!("comity gaps --gap {}", task.about),
         TaskKind::FinishDraft { proposal, .. } => format!("comity proposal show {proposal}"),
         TaskKind::ExtendGroupPolicy { .. } => "comity policy group list".to_owned(),

@@ -307,7 +307,7 @@ impl Reader<'_> {
                 self.unread.push((CITIZENSHIP.to_owned(), text));
             }
         }
-        subject.addresses = self.texts(ADDRESS).iter().flat_map(items).filter_map(|a| places::address(&a)).collect();
+        subject.addresses = self.texts(ADDRESS).iter().flat_map(items).flat_map(|it| places::addresses(&it)).collect();
         let reasons = self.texts(INFORMATION);
         subject.identifiers = reasons.iter().flat_map(|text| documents::find(text)).collect();
         let numbers = self.texts(IMO_NUMBER);

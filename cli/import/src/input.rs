@@ -86,7 +86,7 @@ impl Input {
             let problem = "in UTF-32, which few programs read: save it as UTF-8".to_owned();
             return Err(ImportError::Malformed { file: path, line: 1, record: None, problem });
         }
-        let has_old_ends = memchr::memchr(b'\n', start).is_none() && start.contains(&b'\r');
+        let has_old_ends = has_old_line_ends(start);
         match text::unicode_of(start) {
             Some((encoding, mark_bytes)) if !text::is_utf_8(encoding) => {
                 reader.consume(mark_bytes);
@@ -166,13 +166,36 @@ impl<R: Read> Read for Filled<R> {
     }
 }
 
-/// Old Macintosh programs end a line with a carriage return alone.
+/// Whether the first line ends with a carriage return alone. Its cells, and later ones, may have line feeds all the same.
+fn has_old_line_ends(start: &[u8]) -> bool {
+    let has_line_feed = start.contains(&b'\n');
+    let mut is_quoted = false;
+    for (at, byte) in start.iter().enumerate() {
+        match byte {
+            b'"' if has_line_feed => is_quoted = !is_quoted,
+            b'\r' | b'\n' if !is_quoted => {
+                return start.iter().skip(at).find(|next| **next != b'\r').is_some_and(|next| *next != b'\n');
+            }
+            _ => {}
+        }
+    }
+    false
+}
+
+/// Excel for the Mac can end a line with a carriage return alone. One before a line feed stays.
 struct OldLineEnds(Box<dyn BufRead>);
 
 impl Read for OldLineEnds {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let read = self.0.read(buf)?;
-        buf.iter_mut().take(read).filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
+        let mut next = self.0.fill_buf()?.first().copied();
+        for byte in buf.iter_mut().take(read).rev() {
+            let is_alone = *byte == b'\r' && next != Some(b'\n');
+            next = Some(*byte);
+            if is_alone {
+                *byte = b'\n';
+            }
+        }
         Ok(read)
     }
 }

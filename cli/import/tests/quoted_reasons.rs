@@ -53,7 +53,8 @@ fn a_draft_quotes_every_record_of_its_subject() {
     let mut counts: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
     let (mut with_quotes, mut with_reasons, mut all_statements) = (0, 0, String::new());
     for records in subjects.values() {
-        let proposal = draft(records, Marking::originator_only(Tier::Official)).unwrap();
+        let proposal =
+            draft(records, Marking::originator_only(Tier::Official), "2026-12-01T00:00:00Z".parse().unwrap()).unwrap();
         proposal.check().unwrap();
         let statement = proposal.statement_of_case;
         for Designation { record, subject, reasons, .. } in records {

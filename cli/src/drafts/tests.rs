@@ -117,6 +117,18 @@ fn an_export_has_the_highest_marking_and_no_formula_and_comes_back_unchanged() {
 }
 
 #[test]
+fn rows_may_end_with_a_carriage_return_alone_whatever_ends_the_lines_of_cells() {
+    let drafts = [draft(1), draft(2)];
+    for in_cells in ["\n", "\r\n", "\r"] {
+        let line =
+            |row: &Vec<String>| comity_core::csv::row(row.iter().map(String::as_str), ',').replace('\n', in_cells);
+        let text: String = Sheet::of(&drafts).0.iter().map(|row| line(row) + "\r").collect();
+        let rows = import(text.as_bytes(), &drafts).unwrap();
+        assert_eq!(results(&rows), [RowResult::Unchanged; 2], "{in_cells:?}: {rows:?}");
+    }
+}
+
+#[test]
 fn what_excel_converts_is_not_an_edit() {
     let drafts = [draft(1), draft(2)];
     for (day, month) in [("7-Feb-61", "Feb-60"), ("22319", "21947")] {

@@ -8,6 +8,20 @@ use comity_core::gaps::{GapKind, Remedy};
 
 use super::incomplete::quoted;
 
+/// How many gaps one suggested command names. A command of Windows has at most 8,191 characters.
+const NAMED_MAX: usize = 250;
+
+/// The command for several gaps of one change, which have the same step.
+pub(super) fn next_for_all(gaps: &[&Gap], step: GapStep) -> String {
+    let ids: Vec<String> = gaps.iter().take(NAMED_MAX).map(|gap| gap.id.to_string()).collect();
+    let dismiss = format!("comity gaps dismiss {} --reason TEXT", ids.join(" "));
+    if step != GapStep::Replace {
+        return format!("if the entries can stay as they are  {dismiss}");
+    }
+    let entries: Vec<String> = gaps.iter().take(NAMED_MAX).map(|gap| text_or_empty(gap.entry.as_ref())).collect();
+    format!("comity gaps draft --replace --entry {}, or if the measures are right  {dismiss}", entries.join(","))
+}
+
 /// The command that closes it, or who else can close it. Two spaces come before a command inside the text.
 pub(super) fn next(gap: &Gap, step: GapStep) -> String {
     let (id, entry, since) = (gap.id, text_or_empty(gap.entry.as_ref()), text_or_empty(gap.since));
@@ -38,6 +52,9 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
         (GapStep::EndChosen, _) => {
             let first = if gap.remedy == Some(Remedy::ImportWhole) { "import the whole list, or " } else { "" };
             format!("{first}end those that stood on the list:  comity measure list {entry}, or  {dismiss}")
+        }
+        (GapStep::CompareMeasures, _) => {
+            format!("attach or end measures:  comity measure list {entry}, or if they are right  {dismiss}")
         }
         (GapStep::Reconsider, _) => {
             format!("{dismiss}, or if the decision no longer stands  comity gaps draft --gap {id} --tier official")

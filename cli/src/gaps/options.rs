@@ -99,3 +99,14 @@ pub(super) struct JudgeOptions {
     #[arg(long, alias = "because", value_name = "TEXT")]
     pub(super) reason: String,
 }
+
+/// Gaps, and why they are dismissed.
+#[derive(Debug, Clone, Args)]
+pub(super) struct DismissOptions {
+    /// The gaps, as the report names them; at most 1,000
+    #[arg(value_name = "GAP", required = true, value_delimiter = ',')]
+    pub(super) gap: Vec<GapId>,
+    /// The reason, which is recorded
+    #[arg(long, alias = "because", value_name = "TEXT")]
+    pub(super) reason: String,
+}

@@ -1,22 +1,20 @@
-//! The gap report, and dismissed gaps.
+//! The gap report.
 
-use comity_client::answer::{Gap, GapJudgement, Gaps};
+use comity_client::answer::{Gap, Gaps};
 use comity_client::wire::text_or_empty;
-use comity_client::{GapStep, GapSteps, Node};
+use comity_client::{GapStep, GapSteps, Node, by_change};
 use comity_core::{MemberId, Role, counted};
 use serde::{Serialize, Serializer};
 
-use super::options::{FilterOptions, JudgeOptions};
+use super::options::FilterOptions;
 use super::{advice, scope};
 use crate::failure::Failure;
 use crate::hints::RepeatedOptions;
 use crate::importing::lists;
 use crate::output::Format;
-use crate::page::{Page, table};
+use crate::page::Page;
 use crate::refusal::Asked;
-use crate::selection::Selection;
 use crate::session::Session;
-use crate::{when, wire};
 
 /// How many are shown without `--all`: about one screen.
 const GAPS_SHOWN: usize = 20;
@@ -34,32 +32,46 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
         return Err(Failure::error("gaps: the connection to the node was lost").next("comity gaps"));
     };
     let steps = GapSteps::get(&node).await.map_err(|error| asked.refused(error))?;
-    let view_of = |gap: Gap| {
+    let with_step = |gap: Gap| {
         // Programs rely on the advice for a missing entry, and find its pairs in `undecided`.
         let step = match gap.step(node.member()) {
             step if step == GapStep::Draft || steps.in_the_way(&gap).is_empty() => step,
             _ => GapStep::DecideMatch,
         };
-        GapView { undecided: steps.undecided.records_for(&gap), ..GapView::of(gap, step) }
+        (gap, step)
     };
-    let gaps = gaps.into_iter().map(view_of).collect();
-    let view = GapsView { gaps, dismissed, idle_rules };
+    let gaps: Vec<(Gap, GapStep)> = gaps.into_iter().map(with_step).collect();
+    let view_of = |(gap, step): &(Gap, GapStep)| GapView {
+        undecided: steps.undecided.records_for(gap),
+        ..GapView::of(gap.clone(), *step)
+    };
+    let view = GapsView { gaps: gaps.iter().map(view_of).collect(), dismissed, idle_rules };
+    let groups = by_change(&gaps);
     let shown = if all { usize::MAX } else { GAPS_SHOWN };
     // Only operators can act on gaps.
     let is_operator = node.caller().role() == Role::Operator;
     let options = session.output.repeated_options().clone();
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        view.gaps.iter().take(shown).for_each(|gap| gap.on(&mut page, is_operator.then_some(&options)));
+        let options = is_operator.then_some(&options);
+        for group in groups.iter().take(shown) {
+            match group[..] {
+                [only] => view_of(only).on(&mut page, options),
+                _ => show_equal_changes(&mut page, group, all, options),
+            }
+        }
         page.finish()
     })?;
-    if session.output.format() == Format::Table && view.gaps.len() > shown {
+    if session.output.format() == Format::Table && groups.len() > shown {
         session.output.note(&format!(
             "the first {shown} are shown: --all shows every one, and --kind, --member and --programme some of them"
         ));
     }
     let dismissed = if view.dismissed == 0 { String::new() } else { format!("; {} dismissed", view.dismissed) };
-    session.output.note(&format!("{}{dismissed}", counted(view.gaps.len(), "gap")));
+    // A pair that nobody has decided can hide gaps.
+    let is_unsure = view.gaps.is_empty() && steps.undecided.all().len() > 0;
+    let count = if is_unsure { "no gap so far".to_owned() } else { counted(view.gaps.len(), "gap") };
+    session.output.note(&format!("{count}{dismissed}"));
     if !view.idle_rules.is_empty() {
         let more = if view.idle_rules.len() > RULES_SHOWN { ", ..." } else { "" };
         let shown = view.idle_rules.iter().take(RULES_SHOWN).map(String::as_str).collect::<Vec<_>>().join(", ");
@@ -85,6 +97,23 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     Ok(())
 }
 
+/// Several gaps of one change, with the first of their entries unless `all` are wanted.
+fn show_equal_changes(page: &mut Page, group: &[&(Gap, GapStep)], all: bool, options: Option<&RepeatedOptions>) {
+    let Some((first, step)) = group.first() else { return };
+    let gaps: Vec<&Gap> = group.iter().map(|(gap, _)| gap).collect();
+    page.heading(&format!("{}  {}", counted(gaps.len(), "gap"), first.kind_name.replace('_', " ")));
+    page.field("what", &first.change);
+    let named = gaps.iter().take(if all { usize::MAX } else { RECORDS_SHOWN });
+    let mut entries: Vec<String> =
+        named.map(|gap| format!("{} {}", text_or_empty(gap.entry.as_ref()), gap.subject)).collect();
+    let more = gaps.len() - entries.len();
+    entries.extend((more > 0).then(|| format!("and {more} more")));
+    page.field("entries", entries.join("; "));
+    if let Some(options) = options {
+        page.command("next", &options.in_command(&advice::next_for_all(&gaps, *step)));
+    }
+}
+
 /// Warns if the report may be incomplete, because there is no scope or matches are undecided.
 async fn warn_if_incomplete(node: &Node, undecided: usize, session: &mut Session<'_>) -> Result<(), Failure> {
     if !scope::is_applied(node).await? {
@@ -98,49 +127,6 @@ async fn warn_if_incomplete(node: &Node, undecided: usize, session: &mut Session
             counted(undecided, "pair of records")
         ));
     }
-    Ok(())
-}
-
-pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Session<'_>) -> Result<(), Failure> {
-    let JudgeOptions { gap, reason } = options;
-    let look = if reopen { "comity gaps dismissed" } else { "comity gaps" };
-    let asked = Asked::about(gap.to_string(), look);
-    let node = session.node_for_lists().await?;
-    let judged = if reopen {
-        GapJudgement::reopen(&node, gap, &reason).await
-    } else {
-        GapJudgement::dismiss(&node, gap, &reason).await
-    };
-    let view = judged.map_err(|error| asked.refused(error))?;
-    session.output.show(&view, |_| {
-        let what = if view.is_dismissed { "dismissed" } else { "open again" };
-        format!("{}  {what}: {}, {}", view.id, view.subject, view.what)
-    })
-}
-
-pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node().await?;
-    let asked = Asked::about("dismissed gaps", "comity node status");
-    let mut found = GapJudgement::dismissed(&node).await.map_err(|error| asked.refused(error))?;
-    found.retain(|it| selection.matches(&[&it.id.to_string(), &it.subject, &it.what, &it.reason]));
-    let left_out = selection.limit.cut(&mut found, session.output.format());
-    let view = DismissedView { dismissed: found };
-    session.output.show(&view, |style| {
-        let rows = view.dismissed.iter().map(|d| {
-            let decided = when::minute(d.time);
-            let what = format!("{}: {}", d.kind_name.replace('_', " "), d.what);
-            vec![
-                d.subject.clone(),
-                d.id.to_string(),
-                what,
-                decided,
-                wire::short_id(&d.author.to_string()),
-                d.reason.clone(),
-            ]
-        });
-        table(style, &["SUBJECT", "GAP", "WHAT", "DISMISSED", "BY", "REASON"], rows.collect())
-    })?;
-    left_out.tell(session.output);
     Ok(())
 }
 
@@ -220,11 +206,6 @@ impl GapView {
     }
 }
 
-#[derive(Debug, Clone, Serialize)]
-struct DismissedView {
-    dismissed: Vec<GapJudgement>,
-}
-
 #[cfg(test)]
 mod tests {
     use clap::CommandFactory as _;
@@ -248,6 +229,7 @@ mod tests {
             drafted: None,
             remedy,
             since: "2025-06-30".parse().ok(),
+            change: String::new(),
         };
         let step = gap.step(own);
         GapView::of(gap, step)

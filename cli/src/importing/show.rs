@@ -64,7 +64,7 @@ pub(super) async fn read(
         }
         return Ok(());
     };
-    let mut proposal = gaps::draft(std::slice::from_ref(designation), marking)
+    let mut proposal = gaps::draft(std::slice::from_ref(designation), marking, comity_system::now())
         .ok_or_else(|| Failure::error(format!("{}: nothing to draft", designation.record)))?;
     // Copy the subject unchanged, including the source's notes.
     proposal.subject.clone_from(&designation.subject);

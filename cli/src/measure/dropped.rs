@@ -43,7 +43,7 @@ pub(super) async fn entries(
             (_, Some(_), _) => {
                 format!("it has several measures, or one from after the removal:  comity gaps --gap {id}")
             }
-            (_, None, _) => "this node's version cannot tell which measure to end".to_owned(),
+            (_, None, _) => format!("this node cannot tell which measure ends, or when:  comity gaps --gap {id}"),
         };
         session.output.note(&format!("left out: {entry}: {why}"));
     }

@@ -127,8 +127,16 @@ enum KeptGaps {
 /// The open gaps that concern this member.
 #[derive(Debug, Default)]
 struct OwnGaps {
-    tasks: Vec<Gap>,
+    tasks: OwnTasks,
     of_entries: GapsOfEntries,
+}
+
+/// What the comparison with official lists leaves for this member to do.
+#[derive(Debug, Default)]
+pub(crate) struct OwnTasks {
+    pub(crate) gaps: Vec<Gap>,
+    /// The undecided pairs of each entry and a record of this member's own list, the likeliest first.
+    pub(crate) pairs: BTreeMap<EntryId, Vec<[comity_core::subject::SourceRecord; 2]>>,
 }
 
 /// The parameters of an import.

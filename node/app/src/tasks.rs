@@ -252,7 +252,7 @@ const fn reads_list(source: TaskSource) -> bool {
 fn can_have(source: TaskSource, word: &str) -> bool {
     match Tick::ALL.iter().find(|tick| tick.task_word() == word) {
         Some(tick) => source == tick.source(),
-        None => (source == TaskSource::Gaps) == word.parse::<GapKind>().is_ok(),
+        None => (source == TaskSource::Gaps) == (word == "decide_match" || word.parse::<GapKind>().is_ok()),
     }
 }
 

@@ -1,7 +1,9 @@
 //! The next step for each gap. The commands and the console both offer it.
 
+use std::collections::HashMap;
+
 use comity_core::MemberId;
-use comity_core::gaps::{GapKind, Remedy};
+use comity_core::gaps::{GapKind, MissingDetail, Remedy};
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 
@@ -11,7 +13,7 @@ use crate::refusal::CallError;
 use crate::undecided::Undecided;
 
 /// What a member does next about a gap. Any gap can also be dismissed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GapStep {
     /// Decide a pair of records, which may show that the gap is false.
     DecideMatch,
@@ -33,6 +35,8 @@ pub enum GapStep {
     End,
     /// Choose which measures to end.
     EndChosen,
+    /// Compare several measures with several records, and then attach or end some.
+    CompareMeasures,
     /// Review or delist the entry.
     Review,
     /// Merge the entry and [`Gap::other_entry`].
@@ -62,6 +66,7 @@ impl Gap {
             {
                 GapStep::OtherMember
             }
+            _ if matches!(self.what.code, Some(MissingDetail::Measures { .. })) => GapStep::CompareMeasures,
             (Some(MissingMeasure), _) => GapStep::Attach,
             (Some(DelistedAtSource | DifferingMeasure), Some(Remedy::EndMeasures)) => GapStep::End,
             (Some(MovedProgramme | DifferingMeasure), _) => GapStep::Replace,
@@ -77,6 +82,22 @@ impl Gap {
     pub fn other_entry(&self) -> Option<EntryId> {
         self.records.iter().filter_map(SourceRecord::entry).rfind(|other| Some(other) != self.entry.as_ref())
     }
+}
+
+/// Joins the gaps that have the same change and the same step, where the first of them stands. No group is empty.
+pub fn by_change(gaps: &[(Gap, GapStep)]) -> Vec<Vec<&(Gap, GapStep)>> {
+    let mut groups: Vec<Vec<_>> = Vec::new();
+    let mut places = HashMap::new();
+    for item @ (gap, step) in gaps {
+        // Each draft has its own address.
+        let is_alone = gap.change.is_empty() || *step == GapStep::Finish;
+        let place = if is_alone { groups.len() } else { *places.entry((&gap.change, *step)).or_insert(groups.len()) };
+        match groups.get_mut(place) {
+            Some(group) => group.push(item),
+            None => groups.push(vec![item]),
+        }
+    }
+    groups
 }
 
 /// What a member's next steps depend on, beside the gaps.
@@ -150,6 +171,18 @@ mod tests {
         let undecided = Undecided::new(Vec::from_iter(other.map(|other| pair(other).unwrap())));
         let steps = GapSteps { own: "FR".parse().unwrap(), undecided, lists: ["fr", "ca"].map(list).into() };
         steps.of(&Gap::read(gap).unwrap())
+    }
+
+    #[test]
+    fn only_equal_changes_with_one_step_are_joined() {
+        let gap = |change: &str, step| {
+            let gap = v1::Gap { id: "G-8K3M9QXT".into(), change: change.into(), ..Default::default() };
+            (Gap::read(gap).unwrap(), step)
+        };
+        let changes =
+            [("a", GapStep::Read), ("", GapStep::Read), ("", GapStep::Read), ("a", GapStep::End), ("a", GapStep::Read)];
+        let gaps = changes.map(|(change, step)| gap(change, step));
+        assert_eq!(Vec::from_iter(by_change(&gaps).iter().map(Vec::len)), [2, 1, 1, 1]);
     }
 
     #[test]

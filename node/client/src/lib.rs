@@ -47,7 +47,7 @@ pub use self::contexts::{Context, ContextError, ContextsFile};
 pub use self::ending::CertificateEnding;
 pub use self::file::{Unreadable, read_bounded, write_whole};
 pub use self::freshness::Freshness;
-pub use self::gap_step::{GapStep, GapSteps};
+pub use self::gap_step::{GapStep, GapSteps, by_change};
 pub use self::pages::{collect, full_page};
 pub use self::refusal::{CallError, InvalidField, Refusal, Unreachable, UnreachableCause};
 pub use self::roster_files::{InvalidRow, RosterFileError, WrongRow, anchors, own_row, read_genesis, read_row};

@@ -1,11 +1,13 @@
 //! Finds gaps: where official lists and the agreed list differ.
 //!
-//! Complete lists need not be in memory. [`Survey::gaps`] needs only [`Profile`](crate::same_subject::Profile)s, and [`EntrySources`]
+//! Complete lists need not be in memory. [`Survey::gaps`] needs only [`Profile`](crate::same_subject::Profile)s, and [`compare`]
 //! needs the designations of one subject at a time. [`Report::new`] combines the results. [`draft`] and [`amend`] make texts that close
 //! the gaps.
 
+mod backing;
 mod changed;
 mod compared;
+mod comparison;
 mod delisted_before;
 mod detail;
 mod draft;
@@ -15,37 +17,39 @@ mod gap;
 mod history;
 mod listed_measure;
 mod listings;
+mod measure_gaps;
 mod missing_detail;
 mod moved;
 mod normal;
-mod own_record;
+mod pairing;
 mod passage;
 mod quote;
+mod record_changes;
 mod remarks;
 mod removed;
 mod reviewed;
 mod statement;
 mod survey;
 mod union;
-mod withdrawn;
 mod wrong_matches;
 
 use std::collections::BTreeSet;
 
+pub use self::backing::without_details;
+pub use self::comparison::compare;
 pub use self::draft::{amend, draft};
-pub use self::entry_sources::EntrySources;
+pub use self::entry_sources::{EntrySources, VotedText};
 pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, Remedy};
 pub use self::history::{History, RecordText};
 pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::listings::Listings;
 pub use self::missing_detail::MissingDetail;
-pub use self::moved::{lost_programmes, moved_on};
-pub use self::own_record::{cites, compared_records, removal_of};
+pub use self::moved::Move;
+pub use self::pairing::{Pairing, cites};
 pub use self::removed::{Removed, RemovedDigests};
 pub use self::reviewed::close_reviewed;
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};
 pub use self::survey::{Contributor, Survey};
-pub use self::withdrawn::without_details;
 pub use self::wrong_matches::duplicate_entry;
 
 /// The open gaps, and those that people have dismissed.
@@ -67,5 +71,7 @@ impl Report {
     }
 }
 
+#[cfg(test)]
+mod comparison_tests;
 #[cfg(test)]
 mod tests;

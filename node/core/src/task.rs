@@ -13,7 +13,7 @@ use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::no_access::NoAccess;
 use crate::party_group::GroupName;
 use crate::quarter::Quarter;
-use crate::subject::Slug;
+use crate::subject::{Slug, SourceRecord};
 use crate::{MemberId, RecordId, SpiffeId, Timestamp};
 
 crate::code::codes! {
@@ -144,6 +144,9 @@ crate::code::codes! {
         ReviewEntry = "REVIEW_ENTRY" { entry: EntryId },
         #[error("import the newest file of an official list, or retire the list")]
         ImportList = "IMPORT_LIST" { list: Slug, imported: Timestamp },
+        /// One of `a` and `b` is a record of the entry's subject, and the other may be on this member's own list.
+        #[error("decide whether a record of this member's official list is the subject of an entry")]
+        DecideMatch = "DECIDE_MATCH" { entry: EntryId, a: SourceRecord, b: SourceRecord },
         /// `lists` are the official lists that show the gap.
         #[error("{}", what_closes(*kind))]
         CloseGap = "CLOSE_GAP" { kind: GapKind, entry: Option<EntryId>, lists: BTreeSet<Slug> },
@@ -225,7 +228,7 @@ const fn what_closes(kind: GapKind) -> &'static str {
         GapKind::MovedProgramme => "replace a measure: its list has moved the subject to another programme",
         GapKind::NoMeasureLeft => "review or delist an entry that has no measure left",
         GapKind::DifferingMeasure => "correct a measure that differs from this member's official list",
-        GapKind::ChangedAtSource => "check an entry: an official list has changed its record",
+        GapKind::ChangedAtSource => "check an entry: an official list has changed its record, or differs from it",
     }
 }
 

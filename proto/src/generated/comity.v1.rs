@@ -11045,6 +11045,9 @@ pub struct Gap {
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
     #[prost(string, tag = "11")]
     pub since: ::prost::alloc::string::String,
+    /// What a list has changed, without the record and the measure. Gaps of equal changes have the same. Can be empty.
+    #[prost(string, tag = "12")]
+    pub change: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListGapsRequest {

@@ -98,7 +98,8 @@ async fn wrong_dates_are_replaced_by_two_sets_and_no_entry_is_ever_without_a_mea
     let attach =
         format!("measure attach {entries} --id D --programme P --legal-act Act-2 --imposes travel_ban --from 2019");
     setup.approved("FR", Operator, &words(&attach)).await;
-    assert_eq!(texts_of(&ok(setup, replace).await["ambiguous"]), entries);
+    assert_eq!(ok(setup, replace).await["approvals"], json!([]), "the new measures stand on no record");
+    assert_eq!(texts_of(&ok(setup, "gaps draft --replace --from 2016").await["ambiguous"]), entries);
     for (which, left) in [("--legal-act Act-1", "2019 2019 2019"), (&format!("{entries} --id D"), "  ")] {
         let end = format!("measure end {which} --ended 2020");
         assert_eq!(setup.approved("FR", Operator, &words(&end)).await["set"]["done"], 3);

@@ -3,6 +3,7 @@
 #![allow(clippy::print_stderr, reason = "the test prints the commands that it counts")]
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::fs;
 use std::process::Stdio;
 use std::time::Instant;
@@ -82,6 +83,19 @@ async fn five_members_list_three_hundred_real_subjects_in_a_few_commands() {
         eprintln!("{member}: {} commands, of at most {most}", commands.get());
         assert!(commands.get() <= most);
     }
+
+    // The others have one list each. France imports the proposer's files only now, and has drafted nothing.
+    let late = &ministries[4];
+    LISTS.iter().for_each(|list| late.import(&folder, list));
+    for ministry in &ministries {
+        let mut kinds = BTreeMap::<String, usize>::new();
+        for gap in ministry.json(Operator, &["gaps"])["gaps"].as_array().unwrap() {
+            *kinds.entry(gap["kind"].as_str().unwrap().to_owned()).or_default() += 1;
+        }
+        eprintln!("gaps of {}: {kinds:?}", ministry.member);
+    }
+    let of_texts = "missing_detail,withdrawn_detail,new_at_source,changed_at_source,delisted_at_source";
+    assert_eq!(late.json(Operator, &["gaps", "--kind", of_texts])["gaps"], serde_json::json!([]));
 }
 
 /// Makes a complete draft for each subject in the scope.

@@ -67,6 +67,26 @@ async fn a_dropped_subject_loses_its_measure_is_left_out_of_the_reviews_and_is_d
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn equal_changes_are_one_item_whose_command_dismisses_them_all() {
+    let setup = &with_entries().await;
+    let file = list_file(setup, &PEOPLE);
+    let changed = std::fs::read_to_string(&file)
+        .unwrap()
+        .replace("</INDIVIDUAL>", "<COMMENTS1>Reviewed.</COMMENTS1></INDIVIDUAL>");
+    ok(setup, &format!("import un-xml {} --list own --member FR", setup.file("changed.xml", &changed))).await;
+    let report = setup.read("FR", Operator, &words("gaps --kind new_at_source")).await;
+    assert_eq!(report.matches("Reviewed.").count(), 1, "{report}");
+    let (_, command) = report.split_once("gaps dismiss ").unwrap();
+    let (ids, _) = command.split_once(" --reason").unwrap();
+
+    let with_unknown = format!("gaps dismiss {ids} G-8K3M9QXT --reason Routine.");
+    setup.refused(Exit::NotFound, "FR", Operator, &words(&with_unknown), &["nothing was dismissed"]).await;
+    let dismissed = ok(setup, &format!("gaps dismiss {ids} --reason Routine.")).await;
+    assert_eq!(dismissed["ids"].as_array().unwrap().len(), PEOPLE.len());
+    assert_eq!(ok(setup, "gaps --kind new_at_source").await["gaps"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_freeze_that_its_list_has_lifted_is_ended_like_a_dropped_one() {
     let setup = &Setup::start(&["FR"], "unanimity").await;
     let import = async |source: &str| {

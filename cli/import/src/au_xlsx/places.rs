@@ -1,13 +1,26 @@
 //! Splits cells with several values, and reads addresses.
 
-use comity_core::subject::Address;
+use comity_core::subject::{Address, CountryCode};
 
-use crate::countries::of_people;
+use crate::countries::{code, of_people};
 use crate::element::filled;
 use crate::numbered;
 
 /// Prefixes that only mark an item as one of several.
 const LABELS: [&str; 3] = ["alternate address:", "alt POB:", "alt "];
+
+/// Places that have the name of a country or a code of their own, each with the state that an address names after it.
+const PLACES_IN: [(&str, &str); 9] = [
+    ("HK", "CN"),
+    ("MO", "CN"),
+    ("TW", "CN"),
+    ("GE", "US"),
+    ("PR", "US"),
+    ("JE", "GB"),
+    ("GG", "GB"),
+    ("IM", "GB"),
+    ("LU", "BE"),
+];
 
 /// The parts of a cell: `a) Homs b) Aleppo`, `Homs; Aleppo`, `Homs; b) Aleppo`.
 pub(super) fn items(text: &str) -> Vec<&str> {
@@ -22,8 +35,23 @@ fn item(text: &str) -> Option<&str> {
     filled(text.get(label.map_or(0, |label| label.len())..)?)
 }
 
+/// The addresses in one item: one for each country if it names only countries, as `Japan, Russia` does.
+pub(super) fn addresses(text: &str) -> Vec<Address> {
+    let countries: Option<Vec<CountryCode>> = text.trim_end_matches('.').split(',').map(|it| code(it.trim())).collect();
+    let is_place_in = |pair: &[CountryCode]| match pair {
+        [place, country] => place == country || PLACES_IN.contains(&(place.as_str(), country.as_str())),
+        _ => false,
+    };
+    match countries.filter(|countries| !countries.windows(2).any(is_place_in)) {
+        Some(countries) => {
+            countries.into_iter().map(|it| Address { country: Some(it), ..Address::default() }).collect()
+        }
+        None => address(text).into_iter().collect(),
+    }
+}
+
 /// Splits off the parts of an address that are certain: the country at the end, and a remark in brackets after it.
-pub(super) fn address(text: &str) -> Option<Address> {
+fn address(text: &str) -> Option<Address> {
     let (place, remark) = match text.strip_suffix(')').and_then(|text| text.split_once('(')) {
         Some((place, remark)) if !remark.contains('(') => (place.trim(), filled(remark)),
         _ => (text, None),
@@ -59,6 +87,21 @@ mod tests {
             (" ;\n", &[]),
         ] {
             assert_eq!(items(text), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn several_countries_are_several_addresses_unless_one_is_a_place_in_the_next() {
+        for (text, expected) in [
+            ("Japan, Russia", &["JP", "RU"][..]),
+            ("Pakistan, United Kingdom, India.", &["PK", "GB", "IN"]),
+            ("Hong Kong, China", &["Hong Kong CN"]),
+            ("Singapore, Singapore", &["Singapore SG"]),
+            ("Moscow, Russia", &["Moscow RU"]),
+        ] {
+            let in_words =
+                |it: Address| format!("{} {}", it.city.unwrap_or_default(), it.country.unwrap()).trim().to_owned();
+            assert_eq!(Vec::from_iter(addresses(text).into_iter().map(in_words)), expected, "{text}");
         }
     }
 

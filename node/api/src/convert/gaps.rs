@@ -59,6 +59,7 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
         remedy: gap.remedy.map(|remedy| remedy.to_string()).unwrap_or_default(),
         since: gap.since.map(|day| day.to_string()).unwrap_or_default(),
         what: gap.what,
+        change: gap.change.unwrap_or_default(),
         records: gap.records.iter().map(ToString::to_string).collect(),
         members: names(gap.members),
         drafted: drafted.unwrap_or_default(),

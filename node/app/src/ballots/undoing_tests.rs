@@ -154,8 +154,8 @@ async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_an
     assert_eq!(kinds(&node, &operator()).await, ["delisted_before"; 2]);
     assert_eq!(kinds(&node, &low).await, ["missing_entry", "delisted_before"]);
     for reader in [operator(), low.clone()] {
-        let tasks = node.official_lists.own_gaps(&reader, crate::tasks::COMPARISON_WAIT).await.unwrap();
-        assert_eq!(tasks.unwrap(), gaps(&node, &reader).await);
+        let tasks = node.official_lists.own_tasks(&reader, crate::tasks::COMPARISON_WAIT).await.unwrap();
+        assert_eq!(tasks.unwrap().gaps, gaps(&node, &reader).await);
     }
     let hidden = gaps(&node, &operator()).await.remove(1).id;
     let judged =

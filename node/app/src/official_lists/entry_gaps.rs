@@ -1,18 +1,21 @@
 //! The gaps between an entry and the texts of its records, present and earlier.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use comity_core::designation::Designation;
-use comity_core::gaps::{EntrySources, Gap, History, Listings, RecordText, Removed};
-use comity_core::list::{Entry, EntryStatus};
+use comity_core::canonical::Hex32;
+use comity_core::gaps::{EntrySources, Gap, History, Listings, RecordText, Removed, VotedText, compare};
+use comity_core::list::{BallotState, Entry, EntryId, EntryStatus, ListState, Mergers};
 use comity_core::proposal::PublicPart;
-use comity_core::subject::{Slug, SourceRecord};
-use comity_core::{MemberId, Timestamp};
+use comity_core::subject::SourceRecord;
+use comity_core::{RecordId, Timestamp};
 
 use crate::agreed_list::{EntriesAmong, EntryView};
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 use crate::official_lists::subjects::{Subjects, day_of};
+
+/// This member's adopted proposals, by the digests of their texts.
+type OwnTexts = HashMap<Hex32, RecordId>;
 
 impl OfficialLists {
     /// The delisted entries on which a measure is not over. Banks still read those.
@@ -32,9 +35,9 @@ impl OfficialLists {
     /// `measures` name the records that each member's measures stand on.
     pub(super) async fn gaps_of_texts(
         &self,
-        (subjects, former): (&Subjects, &[EntryView]),
+        subjects: &Subjects,
+        former: &[EntryView],
         measures: &[Gap],
-        (whose, unread): (&BTreeMap<Slug, MemberId>, &BTreeSet<Slug>),
         now: Timestamp,
     ) -> Result<Vec<Gap>, AppError> {
         let mut bases = BTreeMap::<_, Vec<_>>::new();
@@ -42,6 +45,8 @@ impl OfficialLists {
             bases.entry(basis.entry.as_ref()).or_default().push(basis);
         }
         let network = self.agreed_list.network().await?;
+        let mergers = self.consensus.read(ListState::mergers);
+        let own_texts = self.own_texts();
         let mut gaps = Vec::new();
         for view in subjects.entries.iter().chain(former) {
             let Some(part) = &view.whole_text else { continue };
@@ -51,22 +56,30 @@ impl OfficialLists {
                 true => self.agreed_list.removed_from(&entry.id, part, &network).await?,
                 false => Removed::default(),
             };
+            let cited = subjects.groups.named_by(&SourceRecord::of_entry(&entry.id));
+            let voted = match histories.is_empty() {
+                true => Vec::new(),
+                false => self.voted_texts(&entry.id, &mergers, &own_texts).await?,
+            };
             let has_changed = histories.iter().any(History::has_changed);
             let sources = EntrySources {
                 entry,
                 part,
                 tabled: self.written_at(entry, has_changed).await?,
+                cited,
+                voted: &voted,
                 histories: &histories,
                 strangers: &self.strangers_of(subjects, part, &histories).await?,
                 bases: bases.get(&Some(&entry.id)).map_or(&[], Vec::as_slice),
                 removed: &removed,
-                whose,
-                unread,
+                whose: &subjects.whose,
+                whole: &subjects.whole,
+                unread: &subjects.unread,
                 network: &network,
                 own: self.members.member(),
                 now,
             };
-            gaps.extend(sources.gaps());
+            gaps.extend(compare(&sources));
         }
         Ok(gaps)
     }
@@ -79,14 +92,48 @@ impl OfficialLists {
         let Some(own) = proposal.filter(|it| has_changed && it.originator() == self.members.member()) else {
             return Ok(tabled);
         };
-        let draft = self.store.records().get(own).await.map_err(InternalError::Store)?;
-        Ok(draft.map_or(tabled, |draft| draft.created.min(tabled)))
+        Ok(self.drafted_at(own).await?.map_or(tabled, |drafted| drafted.min(tabled)))
     }
 
-    /// What the lists state of the measures that stand on these records.
-    pub(super) fn stated_in(histories: &[History], records: &[SourceRecord]) -> Vec<Designation> {
-        let of = |record: &SourceRecord| histories.iter().find(|history| history.record() == record)?.stated();
-        records.iter().filter_map(of).collect()
+    async fn drafted_at(&self, proposal: RecordId) -> Result<Option<Timestamp>, AppError> {
+        Ok(self.store.records().get(proposal).await.map_err(InternalError::Store)?.map(|draft| draft.created))
+    }
+
+    fn own_texts(&self) -> OwnTexts {
+        self.consensus.read(|list| {
+            let adopted = list.ballots().filter(|ballot| matches!(ballot.state, BallotState::Adopted(_)));
+            let texts = adopted.filter_map(|ballot| Some((ballot.public_part, ballot.proposal()?)));
+            texts.filter(|(_, proposal)| proposal.originator() == self.members.member()).collect()
+        })
+    }
+
+    /// The texts of an entry and of those that were merged into it. None if this node has drafted none of them.
+    async fn voted_texts(
+        &self,
+        entry: &EntryId,
+        mergers: &Mergers,
+        own: &OwnTexts,
+    ) -> Result<Vec<VotedText>, AppError> {
+        let entries = mergers.merged_into(entry).into_iter().chain([entry]);
+        let digests: Vec<Vec<Hex32>> =
+            self.consensus.read(|list| entries.map(|id| list.entry_texts(id).digests).collect());
+        let mut voted = Vec::new();
+        if !digests.iter().flatten().any(|digest| own.contains_key(digest)) {
+            return Ok(voted);
+        }
+        for digests in digests {
+            let mut before = None;
+            for (at, digest) in digests.into_iter().enumerate() {
+                let subject = self.agreed_list.parsed_text(digest).await?.map(|part| part.subject);
+                let drafted = match own.get(&digest).filter(|_| at == 0 || before.is_some()) {
+                    Some(proposal) => self.drafted_at(*proposal).await?,
+                    None => None,
+                };
+                let before = std::mem::replace(&mut before, subject.clone());
+                voted.extend(subject.map(|subject| VotedText { subject, before, drafted }));
+            }
+        }
+        Ok(voted)
     }
 
     /// What official lists have said of an entry's subject.

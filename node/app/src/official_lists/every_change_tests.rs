@@ -142,7 +142,7 @@ pub(super) async fn table_text(node: &TestNode, part: PublicPart, amends: Option
 }
 
 pub(super) fn drafted_text(record: &Designation) -> PublicPart {
-    let mut part = draft(std::slice::from_ref(record), official()).unwrap().public_part();
+    let mut part = draft(std::slice::from_ref(record), official(), comity_system::now()).unwrap().public_part();
     part.statement_of_case = comity_core::gaps::with_statement(&part.statement_of_case, "We agree.");
     part.involvement.insert(Involvement::Produces);
     part
@@ -206,7 +206,7 @@ pub(super) async fn dismiss(node: &TestNode, gap: &Gap) {
 }
 
 pub(super) async fn tasks(node: &TestNode) -> Vec<Gap> {
-    node.official_lists.own_gaps(&operator(), Duration::from_secs(180)).await.unwrap().unwrap()
+    node.official_lists.own_tasks(&operator(), Duration::from_secs(180)).await.unwrap().unwrap().gaps
 }
 
 pub(super) async fn only_gap(node: &TestNode) -> Gap {

@@ -4,6 +4,8 @@ use comity_core::approval::Attention;
 use comity_core::designation::Unread;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::list::EntryId;
+use comity_core::same_subject::Decision;
+use comity_core::subject::SourceRecord;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordKind, Tier};
 use comity_store::official::ListSettings;
@@ -15,6 +17,7 @@ use crate::official_lists::ImportOptions;
 use crate::official_lists::drafted::{Drafted, GapDrafts};
 use crate::official_lists::gap_drafts::Drafting;
 use crate::official_lists::gaps::GapFilter;
+use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, operator, proposal};
 
 const OFSI: &str = "uk-ofsi-conlist";
@@ -53,14 +56,18 @@ async fn import_part(node: &TestNode, list: &str, changes: Option<Value>, unread
 async fn listed(lists: &[&str]) -> (TestNode, EntryId) {
     let node = TestNode::with_rules(3).await;
     import(&node, lists[0], Some(json!({}))).await;
-    let mut document: Value = serde_json::from_str(&proposal("A title")).unwrap();
-    document["subject"] = subject(lists, &json!({}));
-    let document = document.to_string();
-    let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
-    let entry = table(&node, draft.unwrap().id, None).await;
+    let entry = list_subject(&node, subject(lists, &json!({}))).await;
     let together = Drafting::Together { marking: None, given: given("Order 1", "2020") };
     approve(&node, drafted(&node, &[], together).await.approval).await;
     (node, entry)
+}
+
+async fn list_subject(node: &TestNode, subject: Value) -> EntryId {
+    let mut document: Value = serde_json::from_str(&proposal("A title")).unwrap();
+    document["subject"] = subject;
+    let document = document.to_string();
+    let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+    table(node, draft.unwrap().id, None).await
 }
 
 fn given(act: &str, from: &str) -> GivenParts {
@@ -127,7 +134,7 @@ async fn a_withdrawn_detail_that_only_a_merged_entry_has_is_a_gap() {
 }
 
 #[tokio::test]
-async fn new_remarks_and_links_are_reported_and_a_removed_record_withdraws_nothing() {
+async fn new_remarks_and_links_are_reported_and_a_removed_record_keeps_only_its_withdrawals() {
     let (node, _) = listed(&["us"]).await;
     let links = json!([{"relation": "linked_to", "name": "Dalmari Trading"}]);
     import(&node, "us", Some(json!({"notes": ["Deceased."], "links": links, "birth_dates": []}))).await;
@@ -135,7 +142,53 @@ async fn new_remarks_and_links_are_reported_and_a_removed_record_withdraws_nothi
     assert_eq!(told(&node, GapKind::NewAtSource).await, new);
     assert_eq!(told(&node, GapKind::WithdrawnDetail).await.len(), 1);
     import(&node, "us", None).await;
-    assert_eq!(Vec::from_iter(gaps(&node).await.iter().map(|gap| gap.kind)), [GapKind::DelistedAtSource]);
+    let kinds: Vec<GapKind> = gaps(&node).await.iter().map(|gap| gap.kind).collect();
+    assert_eq!(kinds, [GapKind::DelistedAtSource, GapKind::WithdrawnDetail]);
+}
+
+#[tokio::test]
+async fn a_detail_is_the_members_own_only_if_the_node_had_its_lists_when_it_drafted() {
+    for (is_imported_first, expected) in [(true, 0), (false, 1)] {
+        let node = TestNode::with_rules(3).await;
+        if is_imported_first {
+            import(&node, "us", Some(json!({}))).await;
+        }
+        list_subject(&node, subject(&["us"], &json!({"nationalities": ["LB"]}))).await;
+        import(&node, "us", Some(json!({}))).await;
+        assert_eq!(told(&node, GapKind::ChangedAtSource).await.len(), expected);
+    }
+}
+
+#[tokio::test]
+async fn a_cited_record_that_a_whole_list_lacks_is_a_gap_until_a_review() {
+    let node = TestNode::with_rules(3).await;
+    let entry = list_subject(&node, subject(&["us"], &json!({}))).await;
+    let remedies = async || Vec::from_iter(gaps(&node).await.iter().map(|gap| gap.remedy));
+    import_part(&node, "us", None, Some(Unread::Records)).await;
+    assert_eq!(remedies().await, []);
+    import(&node, "us", None).await;
+    assert_eq!(remedies().await, [Some(Remedy::Review)]);
+    node.approve(node.ballots.ask_review(&operator(), entry).await.unwrap()).await;
+    assert_eq!(remedies().await, []);
+}
+
+#[tokio::test]
+async fn an_undecided_pair_of_an_entry_and_the_own_list_is_a_task_until_it_is_decided() {
+    let node = TestNode::with_rules(3).await;
+    let entry = list_subject(&node, subject(&[], &json!({}))).await;
+    import(&node, "fr", Some(json!({}))).await;
+    let filter = TaskFilter { kind: Some("decide_match".into()), waits: true, ..TaskFilter::default() };
+    let tasks = async || node.tasks.list(&operator(), &filter, None, 9).await.unwrap().tasks.len();
+    assert_eq!(tasks().await, 1);
+    let decision = Decision {
+        a: SourceRecord::of_entry(&entry),
+        b: "fr:7".parse().unwrap(),
+        is_same: true,
+        because: "One".into(),
+    };
+    node.official_lists.decide_match(&operator(), decision, false).await.unwrap();
+    assert_eq!(tasks().await, 0);
+    assert_eq!(told(&node, GapKind::MissingMeasure).await.len(), 1);
 }
 
 #[tokio::test]
@@ -185,14 +238,15 @@ async fn a_closed_list_keeps_no_measure_alive_and_a_review_keeps_an_entry_withou
 async fn what_an_incomplete_import_lacks_is_only_reported() {
     let (node, _) = listed(&["us"]).await;
     let remedies = async || Vec::from_iter(gaps(&node).await.iter().map(|gap| gap.remedy));
-    for (changes, unread, remedy) in [
-        (Some(json!({"birth_dates": []})), Some(Unread::Details), None),
-        (Some(json!({"birth_dates": []})), None, Some(Remedy::Remove)),
-        (None, Some(Unread::Records), Some(Remedy::ImportWhole)),
-        (None, Some(Unread::Details), Some(Remedy::EndMeasures)),
+    // The day of birth stays withdrawn after the record has left.
+    for (changes, unread, expected) in [
+        (Some(json!({"birth_dates": []})), Some(Unread::Details), vec![None]),
+        (Some(json!({"birth_dates": []})), None, vec![Some(Remedy::Remove)]),
+        (None, Some(Unread::Records), vec![Some(Remedy::ImportWhole), None]),
+        (None, Some(Unread::Details), vec![Some(Remedy::EndMeasures), None]),
     ] {
         import_part(&node, "us", changes, unread).await;
-        assert_eq!(remedies().await, [remedy], "{unread:?}");
+        assert_eq!(remedies().await, expected, "{unread:?}");
     }
 }
 

@@ -8,7 +8,7 @@ use comity_core::designation::Designation;
 use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, close_reviewed, duplicate_entry};
 use comity_core::list::{Entry, EntryId, Motion};
 use comity_core::same_subject::Group;
-use comity_core::subject::{Slug, SourceRecord, SubjectKind};
+use comity_core::subject::{SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
 use comity_names::NameSearch;
 use comity_store::judgements::{ERASED_DRAFT, Judgement};
@@ -109,29 +109,24 @@ impl OfficialLists {
         let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);
         let dismissed: BTreeMap<GapId, Timestamp> =
             dismissed.filter_map(|judged| Some((judged.gap.id.parse().ok()?, judged.at))).collect();
-        let whose = subjects.snapshots.iter().filter_map(|s| Some((s.list.clone(), s.member?)));
-        let whose: BTreeMap<Slug, MemberId> = whose.collect();
         let (members, now) = self.contributors();
-        let (of_lists, own) = (whose.clone(), self.members.member());
+        let own = self.members.member();
         let with_duplicates = filter.wants(GapKind::DuplicateEntry);
         let with_texts = OF_TEXTS.into_iter().any(|kind| filter.wants(kind));
-        let lists = self.statuses().await?;
-        let partial = BTreeSet::from_iter(lists.iter().filter(|it| it.is_partial()).map(|it| it.newest.list.clone()));
         let former = self.former_with_measures(now).await?;
         let survey = move || {
             let with_text = Vec::from_iter(former.iter().filter_map(|it| Some((&it.entry, it.whole_text.as_deref()?))));
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
-            let (whose, retired, partial) = (&of_lists, &subjects.retired, &partial);
             let survey = Survey {
                 groups,
                 scope,
                 entries: &entries,
                 former: &with_text,
                 members: &members,
-                whose,
-                retired,
-                partial,
+                whose: &subjects.whose,
+                retired: &subjects.retired,
+                whole: &subjects.whole,
                 now,
             };
             let measured = members.iter().map(|it| it.member).filter(|member| with_texts || *member == own);
@@ -148,8 +143,7 @@ impl OfficialLists {
         let (mut gaps, measures, idle_rules, subjects, former) =
             surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
         if with_texts {
-            let unread = lists.into_iter().filter(|it| it.unread.is_some()).map(|it| it.newest.list).collect();
-            gaps.extend(self.gaps_of_texts((&subjects, &former), &measures, (&whose, &unread), now).await?);
+            gaps.extend(self.gaps_of_texts(&subjects, &former, &measures, now).await?);
         }
         let own_measures = measures.into_iter().filter(|gap| gap.members.contains(&own)).collect();
         if filter.wants(GapKind::MissingEntry) || filter.wants(GapKind::DelistedBefore) {

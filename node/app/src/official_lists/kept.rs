@@ -16,6 +16,8 @@ use crate::agreed_list::names::AgreedNames;
 pub(super) struct ImportedList {
     /// Its newest snapshot.
     pub(super) snapshot: Snapshot,
+    /// The day of its first snapshot.
+    pub(super) first_day: PartialDate,
     /// The days still to come on which it removes records.
     pub(super) later_delistings: Vec<PartialDate>,
     pub(super) index: NameIndex,

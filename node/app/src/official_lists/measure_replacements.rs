@@ -4,10 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{
-    Gap, GapId, GapKind, GivenParts, ListedMeasure, MissingParts, cites, compared_records, lost_programmes, moved_on,
-    removal_of,
-};
+use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, History, MissingParts, Move, Pairing, cites};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::{MemberId, SpiffeId};
 
@@ -31,17 +28,9 @@ struct Replaced {
 
 impl Replaced {
     /// A wrong measure ends today. One that has lost a programme ends when its successor begins, or, if that has the
-    /// same first day, when the list `moved` the subject. If its record stood beside the successor's, it lasted until
-    /// that was `removed`.
-    fn new(
-        entry: &EntryId,
-        old: &Measure,
-        new: &Measure,
-        moved: Option<PartialDate>,
-        removed: Option<PartialDate>,
-    ) -> Self {
-        let day =
-            moved.and_then(|moved| removed.into_iter().chain([new.from, moved]).find(|day| old.from.is_earlier(*day)));
+    /// same first day, when the list `moved` the subject.
+    fn new(entry: &EntryId, old: &Measure, new: &Measure, moved: Option<PartialDate>) -> Self {
+        let day = moved.and_then(|moved| [new.from, moved].into_iter().find(|day| old.from.is_earlier(*day)));
         let ended = day.unwrap_or(PartialDate::of_day(comity_system::now()));
         Self { entry: entry.clone(), wrong: old.id.clone(), by: new.id.clone(), ended }
     }
@@ -87,20 +76,14 @@ impl OfficialLists {
             let entry = &view.entry;
             let histories = self.histories_of(&surveyed.subjects, entry, part).await?;
             let (standing, unfinished) = self.own_measures(entry).await?;
-            // A successor that is attached already takes no record from the measure that it replaces.
-            let records_of = |old: &Measure| {
-                let mut others = standing.clone();
-                others.retain(|other| !unfinished.contains(&(old, other)));
-                compared_records(old, &others, &gap.records, &histories)
-            };
+            let pairing = Pairing::of(&standing, &gap.records, &histories);
             let moved = |old: &Measure| {
-                let records = records_of(old);
-                moved_on(&lost_programmes(old, part, &records, &histories), &records, &histories)
+                // A measure that is being replaced stands where its successor does.
+                let successor = unfinished.iter().find(|(replaced, _)| replaced.id == old.id).map(|(_, by)| *by);
+                let record = pairing.live_record_of(successor.unwrap_or(old))?;
+                Some(Move::of(old, record, part, &histories)?.since.day)
             };
-            let replace = |old: &Measure, new: &Measure| {
-                let removed = removal_of(old, &gap.records, &histories).map(|(_, day)| day);
-                Replaced::new(&entry.id, old, new, moved(old), removed)
-            };
+            let replace = |old: &Measure, new: &Measure| Replaced::new(&entry.id, old, new, moved(old));
             if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {
                 done.drafted_before += 1;
                 continue;
@@ -110,34 +93,32 @@ impl OfficialLists {
                 continue;
             }
             replaced.extend(unfinished.iter().map(|(old, by)| replace(old, by)));
-            // A measure that is left over needs an end, and no replacement.
-            let compared = standing.iter().copied().filter(|old| !records_of(old).is_empty());
+            // A measure whose record has left needs an end, and no replacement.
+            let compared =
+                standing.iter().copied().filter(|old| pairing.record_of(old).is_none_or(|it| it.live().is_some()));
             let (dismissed, current): (Vec<_>, Vec<_>) =
                 compared.partition(|it| is_kept(&kept, &entry.id, it, moved(it).is_some()));
             if current.is_empty() && !dismissed.is_empty() {
                 done.left += 1;
                 continue;
             }
-            let listed_for = |old: &Measure| {
-                let sources = Self::stated_in(&histories, &records_of(old));
-                ListedMeasure::of_measure(old, &sources, &filter.programmes, given)
+            let listed_for = |old: &Measure| pairing.listed(old, &filter.programmes, given);
+            let is_wrong = |old: &&Measure| match listed_for(old) {
+                Some(listed) => moved(old).is_some() || listed.correction_of(old, old.id.clone()).is_some(),
+                None => pairing.differing_measures().contains(old),
             };
-            let is_wrong = |old: &&Measure| {
-                listed_for(old)
-                    .is_some_and(|listed| moved(old).is_some() || listed.correction_of(old, old.id.clone()).is_some())
-            };
-            // Of several measures, only a person can tell which one the list means.
-            let [old] = current[..] else {
+            // Of several measures or records, only a person can tell which ones are meant.
+            let only = if let [old] = current[..] { listed_for(old).map(|listed| (old, listed)) } else { None };
+            let Some((old, listed)) = only else {
                 done.ambiguous.extend(current.iter().any(is_wrong).then(|| entry.id.clone()));
                 continue;
             };
-            let Some(listed) = listed_for(old) else { continue };
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
             let Some(id) = listed.unused_id(is_used) else { continue };
             let lacks_day = listed.from.is_none()
                 && listed.imposes.iter().any(|imposed| !old.imposes.contains(imposed))
-                && histories.iter().any(|history| history.is_of(&listed.record) && history.has_outgrown_its_day());
+                && pairing.record_of(old).is_some_and(History::has_outgrown_its_day);
             let measure = match moved(old) {
                 Some(_) => listed.successor_of(old, id, given).map(Some),
                 None if lacks_day => Err(MissingParts { from: true, ..MissingParts::default() }),
@@ -154,7 +135,7 @@ impl OfficialLists {
                 }
             };
             // A reference in the state's own words stays, and so does one to another list.
-            if histories.iter().any(|history| history.record().list == listed.record.list && cites(old, history)) {
+            if pairing.record_of(old).is_some_and(|record| cites(old, record)) {
                 measure.reference = Some(listed.reference.clone());
             }
             // Until then the entry would have no measure in force.

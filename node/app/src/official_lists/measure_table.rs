@@ -1,11 +1,9 @@
 //! Puts each measure of this member beside what its list says today.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use comity_core::SpiffeId;
-use comity_core::gaps::{
-    Gap, GapId, GapKind, GivenParts, ListedMeasure, compared_records, lost_programmes, removal_of,
-};
+use comity_core::gaps::{Gap, GapId, GapKind, ListedMeasure, MissingDetail, Move, Pairing};
 use comity_core::list::{EntryId, Measure};
 
 use crate::boxed::boxed;
@@ -19,7 +17,7 @@ pub struct ComparedMeasure {
     /// Empty if the entry's text is erased.
     pub subject: String,
     pub measure: Measure,
-    /// `None` if no list of this member has the subject, or the measure is left over.
+    /// `None` if no list of this member has the subject, or the record that it cites has left.
     pub listed: Option<ListedMeasure>,
     /// The gap that is about it, and whether that is dismissed.
     pub gap: Option<(GapId, bool)>,
@@ -51,17 +49,20 @@ impl OfficialLists {
             };
             let measures = entry.unended().filter(|it| it.member == own).map(|it| &it.measure);
             let measures = Vec::from_iter(measures.filter(|it| !it.standing(None, comity_system::now()).is_over()));
+            let pairing = Pairing::of(&measures, records, &histories);
+            let differing = pairing.differing_measures();
             for &measure in &measures {
-                let compared = compared_records(measure, &measures, records, &histories);
-                let sources = Self::stated_in(&histories, &compared);
-                let has_moved =
-                    part.is_some_and(|part| !lost_programmes(measure, part, &compared, &histories).is_empty());
-                let removal = removal_of(measure, records, &histories);
+                let live = pairing.live_record_of(measure);
+                let moved = live.zip(part).and_then(|(record, part)| Move::of(measure, record, part, &histories));
+                let left = pairing.record_of(measure).filter(|_| live.is_none());
                 let is_about_it = |gap: &Gap| match gap.kind {
+                    _ if matches!(gap.detail, Some(MissingDetail::Measures { .. })) => differing.contains(&measure),
                     GapKind::DifferingMeasure => gap.id == GapId::of_differing(&entry.id, &measure.id),
-                    GapKind::MovedProgramme => has_moved && gap.members.contains(&own),
+                    GapKind::MovedProgramme => moved.is_some() && gap.members.contains(&own),
                     GapKind::DelistedAtSource => records.is_empty() && gap.members.contains(&own),
-                    GapKind::ChangedAtSource => removal.is_some_and(|(record, _)| gap.records.contains(record)),
+                    GapKind::ChangedAtSource => {
+                        left.is_some_and(|left| gap.remedy.is_some() && gap.records.contains(left.record()))
+                    }
                     _ => false,
                 };
                 let gap = gaps.get(&Some(&entry.id)).into_iter().flatten().find(|(gap, _)| is_about_it(gap));
@@ -69,7 +70,7 @@ impl OfficialLists {
                     entry: entry.id.clone(),
                     subject: view.whole_text.as_ref().map_or("", |part| part.subject.primary_name()).to_owned(),
                     measure: measure.clone(),
-                    listed: ListedMeasure::of_measure(measure, &sources, &BTreeSet::new(), &GivenParts::default()),
+                    listed: pairing.shown_beside(measure),
                     gap: gap.map(|(gap, is_dismissed)| (gap.id, *is_dismissed)),
                 });
             }

@@ -17,18 +17,20 @@ use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
-use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, OwnGaps, gaps, matches, scopes};
+use crate::official_lists::subjects::Subjects;
+use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, OwnGaps, OwnTasks, gaps, matches, scopes};
 
 /// How long every caller waits for a comparison that needs no new index of the official lists.
 const SHORT_WAIT: Duration = Duration::from_millis(250);
 
 impl OfficialLists {
-    /// The open gaps without a draft that the person may know of. `None` if the comparison takes longer than
-    /// `patience`: it goes on, and a later call has the result.
-    pub(crate) async fn own_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Vec<Gap>>, AppError> {
+    /// The undecided pairs, and the open gaps without a draft that the person may know of. `None` if the comparison
+    /// takes longer than `patience`: it goes on, and a later call has the result.
+    pub(crate) async fn own_tasks(&self, person: &SpiffeId, patience: Duration) -> Result<Option<OwnTasks>, AppError> {
         let Some(gaps) = self.current_gaps(person, patience).await? else { return Ok(None) };
-        if gaps.tasks.is_empty() {
-            return Ok(Some(Vec::new()));
+        let pairs = gaps.tasks.pairs.clone();
+        if gaps.tasks.gaps.is_empty() {
+            return Ok(Some(OwnTasks { gaps: Vec::new(), pairs }));
         }
         let drafted = self.open_drafts(person).await?;
         let tabled: BTreeSet<EntryId> = self.consensus.read(|list| {
@@ -38,7 +40,8 @@ impl OfficialLists {
         // The vote on a delisting takes the place of the review.
         let is_tabled =
             |gap: &Gap| gap.remedy == Some(Remedy::Review) && gap.entry.as_ref().is_some_and(|it| tabled.contains(it));
-        Ok(Some(gaps.tasks.iter().filter(|gap| drafted.of(gap).is_none() && !is_tabled(gap)).cloned().collect()))
+        let open = gaps.tasks.gaps.iter().filter(|gap| drafted.of(gap).is_none() && !is_tabled(gap));
+        Ok(Some(OwnTasks { gaps: open.cloned().collect(), pairs }))
     }
 
     /// The gaps that the approver of a waiting set of reviews, delistings or ends is shown. Empty for any other.
@@ -89,8 +92,7 @@ impl OfficialLists {
         if let Some(gaps) = self.kept_for(&versions, &known) {
             return Ok(gaps);
         }
-        let members: BTreeSet<_> = self.consensus.read(|list| list.roster().voters().keys().copied().collect());
-        let found = self.survey(person).await.map(|it| Arc::new(of_member(&it, self.members.member(), &members)));
+        let found = self.find_own_gaps(person).await.map(Arc::new);
         match (&found, &mut *self.kept_gaps()) {
             (Ok(gaps), KeptGaps::Of(of, kept)) if *of == versions => drop(kept.insert(known, Arc::clone(gaps))),
             (Ok(gaps), kept) => *kept = KeptGaps::Of(versions, [(known, Arc::clone(gaps))].into()),
@@ -100,6 +102,22 @@ impl OfficialLists {
             }
         }
         found
+    }
+
+    async fn find_own_gaps(&self, person: &SpiffeId) -> Result<OwnGaps, AppError> {
+        let own = self.members.member();
+        let members: BTreeSet<_> = self.consensus.read(|list| list.roster().voters().keys().copied().collect());
+        let surveyed = self.survey(person).await?;
+        let mut gaps = of_member(&surveyed, own, &members);
+        let Subjects { whose, retired, .. } = &surveyed.subjects;
+        // A body that is a member itself attaches its own measures.
+        let implements = self.members.roster(|roster| roster.get(own).map(|it| it.row.implements.clone()));
+        let is_own = |body: &MemberId| {
+            *body == own || (implements.iter().flatten().any(|it| it == body) && !members.contains(body))
+        };
+        let lists = whose.iter().filter(|(list, whose)| is_own(whose) && !retired.contains(*list));
+        gaps.tasks.pairs = self.pairs_with_entries(lists.map(|(list, _)| list.clone()).collect()).await?;
+        Ok(gaps)
     }
 
     fn kept_for(&self, versions: &InputVersions, known: &[(RecordId, EntryId)]) -> Option<Arc<OwnGaps>> {
@@ -127,16 +145,15 @@ impl OfficialLists {
     }
 }
 
-/// INVARIANT: every gap has an owner. Anybody may propose a missing entry. A gap that no member's list shows is left to
-/// the entry's proposer, or to everybody if that no longer takes part.
+/// INVARIANT: every gap has an owner, and no node relies on a task at another node, which may not see the gap. Anybody
+/// may propose a missing entry. The entry's proposer has the gaps of its text, and those that no member's list shows;
+/// everybody has them if it no longer takes part.
 fn of_member(surveyed: &SurveyResult, member: MemberId, members: &BTreeSet<MemberId>) -> OwnGaps {
-    let is_own = |gap: &&Gap| match &gap.entry {
-        None => true,
-        Some(entry) if gap.members.is_disjoint(members) => {
-            let proposer = surveyed.entry(entry).map(|it| it.entry.proposer);
-            proposer.is_some_and(|proposer| proposer == member || !members.contains(&proposer))
-        }
-        Some(_) => gap.members.contains(&member),
+    let is_own = |gap: &&Gap| {
+        let Some(entry) = &gap.entry else { return true };
+        let proposer = surveyed.entry(entry).map(|it| it.entry.proposer);
+        let keeps_entry = proposer.is_some_and(|proposer| proposer == member || !members.contains(&proposer));
+        gap.members.contains(&member) || (keeps_entry && (gap.concerns_proposer || gap.members.is_disjoint(members)))
     };
     let open = || surveyed.report.gaps.iter().filter(|gap| is_task(gap.kind));
     let mut of_entries = GapsOfEntries { on_own_list: on_list_of(surveyed, member), ..GapsOfEntries::default() };
@@ -152,7 +169,7 @@ fn of_member(surveyed: &SurveyResult, member: MemberId, members: &BTreeSet<Membe
             of_entries.for_reviews.entry(entry).or_default().insert(gap.kind);
         }
     }
-    OwnGaps { tasks: open().filter(is_own).cloned().collect(), of_entries }
+    OwnGaps { tasks: OwnTasks { gaps: open().filter(is_own).cloned().collect(), ..OwnTasks::default() }, of_entries }
 }
 
 /// The entries on which a member's list backs its measure, or asks for one.

@@ -44,7 +44,9 @@ impl OfficialLists {
                 continue;
             }
             let proposal = match &gap.entry {
-                None => draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone()),
+                None => {
+                    draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone(), comity_system::now())
+                }
                 Some(entry) => self.amendment(surveyed, entry, (&ids, &left_out), &network, marking).await?,
             };
             let Some(mut proposal) = proposal else { continue };

@@ -2,8 +2,7 @@
 
 use comity_core::action::CommandAction;
 use comity_core::designation::Designation;
-use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GapKind, GivenParts, Remedy};
+use comity_core::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};
 use comity_core::list::EntryId;
 use comity_core::same_subject::Decision;
 use serde_json::json;
@@ -25,6 +24,10 @@ fn with_new_id() -> Designation {
     record
 }
 
+fn is_side_by_side(gap: &Gap) -> bool {
+    matches!(gap.detail, Some(MissingDetail::Measures { .. })) && gap.remedy.is_none()
+}
+
 async fn join(node: &TestNode) {
     let decision = Decision { a: whole_record().record, b: with_new_id().record, is_same: true, because: "One".into() };
     node.official_lists.decide_match(&operator(), decision, true).await.unwrap();
@@ -42,7 +45,8 @@ async fn a_second_designation_is_a_gap_and_leaves_the_first_measure_alone() {
     follow_routine(&node).await;
     assert_eq!(measures(&node, &entry), before);
     let gap = only_gap(&node).await;
-    assert!(gap.what.contains("no measure is under IRAN"), "{gap:?}");
+    assert!(is_side_by_side(&gap), "{gap:?}");
+    assert!(gap.what.contains("us:70 (IRAN; Executive Order 13582; from 2020-01-02; arms embargo)"), "{gap:?}");
 }
 
 #[tokio::test]
@@ -166,15 +170,15 @@ async fn after_a_merger_a_measure_follows_its_own_record_off_the_list_and_back()
         let measure = table[goes].measure.id.clone();
         let end = node.ballots.ask_end_measure(&operator(), entry, measure, read(json!("2025-06-01"))).await;
         node.approve(end.unwrap()).await;
-        let unmeasured = async || gaps(&node).await.into_iter().find(|gap| gap.what.ends_with("has ended: attach one"));
-        assert_eq!(unmeasured().await, None);
+        assert!(!gaps(&node).await.iter().any(is_side_by_side));
         import_of(&node, "FR", &records).await;
-        assert_eq!(unmeasured().await.unwrap().records, [records[goes].record.clone()]);
+        // Under one programme, the measure that stays says all that both records do.
+        assert_eq!(gaps(&node).await.iter().any(is_side_by_side), programme == "IRAN");
     }
 }
 
 #[tokio::test]
-async fn a_measure_lasts_until_its_record_is_removed_although_its_successors_began_before() {
+async fn a_measure_whose_record_has_left_is_not_replaced_from_another_record() {
     let first = Designation { delisted_on: None, ..whole_record() };
     let mut second = Designation {
         listed_on: read(json!("2021-05-05")),
@@ -183,13 +187,15 @@ async fn a_measure_lasts_until_its_record_is_removed_although_its_successors_beg
     };
     second.subject.programmes[0].code = "IRAN".into();
     let (node, entry) = listed_by("FR", &first).await;
-    let removed: Option<PartialDate> = read(json!("2025-06-01"));
-    import_of(&node, "FR", &[Designation { delisted_on: removed, ..first }, second]).await;
+    let before = measures(&node, &entry);
+    import_of(&node, "FR", &[Designation { delisted_on: read(json!("2025-06-01")), ..first }, second]).await;
     join(&node).await;
     follow_routine(&node).await;
 
-    let measures = node.agreed_list.entry(&entry).await.unwrap().entry.measures;
-    assert_eq!(Vec::from_iter(measures.iter().map(|attached| attached.ended)), [removed, None]);
+    assert_eq!(measures(&node, &entry), before);
+    let found = gaps(&node).await;
+    assert!(found.iter().any(|gap| gap.remedy == Some(Remedy::CheckMeasures)), "{found:?}");
+    assert!(found.iter().any(is_side_by_side), "{found:?}");
 }
 
 #[tokio::test]

@@ -1,12 +1,13 @@
 //! Finds subjects by name or by record, and pairs of subjects that may be the same.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use comity_core::holdings::{Ended, Place, Searched};
+use comity_core::list::EntryId;
 use comity_core::same_subject::{Candidate, Group, Profile};
-use comity_core::subject::SourceRecord;
+use comity_core::subject::{Slug, SourceRecord};
 use comity_names::{Fit, Found, KeptPairs, NameSearch};
 
 use crate::boxed::boxed;
@@ -76,6 +77,33 @@ impl OfficialLists {
                 NamedCandidate { candidate, names, records, birth_dates, posts }
             };
             found.into_iter().map(named).collect()
+        })
+        .await
+    }
+
+    /// For each entry, its undecided pairs with subjects that have no entry, and a record on one of these lists.
+    pub(super) async fn pairs_with_entries(
+        &self,
+        lists: BTreeSet<Slug>,
+    ) -> Result<BTreeMap<EntryId, Vec<[SourceRecord; 2]>>, AppError> {
+        let mut found: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        if lists.is_empty() {
+            return Ok(found);
+        }
+        self.with_pairs(move |pairs, subjects| {
+            let is_on_lists = |profile: &Profile| profile.is_on_its_list() && lists.contains(&profile.record().list);
+            let entry_beside = |one: &SourceRecord, other: &SourceRecord| {
+                let other = subjects.groups.of(other)?;
+                let is_meant = other.entry().is_none() && other.profiles().iter().any(is_on_lists);
+                subjects.groups.of(one)?.entry().filter(|_| is_meant)
+            };
+            let has_entry = |group: &Group| group.entry().is_some();
+            for Candidate { a, b, .. } in pairs.candidates(&subjects.groups, &subjects.lists(), has_entry, usize::MAX) {
+                if let Some(entry) = entry_beside(&a, &b).or_else(|| entry_beside(&b, &a)) {
+                    found.entry(entry).or_default().push([a, b]);
+                }
+            }
+            found
         })
         .await
     }

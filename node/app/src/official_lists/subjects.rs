@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use comity_core::MemberId;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
@@ -16,6 +17,7 @@ use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::kept::{ImportedList, Joined};
+use crate::official_lists::status::ListStatus;
 use crate::official_lists::{OfficialLists, matches, scopes};
 
 /// Records that are read at a time.
@@ -33,9 +35,13 @@ pub(crate) struct Subjects {
     pub(crate) names: Arc<AgreedNames>,
     /// What people have decided on matches.
     pub(crate) decisions: Vec<Decision>,
-    /// The newest snapshot of each list.
-    pub(crate) snapshots: Vec<Snapshot>,
     pub(crate) retired: BTreeSet<Slug>,
+    /// The lists whose last import had all programmes and all rows, each with the day of its first snapshot.
+    pub(crate) whole: BTreeMap<Slug, PartialDate>,
+    /// The lists whose last import could not read everything.
+    pub(crate) unread: BTreeSet<Slug>,
+    /// For each list of a state or body, whose measures it has.
+    pub(crate) whose: BTreeMap<Slug, MemberId>,
 }
 
 impl Subjects {
@@ -73,6 +79,14 @@ impl OfficialLists {
             Arc::new(join(&joined.imported, agreed, decisions.clone()).await?)
         };
         let (scope, lapsed_rules) = (joined.scope.clone(), joined.lapsed_rules.clone());
+        let statuses = self.statuses().await?;
+        let lists_that = |is_so: fn(&ListStatus) -> bool| -> BTreeSet<Slug> {
+            statuses.iter().filter(|it| is_so(it)).map(|it| it.newest.list.clone()).collect()
+        };
+        let partial = lists_that(ListStatus::is_partial);
+        let whole = joined.imported.iter().filter(|list| !partial.contains(&list.snapshot.list));
+        let whole = whole.map(|list| (list.snapshot.list.clone(), list.first_day)).collect();
+        let whose = joined.snapshots().into_iter().filter_map(|it| Some((it.list, it.member?))).collect();
         Ok(Subjects {
             groups,
             scope,
@@ -80,8 +94,10 @@ impl OfficialLists {
             entries,
             names,
             decisions,
-            snapshots: joined.snapshots(),
-            retired: self.retired().await?,
+            retired: lists_that(|it| it.is_retired),
+            whole,
+            unread: lists_that(|it| it.unread.is_some()),
+            whose,
         })
     }
 
@@ -150,7 +166,9 @@ impl OfficialLists {
     async fn read_list(&self, snapshot: Snapshot) -> Result<ImportedList, AppError> {
         let (days, now) = (self.days_of(&snapshot.list).await?, comity_system::now());
         let (index, profiles, gone, later_delistings) = Default::default();
-        let (mut list, mut after) = (ImportedList { snapshot, later_delistings, index, profiles, gone }, String::new());
+        let first_day = days.values().next().copied().unwrap_or(day_of(&snapshot));
+        let mut list = ImportedList { snapshot, first_day, later_delistings, index, profiles, gone };
+        let mut after = String::new();
         loop {
             let (stored, Snapshot { list: name, number, .. }) = (self.store.official_lists(), &list.snapshot);
             let found = stored.designations(name, *number, &after, STEP_ROWS).await.map_err(InternalError::Store)?;

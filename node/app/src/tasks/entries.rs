@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use comity_core::Timestamp;
 use comity_core::calendar::days_after;
 use comity_core::gaps::Gap;
-use comity_core::list::{Delisting, Entry, EntryStatus, ListState, Measure};
+use comity_core::list::{Delisting, Entry, EntryId, EntryStatus, ListState, Measure};
+use comity_core::subject::SourceRecord;
 use comity_core::task::{Deadline, TaskKind, Tick};
 use jiff::civil::Date;
 
@@ -78,9 +79,24 @@ impl Rooms {
             let item = Item::new(TaskKind::CloseGap { kind, entry: entry.clone(), lists }, id);
             item.notified("gap").named(Name::Public(subject)).also_about(entry).grouped("", 1)
         };
-        let gaps = self.official_lists.own_gaps(of.person, of.patience).await?;
-        Ok(gaps.map(|gaps| gaps.into_iter().map(item).collect()))
+        let Some(tasks) = self.official_lists.own_tasks(of.person, of.patience).await? else { return Ok(None) };
+        let mut items: Vec<Item> = tasks.gaps.into_iter().map(item).collect();
+        self.agreed_list.consensus().read(|list| {
+            items.extend(tasks.pairs.iter().filter_map(|(entry, pairs)| undecided_pairs(list, entry, pairs)));
+        });
+        Ok(Some(items))
     }
+}
+
+/// One task for an entry, which leads to its likeliest pair. Each pair is notified.
+fn undecided_pairs(list: &ListState, entry: &EntryId, pairs: &[[SourceRecord; 2]]) -> Option<Item> {
+    let [a, b] = pairs.first()?.clone();
+    let item = Item {
+        keys: pairs.iter().map(|[a, b]| format!("match/{a}={b}")).collect(),
+        name: Name::of_entry(list, entry),
+        ..Item::new(TaskKind::DecideMatch { entry: entry.clone(), a, b }, entry)
+    };
+    Some(item.grouped("", SEPARATE_MAX))
 }
 
 /// A delisting ends no national measure, so each member that has one gets a task.

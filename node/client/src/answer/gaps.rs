@@ -116,6 +116,8 @@ pub struct Gap {
     pub remedy: Option<Remedy>,
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
     pub since: Option<PartialDate>,
+    /// What a list has changed, without the record and the measure. Gaps of equal changes have the same. Can be empty.
+    pub change: String,
 }
 
 impl Gap {
@@ -136,6 +138,7 @@ impl Gap {
             drafted,
             remedy: gap.remedy.parse().ok(),
             since: wire::parse_optional("since", &gap.since)?,
+            change: gap.change,
         })
     }
 

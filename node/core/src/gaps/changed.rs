@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use crate::designation::Designation;
 use crate::gaps::fact::{Fact, Facts, Field};
 use crate::gaps::history::History;
+use crate::gaps::listed_measure::is_under;
 use crate::gaps::normal::words;
-use crate::gaps::own_record::is_under;
 use crate::gaps::removed::Removed;
 use crate::list::Measure;
 use crate::network::Network;
@@ -54,9 +54,6 @@ struct Text<'a> {
 impl Changes {
     pub(super) fn of(history: &History, agreed: &Agreed<'_>, network: &Network) -> Self {
         let mut changes = Self::default();
-        if history.earlier.is_empty() {
-            return changes;
-        }
         let texts = Vec::from_iter(history.texts().map(|text| {
             let mut numbered = text.designation.clone();
             network.number(&mut numbered.subject.links);
@@ -68,10 +65,16 @@ impl Changes {
             for fact in &earlier.facts.all {
                 let was_tabled = at >= at_tabling && then.facts.has(fact);
                 let is_gone = !next.facts.has(fact) && agreed.misses_removal(fact, was_tabled, (earlier, now));
-                if is_gone || (has_other_aspect(&next.facts, fact) && agreed.keeps_aspect(fact, now)) {
+                let is_altered = !next.facts.has(fact) || has_other_aspect(&next.facts, fact);
+                if is_gone || (is_altered && agreed.keeps_aspect(fact, now)) {
                     changes.add_old(fact, (earlier, now), next.imported);
                 }
             }
+        }
+        // A record that no longer counts adds nothing, and the gap of its removal speaks for its measures.
+        if !history.is_live {
+            changes.0.retain(|field, _| !field.is_of_measure());
+            return changes;
         }
         for fact in now.facts.all.iter().filter(|fact| agreed.misses_addition(fact, (then, now))) {
             let since = texts.iter().rev().take_while(|text| text.facts.has(fact)).last();
@@ -104,6 +107,11 @@ impl Changes {
         self.0.values().filter_map(|change| change.imported).max()
     }
 
+    /// Whether any is about the entry's text, and not only about a measure.
+    pub(super) fn concern_text(&self) -> bool {
+        self.0.keys().any(|field| !field.is_of_measure())
+    }
+
     /// The newest comes first, because a person may have dismissed the others.
     pub(super) fn in_words(&self) -> String {
         let mut changes = Vec::from_iter(&self.0);
@@ -112,6 +120,9 @@ impl Changes {
             let change = match (old.is_empty(), new.is_empty()) {
                 (true, _) => format!("now with {}", quoted(new)),
                 (_, true) => format!("now without {}", quoted(old)),
+                _ if *field == Field::LegalBasis => {
+                    format!("was {}, is now {}", quoted(&own_parts(old, new)), quoted(&own_parts(new, old)))
+                }
                 _ => format!("was {}, is now {}", quoted(old), quoted(new)),
             };
             format!("{}: {change}", field.as_str())
@@ -235,6 +246,16 @@ fn push_once(texts: &mut Vec<String>, fact: &Fact) {
     if !texts.contains(&fact.text) {
         texts.push(fact.text.clone());
     }
+}
+
+/// Citations without the parts that the others have, too. So a renamed schedule reads the same for each of its items.
+fn own_parts(citations: &[String], others: &[String]) -> Vec<String> {
+    let is_shared = |part: &&str| others.iter().flat_map(|other| other.split(", ")).any(|other| other == *part);
+    let own = |citation: &String| {
+        let parts: Vec<&str> = citation.split(", ").filter(|part| !is_shared(part)).collect();
+        if parts.is_empty() { citation.clone() } else { parts.join(", ") }
+    };
+    citations.iter().map(own).collect()
 }
 
 /// The last ones are the newest.

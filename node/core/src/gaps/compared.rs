@@ -3,7 +3,7 @@
 use crate::edtf::DateRange;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::words;
-use crate::subject::{Address, CountryCode, Identifier, Name, Slug};
+use crate::subject::{Address, CountryCode, Identifier, Name, NameQuality, Slug};
 
 /// A sort of detail.
 pub(super) trait Compared {
@@ -16,6 +16,11 @@ pub(super) trait Compared {
         known == other
     }
 
+    /// Whether it is a weak name, or the number of a forged document.
+    fn is_doubted(&self) -> bool {
+        false
+    }
+
     /// The detail for people, and its text in the id of a gap.
     fn described(&self) -> (MissingDetail, String);
 }
@@ -25,6 +30,10 @@ impl Compared for Name {
 
     fn key(&self) -> Self::Key {
         words(&self.full)
+    }
+
+    fn is_doubted(&self) -> bool {
+        self.quality == NameQuality::Weak
     }
 
     fn described(&self) -> (MissingDetail, String) {
@@ -89,6 +98,10 @@ impl Compared for Identifier {
     fn covers(known: &Self::Key, other: &Self::Key) -> bool {
         let issuers_agree = known.2.is_none() || other.2.is_none() || known.2 == other.2;
         (&known.0, &known.1) == (&other.0, &other.1) && issuers_agree
+    }
+
+    fn is_doubted(&self) -> bool {
+        self.is_forged()
     }
 
     fn described(&self) -> (MissingDetail, String) {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::designation::Designation;
+use crate::edtf::PartialDate;
 use crate::gaps::detail::id_of;
 use crate::gaps::gap::GapId;
 use crate::gaps::normal::words;
@@ -13,15 +14,17 @@ use crate::list::EntryId;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, PublicPart};
 use crate::subject::{NameKind, Subject, SubjectKind};
+use crate::timestamp::Timestamp;
 
 /// Makes a draft proposal from everything that official lists say about a subject, without duplicates, including the authorities'
 /// reasons. Its statement says what the author must still write. Until then it cannot be tabled. `None` if there is no designation.
-pub fn draft(designations: &[Designation], marking: Marking) -> Option<Proposal> {
+pub fn draft(designations: &[Designation], marking: Marking, now: Timestamp) -> Option<Proposal> {
     let mut subject = Subject::new(kind(designations)?);
     unite(&mut subject, designations, &|_| true);
     choose_primary_name(&mut subject, designations)?;
     let title = subject.primary_name().trim().chars().take(Proposal::TITLE_MAX_CHARS).collect();
-    Some(Proposal { title, ..Proposal::of_text(PublicPart::new(subject, drafted(designations)), marking) })
+    let statement = drafted(designations, PartialDate::of_day(now));
+    Some(Proposal { title, ..Proposal::of_text(PublicPart::new(subject, statement), marking) })
 }
 
 /// Adds to an entry's text everything that official lists say and that it lacks, except for what people have dismissed.

@@ -67,6 +67,11 @@ impl Field {
         }
     }
 
+    /// Whether it describes the authority's measure, and not the subject.
+    pub(super) const fn is_of_measure(self) -> bool {
+        matches!(self, Self::Programme | Self::Sanction | Self::LegalBasis | Self::ListedOn | Self::DelistedOn)
+    }
+
     /// Whether its facts are sentences. Lists and their readers move those from one such field to another.
     pub(super) const fn is_prose(self) -> bool {
         matches!(self, Self::Position | Self::Remark | Self::Reasons)

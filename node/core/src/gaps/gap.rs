@@ -38,6 +38,10 @@ pub struct Gap {
     pub since: Option<PartialDate>,
     /// When its cause was imported, if that is known. An earlier dismissal was about something else.
     pub caused: Option<Timestamp>,
+    /// What a list has changed, without the record and the measure. Gaps of equal changes have the same.
+    pub change: Option<String>,
+    /// Whether it is about an entry's text, or a record that has left. Its proposer then has the task, too.
+    pub concerns_proposer: bool,
 }
 
 crate::words! {
@@ -74,6 +78,15 @@ impl Gap {
             remedy: None,
             since: None,
             caused: None,
+            change: None,
+            concerns_proposer: matches!(
+                kind,
+                GapKind::MissingDetail
+                    | GapKind::WithdrawnDetail
+                    | GapKind::NewAtSource
+                    | GapKind::ChangedAtSource
+                    | GapKind::DelistedAtSource
+            ),
         }
     }
 
@@ -117,9 +130,9 @@ crate::words! {
         MovedProgramme = "moved_programme",
         /// All measures on an entry have ended.
         NoMeasureLeft = "no_measure_left",
-        /// This member's measure has another act, first day or sanctions than its list states.
+        /// This member's measures have another act, first day or sanctions than its list states.
         DifferingMeasure = "differing_measure",
-        /// A source has changed its record in a way that no other gap shows.
+        /// A record has changed, or differs from the entry, in a way that no other gap shows.
         ChangedAtSource = "changed_at_source",
     }
 }

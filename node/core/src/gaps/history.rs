@@ -111,6 +111,11 @@ impl History {
         &self.last.designation.record
     }
 
+    /// The text that this node had at a time, or else its first.
+    pub(super) fn at(&self, time: Timestamp) -> &RecordText {
+        self.texts().rfind(|text| text.imported <= time).unwrap_or(self.first())
+    }
+
     pub(super) fn first(&self) -> &RecordText {
         self.earlier.first().unwrap_or(&self.last)
     }

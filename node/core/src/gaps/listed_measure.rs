@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 use crate::designation::Designation;
 use crate::edtf::PartialDate;
-use crate::gaps::own_record::is_under;
 use crate::list::{Measure, MeasureId};
 use crate::subject::{Slug, SourceRecord, Subject, check_text};
 use crate::violation::Violations;
@@ -76,58 +75,42 @@ impl ListedMeasure {
     /// The measure in one subject's designations, from the member's own list or from a body whose measures it implements. The act and
     /// the date are those of one record: one under `programmes` if there is one, and of those the one that says most.
     pub fn of(sources: &[Designation], programmes: &BTreeSet<String>, given: &GivenParts) -> Option<Self> {
-        Self::chosen(None, sources, programmes, given)
-    }
-
-    /// The same for an existing measure. The record with its programme and its reference comes before the one that says
-    /// most. `None` also if its own record stands, and `programmes` mean another designation of the subject.
-    pub fn of_measure(
-        old: &Measure,
-        sources: &[Designation],
-        programmes: &BTreeSet<String>,
-        given: &GivenParts,
-    ) -> Option<Self> {
-        let has_programme = |source: &Designation| source.subject.programmes.iter().any(|it| is_under(old, &it.code));
-        let is_own =
-            |source: &Designation| has_programme(source) && old.reference.as_deref() == Some(source.reference());
-        if !sources.iter().any(is_own) {
-            return Self::chosen(Some(old), sources, programmes, given);
-        }
-        // A designation under another programme needs a measure of its own. It only backs what this one has.
-        let mut sources = sources.to_vec();
-        sources.retain_mut(|source| {
-            if has_programme(source) || source.imposes.is_empty() {
-                return true;
-            }
-            source.imposes.retain(|imposed| old.imposes.contains(imposed));
-            !source.imposes.is_empty()
-        });
-        let listed = Self::chosen(Some(old), &sources, programmes, given)?;
-        let is_selected = programmes.is_empty() || !listed.selected.is_empty();
-        (is_selected && listed.programmes.iter().any(|code| is_under(old, code))).then_some(listed)
-    }
-
-    fn chosen(
-        old: Option<&Measure>,
-        sources: &[Designation],
-        programmes: &BTreeSet<String>,
-        given: &GivenParts,
-    ) -> Option<Self> {
-        let codes =
-            |source: &Designation| source.subject.programmes.iter().map(|it| it.code.clone()).collect::<Vec<_>>();
-        let is_wanted = |code: &String| programmes.iter().any(|wanted| wanted.eq_ignore_ascii_case(code));
         let source = sources.iter().min_by_key(|source| {
-            let is_other = old.map(|old| {
-                (
-                    !codes(source).iter().any(|code| is_under(old, code)),
-                    old.reference.as_deref() != Some(source.reference()),
-                )
-            });
             // A list such as the Entity List comes last, because its act imposes none of the others' sanctions.
             let is_lesser = source.imposes.is_empty() && source.freezes_nothing();
             let says_less = (is_lesser, source.first_listed_on().is_none(), source.legal_act().is_none());
-            (!codes(source).iter().any(is_wanted), is_other, says_less)
+            (selected(source, programmes).is_empty(), says_less)
         })?;
+        Some(Self::of_record(source, sources, programmes, given))
+    }
+
+    /// The same for a measure that stands on the record `own`. The `others` only back the sanctions that it has: for a
+    /// further one they need a measure of their own. `None` if `programmes` mean another designation of the subject.
+    pub(super) fn of_measure(
+        old: &Measure,
+        own: &Designation,
+        others: &[Designation],
+        programmes: &BTreeSet<String>,
+        given: &GivenParts,
+    ) -> Option<Self> {
+        let mut sources = vec![own.clone()];
+        for other in others {
+            let backed: Vec<Slug> = other.imposes.iter().filter(|it| old.imposes.contains(it)).cloned().collect();
+            if other.imposes.is_empty() || !backed.is_empty() {
+                sources.push(Designation { imposes: backed, ..other.clone() });
+            }
+        }
+        let listed = Self::of_record(own, &sources, programmes, given);
+        (programmes.is_empty() || !listed.selected.is_empty()).then_some(listed)
+    }
+
+    /// With the act and the date of `source`, and the sanctions of all `sources`.
+    fn of_record(
+        source: &Designation,
+        sources: &[Designation],
+        programmes: &BTreeSet<String>,
+        given: &GivenParts,
+    ) -> Self {
         // Lists name other things, too, such as the programme.
         let listed: BTreeSet<&Slug> =
             sources.iter().flat_map(|source| &source.imposes).filter(|imposed| Measure::is_kind(imposed)).collect();
@@ -139,19 +122,19 @@ impl ListedMeasure {
         let freezes_nothing = !is_overruled && sources.iter().all(Designation::freezes_nothing);
         let mut imposes = given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default();
         imposes.retain(|imposed| !(freezes_nothing && Measure::is_freeze(imposed)));
-        Some(Self {
+        Self {
             record: source.record.clone(),
             programmes: codes(source),
             listed_from: source.first_listed_on(),
             listed_act: source.legal_act(),
-            selected: codes(source).into_iter().filter(is_wanted).collect(),
+            selected: selected(source, programmes),
             reference: source.reference().to_owned(),
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
             from: given.or_listed(given.from, source.first_listed_on()),
             imposes,
             keeps_kinds: !is_overruled && !is_filled_in && sources.iter().any(is_silent),
             freezes_nothing,
-        })
+        }
     }
 
     /// An id made from the record's name, and numbered if it is taken. A long name is shortened and ends with its digest, because many
@@ -263,6 +246,21 @@ impl ListedMeasure {
     }
 }
 
+/// Whether the programme of a measure is this code, or a list of codes with it.
+pub(super) fn is_under(measure: &Measure, code: &str) -> bool {
+    format!(", {},", measure.programme).to_lowercase().contains(&format!(", {code},").to_lowercase())
+}
+
+fn codes(source: &Designation) -> Vec<String> {
+    source.subject.programmes.iter().map(|programme| programme.code.clone()).collect()
+}
+
+/// The programmes of a record that a person has selected.
+fn selected(source: &Designation, programmes: &BTreeSet<String>) -> Vec<String> {
+    let is_wanted = |code: &String| programmes.iter().any(|wanted| wanted.eq_ignore_ascii_case(code));
+    codes(source).into_iter().filter(is_wanted).collect()
+}
+
 fn joined(codes: &[String]) -> String {
     codes.join(", ").chars().take(Subject::TEXT_MAX_CHARS).collect()
 }
@@ -340,8 +338,9 @@ mod tests {
     fn a_second_designation_neither_changes_nor_replaces_the_measure_of_the_first() {
         let old = measure(&[complete()], &GivenParts::default()).unwrap();
         for imposed in ["arms_embargo", "travel_ban"] {
-            let sources = [complete(), designation("1", "Iran", json!({"imposes": [imposed]}))];
-            let listed = |wanted| ListedMeasure::of_measure(&old, &sources, &wanted, &GivenParts::default());
+            let others = [designation("1", "Iran", json!({"imposes": [imposed]}))];
+            let listed =
+                |wanted| ListedMeasure::of_measure(&old, &complete(), &others, &wanted, &GivenParts::default());
             assert_eq!(listed(BTreeSet::new()).unwrap().differences(&old), [""; 0]);
             assert_eq!(listed(BTreeSet::from(["Iran".to_owned()])), None);
         }
@@ -356,12 +355,16 @@ mod tests {
 
         let old = measure(&only("NPWMD"), &given(false)).unwrap();
         let other_act = GivenParts { legal_act: Some("Act 8".into()), ..given(false) };
-        let gained = ListedMeasure::of_measure(&old, &both, &["SYRIA".to_owned()].into(), &other_act).unwrap();
+        let gained = ListedMeasure::of_measure(&old, &both[0], &[], &["SYRIA".to_owned()].into(), &other_act).unwrap();
         assert_eq!(gained.correction_of(&old, id()), None);
 
         let old = measure(&both, &given(false)).unwrap();
         let successor = |given: &GivenParts| {
-            ListedMeasure::of_measure(&old, &only("NPWMD"), &[].into(), given).unwrap().successor_of(&old, id(), given)
+            ListedMeasure::of_measure(&old, &only("NPWMD")[0], &[], &[].into(), given).unwrap().successor_of(
+                &old,
+                id(),
+                given,
+            )
         };
         assert!(successor(&GivenParts::default()).unwrap_err().legal_act);
         assert_eq!(successor(&other_act).unwrap().legal_act, "Act 8");

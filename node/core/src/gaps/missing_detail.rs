@@ -13,6 +13,8 @@ crate::code::codes! {
         BirthPlace = "BIRTH_PLACE" { text: String },
         Remark = "REMARK" { text: String },
         Link = "LINK" { text: String },
+        /// All measures of a member on the entry, beside all its records.
+        Measures = "MEASURES" { text: String },
     }
 }
 
@@ -29,6 +31,7 @@ impl MissingDetail {
             Self::BirthPlace { text } => ("birth place", text),
             Self::Remark { text } => ("remark", text),
             Self::Link { text } => ("link", text),
+            Self::Measures { text } => ("measures", text),
         }
     }
 }

@@ -26,8 +26,8 @@ pub(super) fn new_at_source(
 ) -> Vec<Gap> {
     let mut gaps = Vec::new();
     for history in histories.iter().filter(|it| it.is_live && it.last.imported > tabled) {
-        let then = history.earlier.iter().rfind(|text| text.imported <= tabled).or(history.earlier.first());
-        let (Some(then), now) = (then.map(|text| &text.designation), &history.last.designation) else { continue };
+        let then = &history.at(tabled).designation;
+        let now = &history.last.designation;
         let statement = std::slice::from_ref(&part.statement_of_case);
         let known = sentences(&then.subject, &then.reasons).chain(sentences(&part.subject, statement));
         let mut known: BTreeSet<String> = known.map(letters).chain([String::new()]).collect();
@@ -55,6 +55,7 @@ pub(super) fn new_at_source(
                 members: whose.get(&now.record.list).copied().into_iter().collect(),
                 detail: Some(detail),
                 caused: Some(cause.imported),
+                change: Some(format!("{} has a new {what}", now.record.list)),
                 ..Gap::of_entry(GapKind::NewAtSource, id, entry, part.subject.primary_name(), what)
             }
         }));

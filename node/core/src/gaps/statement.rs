@@ -3,6 +3,7 @@
 use crate::citation::citation;
 use crate::count::counted;
 use crate::designation::Designation;
+use crate::edtf::PartialDate;
 use crate::gaps::passage::{Passage, gives_reasons, passages};
 use crate::gaps::quote::{QUOTE_MAX_CHARS, QUOTES_MAX_CHARS};
 use crate::proposal::Proposal;
@@ -24,8 +25,9 @@ const LISTING_MAX_CHARS: usize = 300;
 const LISTINGS_MAX_CHARS: usize = 3_000;
 
 /// The statement of a new draft. Its last sentence says what the author must still write.
-pub(super) fn drafted(designations: &[Designation]) -> String {
-    let (quotations, listings) = (quotations(&passages(designations)), listings(designations));
+pub(super) fn drafted(designations: &[Designation], today: PartialDate) -> String {
+    let quotations = quotations(&passages(designations));
+    let listings = listings(designations, today);
     format!("{quotations}\n\n{listings}\n\n{} {REQUEST}", Proposal::TO_BE_COMPLETED).trim_start().to_owned()
 }
 
@@ -64,8 +66,9 @@ fn without_request(text: &str) -> &str {
     }
 }
 
-/// The lists that have the subject, each with the date and the programmes.
-fn listings(designations: &[Designation]) -> String {
+/// The lists that have the subject, each with the date and the programmes. The paragraph outlives their measures, so it
+/// has a date. That is not on its first line, by which 0.6.0 recognises it.
+fn listings(designations: &[Designation], today: PartialDate) -> String {
     let mut lines: Vec<String> = designations.iter().map(listing).collect();
     lines.sort_unstable();
     lines.dedup();
@@ -77,7 +80,7 @@ fn listings(designations: &[Designation]) -> String {
     if lines.len() < all {
         lines.push(format!("and {}", counted(all - lines.len(), "more record")));
     }
-    format!("{LISTED_BY}{}", lines.join("\n"))
+    format!("{LISTED_BY}(as known on {today})\n{}", lines.join("\n"))
 }
 
 fn listing(designation: &Designation) -> String {
@@ -126,6 +129,10 @@ mod tests {
     use super::*;
     use crate::subject::{Link, Subject, SubjectKind};
 
+    fn drafted(designations: &[Designation]) -> String {
+        super::drafted(designations, "2026-12-01".parse().unwrap())
+    }
+
     fn record(id: &str, reasons: &[&str]) -> Designation {
         let mut designation = Designation::new(id.parse().unwrap(), Subject::new(SubjectKind::Person));
         designation.reasons = reasons.iter().map(|text| (*text).to_owned()).collect();
@@ -151,7 +158,8 @@ mod tests {
             "United Kingdom (OFSI, no. 3), remark: “Builds barrel bombs.”",
             "United States (OFAC SDN, no. 4), position: “Director”",
             "United States (OFAC SDN, no. 4), linked to: see the links.",
-            "Listed by:\nAustralia (no. 1)\nCanada; its list gives no reasons, and refers to Regulation 36/2012\n\
+            "Listed by:\n(as known on 2026-12-01)\nAustralia (no. 1)\n\
+             Canada; its list gives no reasons, and refers to Regulation 36/2012\n\
              Switzerland (no. 2)\nUnited Kingdom (OFSI, no. 3)\nUnited States (OFAC SDN, no. 4)",
         ];
         let first = with_statement(&drafted(&all), "We\n\nagre.");

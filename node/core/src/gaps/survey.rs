@@ -32,8 +32,8 @@ pub struct Survey<'a> {
     pub whose: &'a BTreeMap<Slug, MemberId>,
     /// The lists that no longer count.
     pub retired: &'a BTreeSet<Slug>,
-    /// The lists of which only some programmes were imported, or some rows could not be read.
-    pub partial: &'a BTreeSet<Slug>,
+    /// The lists whose last import had all programmes and all rows, each with the day of its first snapshot.
+    pub whole: &'a BTreeMap<Slug, PartialDate>,
     /// The present list time.
     pub now: Timestamp,
 }
@@ -62,9 +62,10 @@ impl Survey<'_> {
                 let without = self.members.iter().filter(|it| self.measure(entry, it.member).is_none());
                 gaps.extend(without.filter_map(|member| self.missing_measure(entry, group, member)));
                 let measures = self.members.iter().filter_map(|member| self.delisted_at_source(entry, group, member));
-                let measures: Vec<Gap> = measures.collect();
-                gaps.extend(self.dropped_by_lists(entry, group, &measures));
-                gaps.extend(measures);
+                let mut removals: Vec<Gap> = measures.collect();
+                removals.extend(self.dropped_by_lists(entry, group, &removals));
+                removals.extend(self.lacking_on_lists(entry, group, &removals));
+                gaps.extend(removals);
             }
             gaps.extend(self.no_measure_left(entry));
             gaps.extend(self.review_due(entry));
@@ -120,6 +121,8 @@ impl Survey<'_> {
                 remedy: None,
                 since: None,
                 caused: None,
+                change: None,
+                concerns_proposer: false,
                 id,
             })
         });
@@ -210,10 +213,15 @@ impl Survey<'_> {
             (Some(last), _) => format!("the list that it stood on has it no more since {last}"),
             // Without a successor nothing is known.
             (None, Some(list)) if lists.peek().is_some() => format!("{list} is closed, and no list in use has it"),
-            (None, _) => return None,
+            (None, _) => {
+                // Nobody knows when the list removed it, so only a person ends the measure.
+                let records: Vec<SourceRecord> = self.lacking(group).filter(|it| is_own(&it.list)).cloned().collect();
+                let what = format!("{member}'s measure is {standing}, and its list does not have {}", records.first()?);
+                return Some(about(entry, group, GapKind::DelistedAtSource, member, records, what));
+            }
         };
         let was_on = |list: &Slug| closed.is_some() || own().any(|p| p.record().list == *list);
-        let is_partial = lists.any(|list| self.partial.contains(list) && was_on(list));
+        let is_partial = lists.any(|list| !self.whole.contains_key(list) && was_on(list));
         let last = last.unwrap_or(PartialDate::of_day(self.now));
         let later = unended.iter().map(|it| it.from).filter(|from| last.is_earlier(*from)).max();
         // Of several measures, only a person can tell which ones stood on the list.
@@ -271,19 +279,52 @@ impl Survey<'_> {
         let gone = gone.filter(|(_, (_, last, records))| {
             last.is_some_and(|last| !last.is_before(entry.listed_at)) || records.iter().any(is_named)
         });
-        let gap = |(list, last, records): (&Slug, Option<PartialDate>, Vec<SourceRecord>)| {
-            let id = GapId::of(GapKind::DelistedAtSource, &[&entry.id.to_string(), list.as_str()]);
+        let gap = |(list, (_, last, records)): (&Slug, (bool, Option<PartialDate>, Vec<SourceRecord>))| {
             let what = format!("{list} has it no more since {}", last?);
-            Some(Gap {
-                records,
-                // The member that proposed the entry must decide whether it can stay.
-                members: self.keepers_of(entry),
-                remedy: Some(Remedy::Review),
-                since: last,
-                ..Gap::of_entry(GapKind::DelistedAtSource, id, &entry.id, group.name, what)
-            })
+            Some(self.gap_for_review(entry, group, list, records, last?, what))
         };
-        gone.filter_map(|(list, (_, last, records))| gap((list, last, records))).collect()
+        gone.filter_map(gap).collect()
+    }
+
+    /// The cited records that their lists lack, although this node has those whole.
+    fn lacking<'b>(&self, group: &Listings<'b>) -> impl Iterator<Item = &'b SourceRecord> {
+        let is_in_use = |list: &Slug| self.whole.contains_key(list) && !self.retired.contains(list);
+        group.unseen.iter().copied().filter(move |record| is_in_use(&record.list))
+    }
+
+    /// The same as [`Self::dropped_by_lists`], for what a list removed before this node's first import.
+    fn lacking_on_lists(&self, entry: &Entry, group: &Listings<'_>, told: &[Gap]) -> Vec<Gap> {
+        let mut lacking: BTreeMap<&Slug, Vec<SourceRecord>> = BTreeMap::new();
+        for record in self.lacking(group) {
+            lacking.entry(&record.list).or_default().push(record.clone());
+        }
+        lacking.retain(|list, _| told.iter().flat_map(|gap| &gap.records).all(|record| record.list != **list));
+        let gap = |(list, records): (&Slug, Vec<SourceRecord>)| {
+            let since = *self.whole.get(list)?;
+            let what = format!("{} is not on its list, which this node has since {since}", records.first()?);
+            Some(self.gap_for_review(entry, group, list, records, since, what))
+        };
+        lacking.into_iter().filter_map(gap).collect()
+    }
+
+    /// The member that proposed the entry must decide whether it can stay without a list.
+    fn gap_for_review(
+        &self,
+        entry: &Entry,
+        group: &Listings<'_>,
+        list: &Slug,
+        records: Vec<SourceRecord>,
+        since: PartialDate,
+        what: String,
+    ) -> Gap {
+        let id = GapId::of(GapKind::DelistedAtSource, &[&entry.id.to_string(), list.as_str()]);
+        Gap {
+            records,
+            members: self.keepers_of(entry),
+            remedy: Some(Remedy::Review),
+            since: Some(since),
+            ..Gap::of_entry(GapKind::DelistedAtSource, id, &entry.id, group.name, what)
+        }
     }
 
     fn review_due(&self, entry: &Entry) -> Option<Gap> {
@@ -317,6 +358,8 @@ impl Survey<'_> {
             remedy: None,
             since: None,
             caused: None,
+            change: None,
+            concerns_proposer: false,
             id: GapId::of(GapKind::NoContribution, &[member.as_str()]),
         })
     }

@@ -64,7 +64,7 @@ impl World {
         let (groups, whose) = (self.groups(), whose());
         let entries: Vec<&Entry> = self.entries.iter().map(|(entry, _)| entry).collect();
         let (members, now) = (self.members.as_slice(), instant(NOW));
-        let (retired, partial) = (&BTreeSet::new(), &BTreeSet::new());
+        let whole = whose.keys().map(|list| (list.clone(), "2026".parse().unwrap())).collect();
         let survey = Survey {
             groups: &groups,
             scope: &scope,
@@ -72,8 +72,8 @@ impl World {
             former: &[],
             members,
             whose: &whose,
-            retired,
-            partial,
+            retired: &BTreeSet::new(),
+            whole: &whole,
             now,
         };
         let mut gaps = survey.gaps();
@@ -86,21 +86,7 @@ impl World {
 
     fn list(&mut self, part: PublicPart) -> EntryId {
         let id: EntryId = format!("CW-2026-{:04}", self.entries.len() + 1).parse().unwrap();
-        let entry = Entry {
-            id: id.clone(),
-            status: EntryStatus::Listed,
-            ballot: Hex32([1; 32]),
-            proposer: member("JP"),
-            proposal: proposal_id(member("JP"), self.entries.len() as u64),
-            public_part: Hex32([2; 32]),
-            listed_at: instant("2026-11-01T00:00:00Z"),
-            review_due: instant("2027-11-01T00:00:00Z"),
-            consents: Vec::new(),
-            command_leaf: 0,
-            public_leaf: 0,
-            history: Vec::new(),
-            measures: Vec::new(),
-        };
+        let entry = listed_entry(&id, self.entries.len() as u64);
         self.entries.push((entry, part));
         id
     }
@@ -112,10 +98,32 @@ impl World {
     }
 }
 
+pub(super) fn listed_entry(id: &EntryId, number: u64) -> Entry {
+    Entry {
+        id: id.clone(),
+        status: EntryStatus::Listed,
+        ballot: Hex32([1; 32]),
+        proposer: member("JP"),
+        proposal: proposal_id(member("JP"), number),
+        public_part: Hex32([2; 32]),
+        listed_at: instant("2026-11-01T00:00:00Z"),
+        review_due: instant("2027-11-01T00:00:00Z"),
+        consents: Vec::new(),
+        command_leaf: 0,
+        public_leaf: 0,
+        history: Vec::new(),
+        measures: Vec::new(),
+    }
+}
+
 fn unchanged(designations: &[Designation]) -> Vec<History> {
     let text =
         |it: &Designation| RecordText { designation: it.clone(), day: "2026".parse().unwrap(), imported: instant(NOW) };
     designations.iter().filter_map(|it| History::new(vec![text(it)], true)).collect()
+}
+
+fn draft(designations: &[Designation], marking: Marking) -> Option<Proposal> {
+    super::draft(designations, marking, instant(NOW))
 }
 
 /// Completes a draft, as its author would.
@@ -254,6 +262,24 @@ fn a_delisting_by_an_authority_is_only_proposed_here() {
             format!("delisted_at_source CW-2026-0001 Bassam Al Hassan: US's {what} [us-ofac:16235]"),
         ]
     );
+}
+
+#[test]
+fn a_record_that_left_before_the_first_import_is_the_same_gap_but_ends_no_measure() {
+    let mut world = World::new(bassam());
+    let entry = world.list(completed(draft(&bassam(), Marking::originator_only(Tier::Official)).unwrap()));
+    world.attach(&entry, member("US"));
+    let removals = |world: &World| -> Vec<(GapId, Option<Remedy>)> {
+        let gaps = world.report(&BTreeSet::new()).gaps.into_iter();
+        gaps.filter(|gap| gap.kind == GapKind::DelistedAtSource).map(|gap| (gap.id, gap.remedy)).collect()
+    };
+    for listed in &mut world.designations[1..] {
+        listed.delisted_on = "2026-11-30".parse().ok();
+    }
+    let [(of_measure, Some(Remedy::EndMeasures)), of_entry] = removals(&world)[..] else { panic!() };
+    assert_eq!(of_entry.1, Some(Remedy::Review));
+    world.designations.truncate(1);
+    assert_eq!(removals(&world), [(of_measure, None), of_entry]);
 }
 
 #[test]

@@ -127,7 +127,7 @@ impl Groups {
     }
 
     /// The other records that the text of an entry or a record names.
-    pub(crate) fn named_by(&self, record: &SourceRecord) -> &[SourceRecord] {
+    pub fn named_by(&self, record: &SourceRecord) -> &[SourceRecord] {
         let profile = self.of(record).and_then(|group| group.profiles.iter().find(|it| it.record() == record));
         profile.map_or(&[], |profile| &profile.references)
     }

@@ -6,8 +6,8 @@ use comity_client::wire::text_or_empty;
 use comity_core::gaps::GapKind;
 
 use super::batch::Batch;
-use super::describe;
-use super::found::{GAP, KIND};
+use super::found::{GAP, KIND, LIKE};
+use super::{describe, measures};
 use crate::fields::address;
 use crate::language::Language;
 use crate::pages::list_work::{GAPS_PATH, PAIR_PATH, pair_address};
@@ -49,6 +49,11 @@ pub(super) fn of_group(language: Language, kind: &str, step: GapStep, name: &str
     links
 }
 
+/// The address of the form for a gap and all others with the same change.
+pub(super) fn of_equal_changes(gap: &Gap, step: GapStep) -> String {
+    address(Batch::of(step).unwrap_or(Batch::Dismiss).path(), [(LIKE, gap.id.to_string().as_str())])
+}
+
 /// For one gap, beside the form for a draft that its page may have.
 pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: bool) -> Vec<Cell> {
     let (words, id, entry) = (Words::of(language), gap.id.to_string(), text_or_empty(gap.entry.as_ref()));
@@ -63,6 +68,11 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
         GapStep::Replace => vec![batch(Batch::Replace), form(words.attach, "measure"), form(words.end, "end")],
         GapStep::End => vec![batch(Batch::End)],
         GapStep::EndChosen => vec![form(words.end, "end")],
+        GapStep::CompareMeasures => vec![
+            Cell::link(measures::title(language), measures::PATH),
+            form(words.attach, "measure"),
+            form(words.end, "end"),
+        ],
         GapStep::Review => vec![form(words.review, "review"), form(words.delist, "delist")],
         GapStep::Reconsider if gap.kind == Some(GapKind::MissingMeasure) => vec![form(words.attach, "measure")],
         GapStep::Rewrite if gap.kind == Some(GapKind::ChangedAtSource) => vec![amend(), form(words.delist, "delist")],

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use comity_client::answer::{Entry, Gap, GapFilter, GapJudgement, Measure};
 use comity_client::signing::ToSign;
 use comity_client::wire::text_or_empty;
+use comity_client::{GapStep, by_change};
 use comity_core::list::Command;
 use comity_core::rpc::Rpc;
 
 use super::batch::{Batch, Words};
-use super::found::{self, GAP, PROGRAMME};
+use super::found::{self, GAP, LIKE, PROGRAMME};
 use super::{describe, drafts};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
@@ -41,7 +42,13 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if selection.is_confirmed {
         return check(visit, batch, &selection).await;
     }
-    let ([title, intro, ..], gaps) = (batch.texts(visit.language), batch.gaps(visit, &found::asked(visit)?).await?);
+    let [title, intro, ..] = batch.texts(visit.language);
+    let mut gaps = batch.gaps(visit, &found::asked(visit)?).await?;
+    if !visit.asked(LIKE).is_empty() {
+        let has_it =
+            |group: &Vec<&(Gap, GapStep)>| group.iter().any(|(gap, _)| gap.id.to_string() == visit.asked(LIKE));
+        gaps = by_change(&gaps).into_iter().filter(has_it).flatten().cloned().collect();
+    }
     if let Some((gap, _)) = gaps.first().filter(|_| !visit.asked(GAP).is_empty()) {
         return check(visit, batch, &Selection::only(&tick_of(gap))).await;
     }

@@ -1,12 +1,13 @@
 //! A gap and its next step in words.
 
-use comity_client::GapStep;
 use comity_client::answer::Gap;
 use comity_client::wire::text_or_empty;
+use comity_client::{GapStep, by_change};
 use comity_core::Role;
 use comity_core::gaps::{GapKind, MissingDetail, Remedy};
 
 use crate::case::source_record;
+use crate::gist::Excerpt;
 use crate::language::Language;
 use crate::pages::list_work::gap_address;
 use crate::parts::{Cell, Table, Tone};
@@ -66,6 +67,8 @@ texts! { pub(super) struct Words {
     replace: "Replace your measure", "Mesure à remplacer";
     end: "End your measure", "Mesure à lever";
     end_chosen: "Check which measures end", "Mesures à vérifier";
+    compare_measures: "Compare measures and records", "Mesures et fiches à comparer";
+    equal: "{} gaps with the same change", "{} lacunes dues au même changement";
     review: "Review or delist", "À réexaminer ou à radier";
     merge: "Compare the entries", "Inscriptions à comparer";
     read: "Read and dismiss", "À lire, puis à classer";
@@ -73,15 +76,46 @@ texts! { pub(super) struct Words {
     other_member: "Another state decides", "Relève d’un autre État";
 } }
 
+/// How much of the names of equal changes is shown.
+const NAMES_MAX_CHARS: usize = 200;
+
 /// A table of gaps. `tick` adds a checkbox to the name of a gap.
 pub(super) fn table(visit: &Visit, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &Gap) -> Cell) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let rows = gaps.iter().map(|(gap, next)| {
-        let to = if visit.person.role == Role::Operator { gap_address(&gap.id) } else { String::new() };
-        let who = Cell::link(subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry.as_ref()));
-        vec![tick(who, gap), what(language, gap), step(language, *next)]
-    });
-    Table::new(language, words.gaps, &[words.who, words.what, words.next], rows.collect())
+    with_rows(visit.language, gaps.iter().map(|(gap, next)| row(visit, gap, *next, &tick)).collect())
+}
+
+/// A table with one row for equal changes. `address` leads from the first of them to the form for all.
+pub(super) fn table_by_change(
+    visit: &Visit,
+    gaps: &[(Gap, GapStep)],
+    address: impl Fn(&Gap, GapStep) -> String,
+) -> Table {
+    let language = visit.language;
+    let row_of = |group: Vec<&(Gap, GapStep)>| {
+        let (gap, next) = group.first()?;
+        if group.len() == 1 {
+            return Some(row(visit, gap, *next, |name, _| name));
+        }
+        let to = if visit.person.role == Role::Operator { address(gap, *next) } else { String::new() };
+        let names: Vec<&str> = group.iter().map(|(gap, _)| gap.subject.as_str()).collect();
+        let count = fill(Words::of(language).equal, &[&group.len().to_string()]);
+        let who = Cell::link(count, to).note(Excerpt::of(&names.join("; "), NAMES_MAX_CHARS).text);
+        let what = Cell::from(kind(language, gap.kind)).note(language.in_english(&gap.change));
+        Some(vec![who, what, step(language, *next)])
+    };
+    with_rows(language, by_change(gaps).into_iter().filter_map(row_of).collect())
+}
+
+fn with_rows(language: Language, rows: Vec<Vec<Cell>>) -> Table {
+    let words = Words::of(language);
+    Table::new(language, words.gaps, &[words.who, words.what, words.next], rows)
+}
+
+fn row(visit: &Visit, gap: &Gap, next: GapStep, tick: impl Fn(Cell, &Gap) -> Cell) -> Vec<Cell> {
+    let language = visit.language;
+    let to = if visit.person.role == Role::Operator { gap_address(&gap.id) } else { String::new() };
+    let who = Cell::link(subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry.as_ref()));
+    vec![tick(who, gap), what(language, gap), step(language, next)]
 }
 
 /// The name of the subject or the state that a gap is about.
@@ -124,6 +158,7 @@ pub(super) fn step(language: Language, step: GapStep) -> Cell {
         GapStep::Replace => words.replace,
         GapStep::End => words.end,
         GapStep::EndChosen => words.end_chosen,
+        GapStep::CompareMeasures => words.compare_measures,
         GapStep::Review => words.review,
         GapStep::Merge => words.merge,
         GapStep::Read => words.read,
@@ -174,7 +209,7 @@ fn detail(language: Language, gap: &Gap) -> String {
         Some(MissingDetail::BirthPlace { text }) => (words.birth_place, text.as_str()),
         Some(MissingDetail::Remark { text }) => (words.remark, text.as_str()),
         Some(MissingDetail::Link { text }) => (words.link, text.as_str()),
-        None => return language.in_english(&gap.what.english),
+        Some(MissingDetail::Measures { .. }) | None => return language.in_english(&gap.what.english),
     };
     fill(label, &[text])
 }

@@ -14,6 +14,8 @@ use crate::visit::Visit;
 /// The names after `?` that select gaps by their kind, by their id and by a programme.
 pub(in crate::pages) const KIND: &str = "kind";
 pub(in crate::pages) const GAP: &str = "gap";
+/// That of a gap with whose change the others are equal.
+pub(super) const LIKE: &str = "like";
 pub(super) const PROGRAMME: &str = "programme";
 
 /// The gaps that the values after `?` select.

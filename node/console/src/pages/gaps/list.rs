@@ -28,6 +28,9 @@ texts! { struct Words {
         missing from existing entries can be shown.",
         "Aucun périmètre n’est défini : il est donc impossible de savoir qui manque à la liste commune. Seuls les \
         éléments manquant aux inscriptions existantes peuvent être signalés.";
+    undecided: "Some matches between lists are undecided, and can hide gaps, such as a measure of your state.",
+        "Certains rapprochements entre listes restent à trancher et peuvent masquer des lacunes, par exemple une \
+        mesure de votre État.";
     search: "Search by name", "Rechercher par nom";
     search_hint: "All or part of any name, in any script or spelling.",
         "Tout ou partie d’un nom, quelles qu’en soient l’écriture et l’orthographe.";
@@ -40,7 +43,7 @@ struct List {
     words: &'static Words,
     neighbours: Vec<Cell>,
     /// Why the comparison is incomplete.
-    lacks: Option<&'static str>,
+    lacks: Vec<&'static str>,
     groups: Vec<Group>,
     search: Search,
     listing: Listing,
@@ -72,13 +75,17 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     neighbours.push(Cell::link(measures::title(language), measures::PATH));
     neighbours.push(Cell::link(dismissed::title(language), dismissed::PATH));
     neighbours.extend((!filter.kinds.is_empty()).then(|| Cell::link(words.all_kinds, GAPS_PATH)));
+    let lacks = [
+        steps.lists.is_empty().then_some(words.no_lists).or(scope.include.is_empty().then_some(words.no_scope)),
+        (steps.undecided.all().len() > 0).then_some(words.undecided),
+    ];
     let page = List {
         words,
         neighbours,
-        lacks: steps.lists.is_empty().then_some(words.no_lists).or(scope.include.is_empty().then_some(words.no_scope)),
+        lacks: lacks.into_iter().flatten().collect(),
         groups: groups.collect(),
         search: visit.search(words.search, words.search_hint).kept(&[(KIND, visit.asked(KIND))]),
-        listing: visit.listing(describe::table(visit, &gaps, |name, _| name)),
+        listing: visit.listing(describe::table_by_change(visit, &gaps, actions::of_equal_changes)),
     };
     PageContent::new(Sections::of(language).gaps, HighestMarking::default(), &page)
 }

@@ -4,6 +4,7 @@ use askama::Template;
 use comity_client::answer::{ImportedRecord, MatchedSubject};
 use comity_core::Role;
 use comity_core::designation::Designation;
+use comity_core::reason::Reason;
 use comity_core::subject::SourceRecord;
 use futures::future::try_join_all;
 
@@ -92,7 +93,11 @@ pub(super) async fn designations(visit: &Visit, record: &str) -> Result<Vec<Desi
 /// The records themselves.
 pub(in crate::pages) async fn read(visit: &Visit, records: Vec<SourceRecord>) -> Result<Vec<Designation>, Problem> {
     let one = |record: SourceRecord| async move {
-        ImportedRecord::get(visit.node(), &record).await?.checked().map_err(|_| Problem::Missing)
+        match ImportedRecord::get(visit.node(), &record).await {
+            // An entry can cite a record that left its list before this node's first import.
+            Err(error) if error.reason() == Some(Reason::NotFound) => Ok(None),
+            found => found?.checked().map(Some).map_err(|_| Problem::Missing),
+        }
     };
-    try_join_all(records.into_iter().take(RECORDS_MAX).map(one)).await
+    Ok(try_join_all(records.into_iter().take(RECORDS_MAX).map(one)).await?.into_iter().flatten().collect())
 }

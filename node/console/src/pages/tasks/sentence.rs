@@ -16,7 +16,7 @@ use super::words::Words;
 use crate::language::Language;
 use crate::motion;
 use crate::pages::gaps::found::KIND;
-use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address};
+use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address, pair_address};
 use crate::pages::{inquiries, list, record_page, requests};
 use crate::texts::fill;
 use crate::visit::Visit;
@@ -224,6 +224,8 @@ impl Describing<'_> {
                 Sentence { to: "/sets/reviews?due=yes".to_owned(), ..self.many(words.review_many) }
             }
             TaskKind::ReviewEntry { entry } => self.say(words.review, &[name], format!("/list/{entry}/review")),
+            TaskKind::DecideMatch { .. } if is_many => self.many(words.decide_match_many),
+            TaskKind::DecideMatch { a, b, .. } => self.say(words.decide_match, &[name], pair_address(a, b)),
             TaskKind::CloseGap { kind, entry, lists } => self.gap(*kind, entry.as_ref(), lists),
             TaskKind::FinishDraft { .. } if is_many => self.many(words.draft_many),
             TaskKind::FinishDraft { proposal, .. } => {

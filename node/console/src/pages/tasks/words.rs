@@ -127,6 +127,10 @@ texts! { pub(super) struct Words {
     missing_measure: "Record your state’s measure on {}", "Enregistrer la mesure de votre État visant {}";
     missing_measure_many: "Record your state’s measures on {} entries",
         "Enregistrer les mesures de votre État au titre de {} inscriptions";
+    decide_match: "Decide whether a record on your state’s list is the same subject as {}",
+        "Décider si une fiche de la liste de votre État correspond à {}";
+    decide_match_many: "Decide whether records on your state’s list are the subjects of {} entries",
+        "Décider si des fiches de la liste de votre État correspondent à {} inscriptions";
     import_list: "Import the newest file of this official list: {}",
         "Importer le dernier fichier de cette liste officielle : {}";
     last_import: "Last imported: {}. Your administrator can import it, or retire it if it has closed.",

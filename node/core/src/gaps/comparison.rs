@@ -1,0 +1,60 @@
+//! Compares an entry and the members' measures on it with its records, in both directions.
+//!
+//! INVARIANT: a node with only the present records finds every difference in a compared detail. What it has imported
+//! before only tells it more: who withdrew a detail, and so whether an amendment can remove it.
+
+use crate::gaps::backing::unbacked_details;
+use crate::gaps::detail::missing_details;
+use crate::gaps::entry_sources::EntrySources;
+use crate::gaps::gap::{Gap, GapKind, Remedy};
+use crate::gaps::measure_gaps::{differing_measures, moved_programme, side_by_side};
+use crate::gaps::record_changes::{changed_records, other_subject};
+use crate::gaps::remarks::new_at_source;
+use crate::subject::SourceRecord;
+
+/// The gaps that need the texts of records.
+pub fn compare(sources: &EntrySources<'_>) -> Vec<Gap> {
+    let EntrySources { entry, part, histories, whose, .. } = *sources;
+    let mut gaps = changed_records(sources);
+    if !entry.is_listed() {
+        return gaps;
+    }
+    gaps.extend(missing_details(&entry.id, part, histories, whose, sources.removed));
+    gaps.extend(unbacked_details(sources));
+    keep_corrections(&mut gaps);
+    hold_back_details_of_others(sources, &mut gaps);
+    gaps.extend(new_at_source(&entry.id, part, sources.tabled, histories, whose));
+    for basis in sources.bases {
+        gaps.extend(moved_programme(sources, basis));
+        if basis.members.contains(&sources.own) {
+            gaps.extend(differing_measures(sources, basis));
+            gaps.extend(side_by_side(sources, basis));
+        }
+    }
+    gaps
+}
+
+/// Routine must not make a brother's name an alias.
+fn hold_back_details_of_others(sources: &EntrySources<'_>, gaps: &mut [Gap]) {
+    let reused: Vec<_> = sources.histories.iter().filter(|it| other_subject(sources, it).is_some()).collect();
+    let is_reused = |record: &SourceRecord| reused.iter().any(|history| history.record() == record);
+    for gap in gaps.iter_mut().filter(|gap| gap.kind == GapKind::MissingDetail) {
+        if gap.records.iter().all(is_reused) {
+            gap.remedy = Some(Remedy::Reconsider);
+            gap.what.push_str(", from a record that may be about somebody else now");
+        }
+    }
+}
+
+/// A record that brings a removed detail back may be an old copy. Then it also lacks the detail that corrected that one.
+fn keep_corrections(gaps: &mut [Gap]) {
+    let sort = |gap: &Gap| gap.detail.as_ref().map(|detail| detail.parts().0);
+    let returning = gaps.iter().filter(|gap| gap.remedy == Some(Remedy::Reconsider));
+    let returning = Vec::from_iter(returning.map(|gap| (sort(gap), gap.records.clone())));
+    for gap in gaps.iter_mut().filter(|gap| gap.remedy == Some(Remedy::Remove)) {
+        if returning.iter().any(|(of, records)| *of == sort(gap) && gap.records.iter().any(|it| records.contains(it))) {
+            gap.remedy = Some(Remedy::Reconsider);
+            gap.what.push_str(", which has brought back one that an amendment removed");
+        }
+    }
+}

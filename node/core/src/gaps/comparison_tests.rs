@@ -1,0 +1,288 @@
+//! What a node finds does not depend on which versions of a list it happens to have imported.
+
+use std::collections::BTreeMap;
+
+use proptest::prelude::*;
+use serde_json::{Value, json};
+
+use super::tests::listed_entry;
+use super::*;
+use crate::designation::Designation;
+use crate::list::{AttachedMeasure, Measure};
+use crate::marking::{Marking, Tier};
+use crate::network::Network;
+use crate::proposal::PublicPart;
+use crate::subject::SourceRecord;
+use crate::testing::member;
+use crate::timestamp::Timestamp;
+use crate::whole_text::WholeText;
+
+/// Each detail that a version can have: its field, and a text that a gap about it has.
+const DETAILS: [(&str, &str); 12] = [
+    ("names", "Abu Samir"),
+    ("names", "Doranek"),
+    ("birth_dates", "1961-03-14"),
+    ("birth_dates", "1958-11-22"),
+    ("birth_places", "Homs"),
+    ("birth_places", "Hama"),
+    ("nationalities", "SY"),
+    ("nationalities", "LB"),
+    ("identifiers", "N7104455"),
+    ("identifiers", "A5550011"),
+    ("addresses", "Tartus"),
+    ("addresses", "Latakia"),
+];
+
+/// How a version has a detail. Only names and numbers can be doubted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Stated {
+    Not,
+    Firmly,
+    WithDoubt,
+}
+
+type Version = [Stated; DETAILS.len()];
+
+fn version() -> impl Strategy<Value = Version> {
+    let stated = prop::sample::select(&[Stated::Not, Stated::Firmly, Stated::WithDoubt][..]);
+    prop::array::uniform12(stated).prop_map(|mut version| {
+        for (stated, (field, _)) in version.iter_mut().zip(DETAILS) {
+            if *stated == Stated::WithDoubt && !["names", "identifiers"].contains(&field) {
+                *stated = Stated::Firmly;
+            }
+        }
+        version
+    })
+}
+
+fn record(version: &Version) -> Designation {
+    let mut subject = json!({"kind": "person", "names": [{"full": "VERIK, Tolan", "kind": "primary"}]});
+    for (stated, (field, text)) in version.iter().zip(DETAILS).filter(|(stated, _)| **stated != Stated::Not) {
+        let is_doubted = *stated == Stated::WithDoubt;
+        let detail = match field {
+            "names" => json!({"full": text, "quality": if is_doubted { "weak" } else { "strong" }}),
+            "identifiers" => json!({"kind": "passport", "value": text, "scheme": is_doubted.then_some("false")}),
+            "addresses" => json!({"city": text}),
+            _ => json!(text),
+        };
+        let details = subject.as_object_mut().unwrap().entry(field).or_insert(json!([]));
+        details.as_array_mut().unwrap().push(detail);
+    }
+    Designation::new("us:7".parse().unwrap(), serde_json::from_value(subject).unwrap())
+}
+
+fn day(number: usize) -> Timestamp {
+    format!("2026-01-{:02}T00:00:00Z", number + 1).parse().unwrap()
+}
+
+fn history(imported: &[(usize, Designation)], is_live: bool) -> History {
+    let text = |(number, designation): &(usize, Designation)| RecordText {
+        designation: designation.clone(),
+        day: "2026".parse().unwrap(),
+        imported: day(*number),
+    };
+    History::new(imported.iter().map(text).collect(), is_live).unwrap()
+}
+
+fn text_of(record: &Designation) -> PublicPart {
+    draft(std::slice::from_ref(record), Marking::originator_only(Tier::Official), day(0)).unwrap().public_part()
+}
+
+/// An entry as the node of the United States sees it, which has the list `us`.
+#[derive(Default)]
+struct Scene {
+    histories: Vec<History>,
+    voted: Vec<VotedText>,
+    measures: Vec<Measure>,
+    tabled: usize,
+}
+
+impl Scene {
+    fn gaps(&self, part: PublicPart) -> Vec<Gap> {
+        let own = member("US");
+        let mut entry = listed_entry(&"CW-2026-0001".parse().unwrap(), 1);
+        let attached = |measure: &Measure| AttachedMeasure {
+            member: own,
+            measure: measure.clone(),
+            attached_at: day(0),
+            ended: None,
+        };
+        entry.measures = self.measures.iter().map(attached).collect();
+        let basis = Gap {
+            records: self.histories.iter().filter(|it| it.is_live).map(|it| it.record().clone()).collect(),
+            members: [own].into(),
+            ..Gap::of_entry(GapKind::MissingMeasure, GapId::of_measure(&entry.id, own), &entry.id, "", String::new())
+        };
+        let bases = if self.measures.is_empty() { Vec::new() } else { vec![&basis] };
+        compare(&EntrySources {
+            entry: &entry,
+            cited: &part.subject.source_records.clone(),
+            part: &WholeText::unmerged(part),
+            tabled: day(self.tabled),
+            voted: &self.voted,
+            histories: &self.histories,
+            strangers: &[],
+            bases: &bases,
+            removed: &Removed::default(),
+            whose: &BTreeMap::from([("us".parse().unwrap(), own)]),
+            whole: &BTreeMap::from([("us".parse().unwrap(), "2026".parse().unwrap())]),
+            unread: &BTreeSet::new(),
+            network: &Network::default(),
+            own,
+            now: day(30),
+        })
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(500))]
+
+    #[test]
+    fn every_changed_detail_is_a_gap_whichever_versions_were_imported_before_the_last(
+        versions in prop::collection::vec((version(), any::<bool>()), 2..6),
+        drafted_from in any::<prop::sample::Index>(),
+        tabled in 0..8_usize,
+    ) {
+        let drafted = drafted_from.get(&versions).0;
+        let last = versions[versions.len() - 1].0;
+        let imported = versions.iter().enumerate().filter(|(at, (_, is_imported))| *is_imported || at + 1 == versions.len());
+        let imported: Vec<_> = imported.map(|(at, (version, _))| (at + 1, record(version))).collect();
+        let scene = Scene { histories: vec![history(&imported, true)], tabled, ..Scene::default() };
+        let gaps = scene.gaps(text_of(&record(&drafted)));
+        for (at, (_, text)) in DETAILS.iter().enumerate().filter(|(at, _)| drafted[*at] != last[*at]) {
+            let gap = gaps.iter().find(|gap| gap.what.contains(text));
+            prop_assert!(gap.is_some_and(|gap| gap.concerns_proposer), "{text}, {:?}: {gaps:#?}", last[at]);
+        }
+        prop_assert!(drafted != last || gaps.is_empty(), "{gaps:#?}");
+        let removed = gaps.iter().filter(|gap| gap.remedy == Some(Remedy::Remove));
+        for gap in removed {
+            let (_, text) = gap.detail.as_ref().unwrap().parts();
+            let was_seen = |(_, record): &(usize, Designation)| json!(record).to_string().contains(text.rsplit(' ').next().unwrap());
+            prop_assert!(imported.iter().any(was_seen), "{gap:?}");
+        }
+    }
+}
+
+fn with_passport() -> Version {
+    let mut version = [Stated::Not; DETAILS.len()];
+    version[8] = Stated::Firmly;
+    version
+}
+
+#[test]
+fn only_the_version_from_which_this_node_drafted_shows_that_a_detail_is_the_members_own() {
+    let part = text_of(&record(&with_passport()));
+    let plain = record(&[Stated::Not; DETAILS.len()]);
+    let text = |drafted: Option<usize>, before: Option<&PublicPart>| VotedText {
+        subject: part.subject.clone(),
+        before: before.map(|part| part.subject.clone()),
+        drafted: drafted.map(day),
+    };
+    for (voted, is_gap) in [
+        (vec![text(Some(6), None)], false),
+        (vec![text(Some(4), None)], true),
+        (vec![text(None, None)], true),
+        (vec![text(Some(6), Some(&text_of(&plain)))], false),
+        // An amendment only carries on what another member has drafted.
+        (vec![text(None, None), text(Some(6), Some(&part))], true),
+        (vec![text(Some(6), None), text(None, Some(&part))], false),
+    ] {
+        let scene = Scene { histories: vec![history(&[(5, plain.clone())], true)], voted, ..Scene::default() };
+        let remedies: Vec<_> = scene.gaps(part.clone()).into_iter().map(|gap| gap.remedy).collect();
+        assert_eq!(remedies, if is_gap { vec![None] } else { Vec::new() }, "{:?}", scene.voted);
+    }
+}
+
+#[test]
+fn without_one_of_its_lists_an_entry_is_not_compared() {
+    let plain = record(&[Stated::Not; DETAILS.len()]);
+    let scene = Scene { histories: vec![history(&[(5, plain)], true)], ..Scene::default() };
+    for (cited, count) in [("au:2", 0), ("us:9", 1)] {
+        let mut part = text_of(&record(&with_passport()));
+        part.subject.source_records.push(cited.parse().unwrap());
+        assert_eq!(scene.gaps(part).len(), count, "{cited}");
+    }
+}
+
+#[test]
+fn a_record_that_has_left_shows_what_it_withdrew_and_adds_nothing() {
+    let mut first = record(&with_passport());
+    first.reasons = vec!["He personally ordered the attack.".into()];
+    let mut last = record(&[Stated::Not; DETAILS.len()]);
+    last.subject.nationalities.push("LB".parse().unwrap());
+    last.subject.notes.push("Deceased.".into());
+    let gaps = |is_live| {
+        let histories = vec![history(&[(1, first.clone()), (2, last.clone())], is_live)];
+        Scene { histories, tabled: 1, ..Scene::default() }.gaps(text_of(&first))
+    };
+    let withdrawals = [GapKind::ChangedAtSource, GapKind::WithdrawnDetail];
+    let (withdrawn, added): (Vec<Gap>, Vec<Gap>) =
+        gaps(true).into_iter().partition(|it| withdrawals.contains(&it.kind));
+    assert_eq!([withdrawn.len(), added.len()], [2, 2]);
+    assert_eq!(gaps(false), withdrawn);
+}
+
+/// A record of a list that states its measures, and a measure, from `REFERENCE PROGRAMME YEAR`.
+fn designation_and_measure(words: &str) -> (Designation, Measure) {
+    let [reference, programme, year] = words.split(' ').collect::<Vec<_>>()[..] else { panic!("{words}") };
+    let mut listed = record(&[Stated::Not; DETAILS.len()]);
+    listed.record = SourceRecord { id: reference.to_owned(), ..listed.record };
+    listed.subject.source_records = vec![listed.record.clone()];
+    listed.subject.programmes = read(json!([{"authority": "A", "code": programme}]));
+    listed.listed_on = year.parse().ok();
+    let measure = json!({
+        "id": format!("M-{reference}"), "programme": programme, "legal_act": "Act", "reference": reference,
+        "imposes": ["asset_freeze"], "from": year,
+    });
+    (listed, read(measure))
+}
+
+fn read<T: serde::de::DeserializeOwned>(value: Value) -> T {
+    serde_json::from_value(value).unwrap()
+}
+
+#[test]
+fn a_measure_stands_on_the_record_that_it_cites_and_nothing_is_guessed_for_the_rest() {
+    const PAIR: &str = "differs from";
+    const ALL: &str = "one to one";
+    for (records, measures, expected) in [
+        (&["7 SYRIA 2020"][..], &["7 SYRIA 2020"][..], &[][..]),
+        (&["7 SYRIA 2020"], &["x SYRIA 2019"], &[PAIR]),
+        (&["7 SYRIA 2020", "8 IRAN 2021"], &["7 SYRIA 2020", "x IRAN 2019"], &[PAIR]),
+        (&["7 SYRIA 2020", "8 SYRIA 2021"], &["7 SYRIA 2021", "8 SYRIA 2020"], &[PAIR, PAIR]),
+        (&["7 SYRIA 2020", "8 IRAN 2021"], &["x SYRIA 2020", "y IRAN 2021"], &[]),
+        (&["7 SYRIA 2020", "8 IRAN 2021"], &["x SYRIA 2020", "y IRAN 2019"], &[ALL]),
+        (&["7 SYRIA 2020", "8 SYRIA 2020"], &["7 SYRIA 2020"], &[]),
+        (&["7 SYRIA 2020", "8 IRAN 2020"], &["7 SYRIA 2020"], &[ALL]),
+        (&["7 SYRIA 2020", "8 IRAN 2020"], &["x Chemicals 2020"], &[]),
+        (&["7 SYRIA 2020"], &["7 SYRIA 2020", "x Visas 2018"], &[ALL]),
+    ] {
+        let records: Vec<Designation> = records.iter().map(|words| designation_and_measure(words).0).collect();
+        let scene = Scene {
+            histories: records.iter().map(|record| history(&[(1, record.clone())], true)).collect(),
+            measures: measures.iter().map(|words| designation_and_measure(words).1).collect(),
+            ..Scene::default()
+        };
+        let gaps = scene.gaps(text_of(&records[0]));
+        assert_eq!(gaps.len(), expected.len(), "{measures:?}: {gaps:#?}");
+        for (gap, words) in gaps.iter().zip(expected) {
+            assert!(gap.what.contains(words), "{measures:?}: {gap:?}");
+            assert_eq!(gap.remedy, None);
+            assert!(!gap.concerns_proposer);
+        }
+    }
+}
+
+#[test]
+fn a_renamed_schedule_is_the_same_change_for_each_of_its_items() {
+    let change = |item: u32| {
+        let in_schedule = |schedule: &str| Designation {
+            legal_basis: vec![format!("Syria: Schedule {schedule}, item {item}")],
+            ..record(&with_passport())
+        };
+        let histories = vec![history(&[(1, in_schedule("Part 2")), (2, in_schedule("2"))], true)];
+        Scene { histories, tabled: 1, ..Scene::default() }.gaps(text_of(&in_schedule("2"))).remove(0).change
+    };
+    let expected = "us has changed: legal basis: was “Syria: Schedule Part 2”, is now “Syria: Schedule 2”";
+    assert_eq!([change(5), change(210)], [Some(expected.to_owned()), Some(expected.to_owned())]);
+}
