@@ -17,6 +17,7 @@ mod replay;
 #[cfg(test)]
 mod tests;
 mod verify;
+mod zip_layout;
 mod zipped;
 
 pub use self::changes::{Change, Given};
@@ -26,4 +27,5 @@ pub use self::exhibit::{Exhibit, is_ending, material_path};
 pub use self::files::named_entries;
 pub use self::history::ListHistory;
 pub use self::verify::{Signed, Unproven};
-pub use self::zipped::{UnreadableZip, Unzipped, ZIP_MAX_BYTES, is_zipped_dossier, zipped};
+pub use self::zip_layout::Ambiguity;
+pub use self::zipped::{DESKTOP_FILES, UnreadableZip, Unzipped, ZIP_MAX_BYTES, is_zipped_dossier, zipped};

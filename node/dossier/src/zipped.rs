@@ -1,21 +1,22 @@
 //! A dossier as one ZIP file. It is read in memory, so a check leaves no classified file behind.
 
-use std::collections::BTreeMap;
-use std::io::{self, Cursor, Read as _, Write as _};
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Cursor, Write as _};
 
 use comity_core::bag::{PayloadFile, tag_files};
-use zip::result::ZipError;
+use unicode_normalization::UnicodeNormalization as _;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
 use crate::contents::STATEMENT;
+use crate::zip_layout::{Ambiguity, entries};
 
 /// Packed, and also unpacked.
 pub const ZIP_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 const PAYLOAD: &str = "data/";
-/// The sizes of the headers without their names, from APPNOTE.TXT 4.3.7 and 4.3.12.
-const LOCAL_HEADER_BYTES: usize = 30;
-const CENTRAL_HEADER_BYTES: usize = 46;
+const MANIFEST: &str = "manifest-sha256.txt";
+/// What Finder and Explorer add to a folder that they show or pack.
+pub const DESKTOP_FILES: [&str; 4] = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"];
 
 /// A bag with this payload.
 pub fn zipped(payload: &[(String, Vec<u8>)]) -> io::Result<Vec<u8>> {
@@ -36,14 +37,14 @@ fn archive<'a>(files: impl Iterator<Item = (String, &'a [u8])>) -> io::Result<Ve
 
 #[derive(Debug, thiserror::Error)]
 pub enum UnreadableZip {
-    #[error("it is neither a folder nor a readable ZIP file ({0})")]
-    Invalid(#[from] ZipError),
+    #[error(transparent)]
+    Ambiguous(#[from] Ambiguity),
     #[error("it has a name twice, so programs can unpack different files from it")]
     Doubled,
-    #[error("{0:?} is a link, or would be unpacked outside the dossier")]
+    #[error("{0:?} would be unpacked outside the dossier")]
     Escaping(String),
-    #[error("its table of contents does not match what it contains")]
-    Inconsistent,
+    #[error("it has {0}, which macOS or Windows adds to a folder that it shows or packs, and which was not signed")]
+    DesktopFile(&'static str),
     #[error("it has more than 1 GiB: unpack it, and check the folder")]
     TooLarge,
     #[error("there is too little memory for it: unpack it, and check the folder")]
@@ -67,65 +68,88 @@ pub struct Unzipped {
 
 impl Unzipped {
     pub fn read(bytes: &[u8]) -> Result<Self, UnreadableZip> {
-        let files = files_in(bytes)?;
-        let first_folder = files.keys().next().and_then(|name| name.split_inclusive('/').next());
-        let has_all = |folder: &&str| folder.ends_with('/') && files.keys().all(|name| name.starts_with(folder));
+        let (of_desktop, files): (Vec<_>, Vec<_>) =
+            files_in(bytes)?.into_iter().partition(|(name, _)| desktop_part(name).is_some());
+        let first_folder = files.first().and_then(|(name, _)| name.split_inclusive('/').next());
+        let has_all = |folder: &&str| folder.ends_with('/') && files.iter().all(|(name, _)| name.starts_with(folder));
         let top = first_folder.filter(has_all).unwrap_or_default().to_owned();
+        let manifest = files.iter().find(|(name, _)| name.strip_prefix(&top) == Some(MANIFEST));
+        let listed = ListedNames::of(manifest.map_or(&[][..], |(_, contents)| contents));
         let mut bag = Self::default();
-        for (name, contents) in files {
-            let name = name.strip_prefix(&top).unwrap_or(&name);
-            match name.strip_prefix(PAYLOAD) {
-                Some(name) => drop(bag.payload.insert(name.to_owned(), contents)),
-                None => bag.tags.push(PayloadFile::of(name, &contents)),
+        for (whole_name, contents) in files.into_iter().chain(of_desktop) {
+            let name = whole_name.strip_prefix(&top).unwrap_or(&whole_name);
+            let as_listed = whole_name.strip_prefix(&top).and_then(|name| listed.spelling_of(name));
+            // A folder of material can have such a file of its own.
+            if let Some(part) = desktop_part(&whole_name).filter(|_| as_listed.is_none()) {
+                return Err(UnreadableZip::DesktopFile(part));
+            }
+            let Some(name) = as_listed.unwrap_or(name).strip_prefix(PAYLOAD) else {
+                bag.tags.push(PayloadFile::of(name, &contents));
+                continue;
+            };
+            if bag.payload.insert(name.to_owned(), contents).is_some() {
+                return Err(UnreadableZip::Doubled);
             }
         }
         Ok(bag)
     }
 }
 
-/// INVARIANT: a program that unpacks by the central directory gets these files, and so does one that reads the local
-/// headers from the beginning.
-fn files_in(bytes: &[u8]) -> Result<BTreeMap<String, Vec<u8>>, UnreadableZip> {
-    let mut archive = ZipArchive::new(Cursor::new(bytes))?;
-    let directory = archive.central_directory_start();
-    // The library keeps only the last of two equal names.
-    if central_headers(bytes_from(bytes, directory)) != archive.len() {
-        return Err(UnreadableZip::Doubled);
+/// The names in a manifest. It is not signed, but the names that it gives are compared with the signed ones.
+struct ListedNames {
+    exact: BTreeSet<String>,
+    by_composed_form: BTreeMap<String, String>,
+}
+
+impl ListedNames {
+    fn of(manifest: &[u8]) -> Self {
+        let manifest = String::from_utf8_lossy(manifest);
+        let exact: BTreeSet<String> =
+            manifest.lines().filter_map(|line| Some(line.split_once("  ")?.1.to_owned())).collect();
+        let by_composed_form = exact.iter().map(|name| (name.nfc().collect(), name.clone())).collect();
+        Self { exact, by_composed_form }
     }
+
+    /// macOS stores a letter and its accent apart.
+    fn spelling_of(&self, name: &str) -> Option<&str> {
+        self.exact.get(name).or_else(|| self.by_composed_form.get(&name.nfc().collect::<String>())).map(String::as_str)
+    }
+}
+
+fn desktop_part(name: &str) -> Option<&'static str> {
+    DESKTOP_FILES.into_iter().find(|known| name.split('/').any(|part| part == *known))
+}
+
+fn files_in(bytes: &[u8]) -> Result<BTreeMap<String, Vec<u8>>, UnreadableZip> {
     let mut files = BTreeMap::new();
-    let mut spans = vec![(0, 0), (directory, directory)];
+    let mut folders = BTreeSet::new();
     let mut room = ZIP_MAX_BYTES;
-    for index in 0..archive.len() {
-        let file = archive.by_index(index)?;
-        // Windows PowerShell writes backslashes.
-        let name = str::from_utf8(file.name_raw()).unwrap_or(file.name()).replace('\\', "/");
-        if file.is_symlink() || escapes(&name) {
-            return Err(UnreadableZip::Escaping(name));
+    for entry in entries(bytes)? {
+        if escapes(&entry.name) {
+            return Err(UnreadableZip::Escaping(entry.name));
         }
-        if local_name(bytes_from(bytes, file.header_start())) != Some(file.name_raw()) {
-            return Err(UnreadableZip::Inconsistent);
-        }
-        let end = file.data_start().unwrap_or_default().saturating_add(file.compressed_size());
-        spans.push((file.header_start(), end));
-        let size = file.size();
-        room = room.checked_sub(size).ok_or(UnreadableZip::TooLarge)?;
+        room = room.checked_sub(entry.size).ok_or(UnreadableZip::TooLarge)?;
         let mut contents = Vec::new();
-        contents.try_reserve_exact(size as usize).map_err(|_| UnreadableZip::NoMemory)?;
-        if file.take(size + 1).read_to_end(&mut contents).map_err(ZipError::Io)? as u64 != size {
-            return Err(UnreadableZip::Inconsistent);
-        }
-        let is_folder = name.ends_with('/') && contents.is_empty();
-        if !is_folder && files.insert(name, contents).is_some() {
+        contents.try_reserve_exact(entry.size as usize + 1).map_err(|_| UnreadableZip::NoMemory)?;
+        entry.unpack_into(&mut contents)?;
+        if entry.name.ends_with('/') {
+            folders.insert(folded(&entry.name));
+        } else if files.insert(entry.name, contents).is_some() {
             return Err(UnreadableZip::Doubled);
         }
     }
-    spans.sort_unstable();
-    // A data descriptor fits between two files, and a file that the directory hides does not.
-    let mut gaps = spans.iter().zip(spans.iter().skip(1)).map(|((_, end), (next, _))| next.checked_sub(*end));
-    if gaps.any(|gap| gap.is_none_or(|gap| gap >= LOCAL_HEADER_BYTES as u64)) {
-        return Err(UnreadableZip::Inconsistent);
-    }
-    Ok(files)
+    // An empty folder says nothing, unless it takes the place of a file.
+    let is_folder = |name: &String| {
+        let as_folder = folded(name) + "/";
+        folders.range(as_folder.clone()..).next().is_some_and(|folder| folder.starts_with(&as_folder))
+    };
+    if files.keys().any(is_folder) { Err(UnreadableZip::Doubled) } else { Ok(files) }
+}
+
+/// A name as Windows and macOS compare it.
+fn folded(name: &str) -> String {
+    let parts: Vec<&str> = name.split('/').map(|part| part.trim_end_matches(['.', ' '])).collect();
+    parts.join("/").nfc().collect::<String>().to_lowercase()
 }
 
 fn escapes(name: &str) -> bool {
@@ -133,30 +157,6 @@ fn escapes(name: &str) -> bool {
     let mut parts = name.strip_suffix('/').unwrap_or(name).split('/');
     parts.clone().any(|part| part.trim_matches(['.', ' ']).is_empty())
         || parts.next().is_some_and(|it| it.contains(':'))
-}
-
-fn bytes_from(bytes: &[u8], start: u64) -> &[u8] {
-    usize::try_from(start).ok().and_then(|start| bytes.get(start..)).unwrap_or_default()
-}
-
-/// The number of records in a central directory.
-fn central_headers(mut directory: &[u8]) -> usize {
-    let mut count = 0;
-    while directory.starts_with(b"PK\x01\x02") {
-        // Those of the name, the extra field and the comment.
-        let lengths: usize = [28, 30, 32].into_iter().filter_map(|at| length_at(directory, at)).sum();
-        directory = directory.get(CENTRAL_HEADER_BYTES + lengths..).unwrap_or_default();
-        count += 1;
-    }
-    count
-}
-
-fn local_name(header: &[u8]) -> Option<&[u8]> {
-    header.get(LOCAL_HEADER_BYTES..LOCAL_HEADER_BYTES + length_at(header, 26)?)
-}
-
-fn length_at(header: &[u8], at: usize) -> Option<usize> {
-    Some(u16::from_le_bytes(*header.get(at..)?.first_chunk()?).into())
 }
 
 #[cfg(test)]
@@ -198,16 +198,39 @@ mod tests {
     }
 
     #[test]
-    fn doubled_escaping_and_hidden_names_are_refused() {
+    fn a_mac_may_decompose_names_and_what_it_adds_is_named() {
+        let with = |names: &[&str]| {
+            let manifest = ("Case/manifest-sha256.txt".to_owned(), "0  data/é\n0  data/m/.DS_Store\n".as_bytes());
+            let others = names.iter().map(|name| ((*name).to_owned(), b"text".as_slice()));
+            Unzipped::read(&archive(others.chain([manifest])).unwrap())
+        };
+        let bag = with(&["Case/data/e\u{301}", "Case/data/m/.DS_Store"]).unwrap();
+        assert_eq!(Vec::from_iter(bag.payload.keys()), ["m/.DS_Store", "é"]);
+        assert!(matches!(with(&["Case/data/e\u{301}", "Case/data/é"]), Err(UnreadableZip::Doubled)));
+        for (name, part) in [("__MACOSX/Case/._data", "__MACOSX"), ("Case/data/.DS_Store", ".DS_Store")] {
+            assert!(matches!(with(&[name]), Err(UnreadableZip::DesktopFile(found)) if found == part), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_folder_does_not_take_the_place_of_a_file() {
+        for (folder, is_doubled) in [("data/b/", false), ("data/A/", true), ("data/a./", true), ("data/a/b/", true)] {
+            let mut writer = ZipWriter::new_append(Cursor::new(with_names(&["data/a"]))).unwrap();
+            writer.add_directory(folder, SimpleFileOptions::default()).unwrap();
+            let refusal = Unzipped::read(writer.finish().unwrap().get_ref()).err().map(|it| it.to_string());
+            assert_eq!(refusal, is_doubled.then(|| UnreadableZip::Doubled.to_string()), "{folder}");
+        }
+    }
+
+    #[test]
+    fn doubled_and_escaping_names_are_refused() {
         for name in ["../a", "/a", "data/../../a", "..\\a", "C:/a", "data/./a", "data//a", ".. /a"] {
             assert!(matches!(Unzipped::read(&with_names(&[name])), Err(UnreadableZip::Escaping(_))), "{name}");
         }
         assert!(matches!(Unzipped::read(&with_names(&["data/a", "data\\a"])), Err(UnreadableZip::Doubled)));
         let mut bytes = with_names(&["data/a", "data/b"]);
-        let after_another = [with_names(&["hidden"]), bytes.clone()].concat();
-        assert!(Unzipped::read(&after_another).is_err());
         rename(&mut bytes);
-        assert!(matches!(Unzipped::read(&bytes), Err(UnreadableZip::Inconsistent)));
+        assert!(matches!(Unzipped::read(&bytes), Err(UnreadableZip::Ambiguous(Ambiguity::Headers))));
         rename(&mut bytes);
         assert!(matches!(Unzipped::read(&bytes), Err(UnreadableZip::Doubled)));
     }
