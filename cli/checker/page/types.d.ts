@@ -11,12 +11,23 @@ interface Item {
   files: DroppedFile[];
 }
 
+type Field = [label: string, lines: string[]];
+
+interface ChangeRow {
+  what: string;
+  by: string;
+  before: string[];
+  after: string[];
+}
+
 interface Card {
-  tone: "good" | "caution" | "bad";
+  tone: "good" | "partial" | "changed" | "off_the_list" | "caution" | "bad";
   heading: string;
   text: string;
   warnings: string[];
-  fields: [string, string[]][];
+  fields: Field[];
+  changes: ChangeRow[];
+  checked: Field[];
 }
 
 interface Recognised {

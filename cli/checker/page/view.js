@@ -35,15 +35,40 @@ function button(label, onclick, className) {
  * @param {Card} card
  * @returns {HTMLElement}
  */
-function cardOf({ tone, heading, text, warnings, fields }) {
+function cardOf({ tone, heading, text, warnings, fields, changes, checked }) {
   const card = element("div", [element("h3", [heading])], `card ${tone}`);
   if (text) card.append(element("p", [text]));
   if (warnings.length > 0) {
     card.append(element("ul", warnings.map((warning) => element("li", [element("strong", ["Warning: "]), warning]))));
   }
-  const terms = fields.flatMap(([label, lines]) => [element("dt", [label]), ...lines.map((it) => element("dd", [it]))]);
-  if (terms.length > 0) card.append(element("dl", terms));
+  if (fields.length > 0) card.append(termsOf(fields));
+  if (changes.length > 0) card.append(element("h4", ["Changed since"]), tableOf(changes));
+  if (checked.length > 0) card.append(element("h4", ["What was checked"]), termsOf(checked));
   return card;
+}
+
+/**
+ * @param {Field[]} fields
+ * @returns {HTMLElement}
+ */
+function termsOf(fields) {
+  const terms = fields.flatMap(([label, lines]) => [element("dt", [label]), ...lines.map((it) => element("dd", [it]))]);
+  return element("dl", terms);
+}
+
+/**
+ * @param {ChangeRow[]} changes
+ * @returns {HTMLElement}
+ */
+function tableOf(changes) {
+  /** @type {(children: (Node | string)[], scope: string) => HTMLElement} */
+  const header = (children, scope) => Object.assign(element("th", children), { scope });
+  /** @type {(lines: string[]) => HTMLElement} */
+  const cell = (lines) => element("td", lines.map((line) => element("div", [element("bdi", [line])])));
+  const rows = changes.map(({ what, by, before, after }) =>
+    element("tr", [header([what, element("div", [by], "small")], "row"), cell(before), cell(after)]));
+  const headings = element("tr", ["What", "Before", "After"].map((heading) => header([heading], "col")));
+  return element("table", [element("thead", [headings]), element("tbody", rows)]);
 }
 
 /**
@@ -52,7 +77,8 @@ function cardOf({ tone, heading, text, warnings, fields }) {
  * @returns {HTMLElement}
  */
 function notChecked(problem, text) {
-  return cardOf({ tone: "caution", heading: `NOT CHECKED: ${problem}`, text, warnings: [], fields: [] });
+  const heading = `NOT CHECKED: ${problem}`;
+  return cardOf({ tone: "caution", heading, text, warnings: [], fields: [], changes: [], checked: [] });
 }
 
 /**

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use comity_core::Timestamp;
 use comity_core::shown_text::one_line;
-use comity_verdict::{Advice, Caveat, Field, Refusal};
+use comity_verdict::{Advice, Caveat, ChangeRow, Field, Refusal};
 use serde::Serialize;
 
 const COMPARE: &str =
@@ -20,30 +20,54 @@ pub(crate) struct Card {
     /// What it means, or what to do.
     pub(crate) text: String,
     pub(crate) warnings: Vec<String>,
+    // A card is also an error, which should stay small.
+    #[serde(flatten)]
+    pub(crate) tables: Box<Tables>,
+}
+
+#[derive(Debug, Clone, Default, Serialize)]
+pub(crate) struct Tables {
     pub(crate) fields: Vec<Field>,
+    pub(crate) changes: Vec<ChangeRow>,
+    /// The last section: what was checked, with hashes, positions and cosigners.
+    pub(crate) checked: Vec<Field>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Tone {
     Good,
+    /// What was checked is sound, but that is only one file of a folder.
+    Partial,
+    Changed,
+    OffTheList,
     Caution,
     Bad,
 }
 
 impl Card {
     pub(crate) fn new(tone: Tone, heading: &str, text: &str) -> Self {
-        Self { tone, heading: one_line(heading), text: one_line(text), warnings: Vec::new(), fields: Vec::new() }
+        Self { tone, heading: one_line(heading), text: one_line(text), warnings: Vec::new(), tables: Box::default() }
     }
 
     pub(crate) fn not_checked(problem: impl Display) -> Self {
         Self::new(Tone::Caution, &format!("NOT CHECKED: {problem}"), "")
     }
 
-    pub(crate) fn with_fields(mut self, fields: Vec<Field>) -> Self {
-        for (label, lines) in fields.into_iter().filter(|(_, lines)| !lines.is_empty()) {
-            self.fields.push((label, lines.iter().map(|line| one_line(line)).collect()));
-        }
+    pub(crate) fn with_fields(mut self, fields: Vec<Field>, checked: Vec<Field>) -> Self {
+        self.tables.fields = shown(fields);
+        self.tables.checked = shown(checked);
+        self
+    }
+
+    pub(crate) fn with_changes(mut self, changes: Vec<ChangeRow>) -> Self {
+        let row = |ChangeRow { what, by, before, after }| ChangeRow {
+            what: one_line(&what),
+            by: one_line(&by),
+            before: as_lines(&before),
+            after: as_lines(&after),
+        };
+        self.tables.changes = changes.into_iter().map(row).collect();
         self
     }
 
@@ -61,6 +85,14 @@ impl From<Refusal> for Card {
             Refusal::Unreadable(message) => Self::not_checked(message),
         }
     }
+}
+
+fn shown(fields: Vec<Field>) -> Vec<Field> {
+    fields.into_iter().filter(|(_, lines)| !lines.is_empty()).map(|(label, lines)| (label, as_lines(&lines))).collect()
+}
+
+fn as_lines(texts: &[String]) -> Vec<String> {
+    texts.iter().map(|text| one_line(text)).collect()
 }
 
 fn advised(advice: &Advice) -> String {

@@ -4,14 +4,13 @@ use std::path::{Path, PathBuf};
 
 use comity_core::Timestamp;
 use comity_core::shown_text::one_line;
-use comity_dossier::PROOF;
 use comity_names::DEFAULT_MIN_SCORE;
 use comity_publish::Proven;
 use comity_screen::{List, ListFile, Screening};
 use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
-use crate::proofs::{NO_MEMORY, Trust};
+use crate::proofs::Trust;
 use crate::role::Role;
 use crate::screening::{self, Screened, Whom};
 
@@ -48,8 +47,6 @@ pub(crate) struct Recognised {
 pub(crate) struct Desk {
     pub(crate) overview: Overview,
     agreed: Option<Proven>,
-    /// About the agreed list, for the report.
-    warnings: Vec<String>,
     official: Vec<ListFile>,
     customers: Vec<PathBuf>,
     index: Option<(Timestamp, Screening)>,
@@ -95,8 +92,7 @@ impl Desk {
         }
         let official = files.0.iter().flat_map(|(_, role)| role.official_lists()).collect();
         let customers = files.all(&[Role::Customers]).into_iter().map(Path::to_owned).collect();
-        let mut desk =
-            Self { overview, agreed: None, warnings: Vec::new(), official, customers, index: None, progress };
+        let mut desk = Self { overview, agreed: None, official, customers, index: None, progress };
         if let Err(card) = desk.prove(&files, &given.compared, now) {
             desk.overview.verdicts.push(card);
             for dossier in files.all(&[Role::Dossier]) {
@@ -132,9 +128,7 @@ impl Desk {
             Trust::read(genesis, files.only(&[Role::StartingPoint])?, files.only(&[Role::Memory])?, compared)?;
         if let Some(path) = list {
             (self.progress)("Verifying the list", None);
-            let file = if comity_system::fs::is_dir(path) { path.join(PROOF) } else { path.to_owned() };
-            self.warnings.extend((!trust.has_memory()).then(|| NO_MEMORY.to_owned()));
-            let (proven, card) = trust.list(&file, now)?;
+            let (proven, card) = trust.list(path, now)?;
             self.agreed = Some(proven);
             self.overview.verdicts.push(card);
             self.overview.memory = Some(trust.memory_file());
@@ -159,7 +153,7 @@ impl Desk {
             None => (now, self.read_lists(now)?),
         };
         let (_, screening) = self.index.insert(index);
-        let mut screened = screening::screen(screening, whom, &self.warnings, now, self.progress)?;
+        let mut screened = screening::screen(screening, whom, now, self.progress)?;
         // A list in a spreadsheet cannot be told from customers.
         let others = self.customers.iter().filter(|file| !matches!(whom, Whom::File(screened) if screened == *file));
         let unused = |file: &PathBuf| one_line(&format!("{} {NO_LIST}", file.display()));

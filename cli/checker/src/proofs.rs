@@ -9,17 +9,20 @@ use comity_core::export::{Known, PublishedStatus, StartingPoint, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::subject::state_name;
 use comity_core::{MemberId, Timestamp, counted};
+use comity_dossier::PROOF;
 use comity_publish::Proven;
 use comity_system::fs::{self, File};
 use comity_system::gzip;
-use comity_verdict::{Caveat, ProvenDossier, Received, Refusal, list};
+use comity_verdict::{Caveat, ProvenDossier, Received, Refusal, Standing, list};
 
 use crate::card::{Card, Progress, Tone, in_utc};
 use crate::memory_file;
 use crate::role::{FILE_MAX_BYTES, too_large};
 
-pub(crate) const NO_MEMORY: &str = "a rollback was not checked: without your memory file, this may be an older list \
-    than one that you verified before";
+pub(crate) const NO_MEMORY: &str =
+    "a rollback was not checked: only your memory file shows whether you have verified a newer list before";
+/// A forged dossier without its statement looks like a published folder.
+pub(crate) const ONLY_PROOF: &str = "Only proof.json was checked, and no page or dossier.";
 /// The most files that are named as changed, missing or extra.
 const FINDINGS_MAX: usize = 200;
 
@@ -54,7 +57,7 @@ impl Trust {
         Ok(Self { genesis: Arc::new(genesis), known, contradiction })
     }
 
-    pub(crate) fn has_memory(&self) -> bool {
+    fn has_memory(&self) -> bool {
         !self.known.memory.positions.is_empty()
     }
 
@@ -62,25 +65,36 @@ impl Trust {
         memory_file::write(&self.known.memory, &self.genesis)
     }
 
-    /// Proves a list as today's, and remembers it.
-    pub(crate) fn list(&mut self, file: &Path, now: Timestamp) -> Result<(Proven, Card), Card> {
+    /// Proves a list as today's, and remembers it. `path` is its proof, or a folder with that.
+    pub(crate) fn list(&mut self, path: &Path, now: Timestamp) -> Result<(Proven, Card), Card> {
+        let is_folder = fs::is_dir(path);
+        let file = &if is_folder { path.join(PROOF) } else { path.to_owned() };
         let bytes = unpacked(file).map_err(Refusal::unreadable(file))?;
         let proven = Proven::after(&bytes, &self.genesis, &self.known, None)
             .map_err(|unproven| list::refusal(file, &self.genesis, &unproven))?;
         let verified = proven.list();
         let age = list::age(file, verified, now);
         let is_sound = age.is_none() && verified.fresh_as_of(now).is_some() && verified.unmet_start().is_none();
-        let tone = if is_sound && self.contradiction.is_none() { Tone::Good } else { Tone::Caution };
+        // INVARIANT: a folder that is not proven as a dossier is never green.
+        let tone = match is_sound && self.contradiction.is_none() {
+            true if is_folder => Tone::Partial,
+            true => Tone::Good,
+            false => Tone::Caution,
+        };
+        let heading = list::heading(&self.genesis);
+        let heading = if is_folder { format!("{ONLY_PROOF} {heading}") } else { heading };
         let card = match list::ensure_todays(file, verified) {
-            Ok(()) => Card::new(tone, &list::heading(&self.genesis), &list_in_words(verified, now)),
+            Ok(()) => Card::new(tone, &heading, &list_in_words(verified, now)),
             Err(older) => older.into(),
         };
-        let mut card = card.with_fields(list::fields(verified, &self.genesis, now, in_utc));
+        let mut checked = list::fields(verified, &self.genesis, now, in_utc);
+        checked
+            .extend((verified.older.is_none() && !self.has_memory()).then(|| ("memory", vec![NO_MEMORY.to_owned()])));
+        let mut card = card.with_fields(Vec::new(), checked);
         card.warn(self.contradiction.take().into_iter().chain(list::caveats(file, verified)).chain(age));
         if verified.older.is_some() {
             return Err(card);
         }
-        card.warnings.extend((!self.has_memory()).then(|| NO_MEMORY.to_owned()));
         self.known.memory.remember(verified);
         Ok((proven, card))
     }
@@ -117,17 +131,16 @@ impl Trust {
     ) -> Result<Card, Refusal> {
         let signed = received.signed(&self.genesis)?;
         let dossier = ProvenDossier::new(received, &signed, &self.genesis, self.known.clone(), newer, now)?;
-        let mut text = format!(
-            "The dossier {} is from {}, and unchanged since it was written at {}.",
-            path.display(),
-            name_of(&dossier.member),
-            in_utc(dossier.cover.written)
-        );
-        if dossier.is_outdated() {
-            text.push_str(" But the list has CHANGED SINCE: see below.");
-        }
-        let tone = if dossier.is_outdated() || !dossier.caveats.is_empty() { Tone::Caution } else { Tone::Good };
-        let mut card = Card::new(tone, &dossier.heading(), &text).with_fields(dossier.fields(in_utc));
+        let text = format!("The dossier {} has exactly the files that were signed.", path.display());
+        let tone = match dossier.standing() {
+            Standing::OffTheList => Tone::OffTheList,
+            Standing::Unconfirmed => Tone::Caution,
+            Standing::Changed => Tone::Changed,
+            Standing::Unchanged => Tone::Good,
+        };
+        let mut card = Card::new(tone, &dossier.heading(in_utc), &text)
+            .with_fields(dossier.fields(in_utc), dossier.checked(in_utc))
+            .with_changes(dossier.change_rows(in_utc));
         card.warn(self.contradiction.clone().into_iter().chain(dossier.caveats));
         Ok(card)
     }

@@ -54,11 +54,10 @@ impl Results {
     }
 }
 
-/// `warnings` are about the agreed list. The error says why nobody was screened.
+/// The error says why nobody was screened.
 pub(crate) fn screen(
     screening: &Screening,
     whom: &Whom,
-    warnings: &[String],
     now: Timestamp,
     progress: Progress,
 ) -> Result<Screened, String> {
@@ -87,7 +86,7 @@ pub(crate) fn screen(
     let heading = Heading {
         at: now,
         screened,
-        warnings: lists.iter().flat_map(ListInfo::warnings).chain(warnings.iter().cloned()).collect(),
+        warnings: lists.iter().flat_map(ListInfo::warnings).collect(),
         too_old: lists.iter().filter_map(|list| list.overage(&[], now)).collect(),
     };
     let Results { tally, findings, csv, .. } = &mut results;

@@ -1,14 +1,18 @@
 //! Which files lead to which verdicts. These tests read the disk: `interfaces::checker` has those in a browser.
 
 use std::fs;
+use std::sync::Arc;
 
 use comity_core::export::{ListDigest, StartingPoint};
+use comity_core::genesis::Genesis;
 use comity_core::testing::{Depth, Federation, History, member};
 use comity_core::{Timestamp, canonical};
+use comity_publish::Proven;
 use tempfile::TempDir;
 
+use crate::card::{Card, Tone};
 use crate::desk::{Desk, Given, NO_LIST};
-use crate::proofs::NO_MEMORY;
+use crate::proofs::{NO_MEMORY, ONLY_PROOF};
 use crate::screening::Whom;
 
 const OFAC: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../import/samples/ofac-csv");
@@ -55,10 +59,12 @@ fn screens(mut desk: Desk) -> bool {
 fn a_rollback_is_refused_with_a_memory_and_called_unchecked_without() {
     let home = files();
     let first = desk(&home, &["tuesday", "genesis"]).overview;
-    assert_eq!(first.verdicts[0].warnings.last().unwrap(), NO_MEMORY);
+    let says_so = |card: &Card| card.tables.checked.iter().any(|(_, lines)| lines == &[NO_MEMORY]);
+    assert!(says_so(&first.verdicts[0]));
+    assert!(!first.verdicts[0].warnings.iter().any(|warning| warning.contains("rollback")));
     write(&home, "memory", first.memory.unwrap());
     let again = desk(&home, &["tuesday", "genesis", "memory"]);
-    assert!(!again.overview.verdicts[0].warnings.contains(&NO_MEMORY.to_owned()));
+    assert!(!says_so(&again.overview.verdicts[0]));
     assert!(screens(again));
     for known in ["memory", "start"] {
         let older = desk(&home, &["monday", "genesis", known]);
@@ -66,6 +72,23 @@ fn a_rollback_is_refused_with_a_memory_and_called_unchecked_without() {
         assert_eq!(older.overview.memory, None);
         assert!(!screens(older));
     }
+}
+
+#[test]
+fn a_folder_with_a_true_proof_is_never_green_and_says_what_was_checked() {
+    let home = files();
+    copy(&home, "tuesday", "data/proof.json");
+    write(&home, "data/index.html", "forged");
+    let genesis = Arc::new(Genesis::from_bytes(&fs::read(home.path().join("genesis")).unwrap()).unwrap());
+    let now = Proven::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis).unwrap().cosigned();
+    let card = |list: &str| {
+        let paths = [list, "genesis", "start"].map(|name| home.path().join(name)).into();
+        Desk::new(&Given { paths, compared: String::new() }, now, |_, _| ()).overview.verdicts.remove(0)
+    };
+    assert_eq!(card("data/proof.json").tone, Tone::Good);
+    assert_eq!(card("data/proof.json").warnings, [""; 0]);
+    assert_eq!(card("data").tone, Tone::Partial);
+    assert!(card("data").heading.starts_with(ONLY_PROOF));
 }
 
 #[test]

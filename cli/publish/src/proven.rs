@@ -189,7 +189,7 @@ impl Proven {
     }
 
     /// The export that proves the list, exactly as it is published.
-    pub(crate) fn proof(&self) -> &[u8] {
+    pub fn proof(&self) -> &[u8] {
         &self.bytes
     }
 

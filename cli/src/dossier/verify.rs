@@ -10,7 +10,7 @@ use comity_verdict::{ProvenDossier, Received};
 use crate::failure::Failure;
 use crate::known_voters::{ComparedOption, OlderOption};
 use crate::list::{ProvenEntries, accept_as_current};
-use crate::page::Page;
+use crate::page::{Page, table};
 use crate::session::Session;
 use crate::{intake, verdicts, when};
 
@@ -54,8 +54,17 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
     let dossier = ProvenDossier::new(&received, &signed, &genesis, known, newer, comity_system::now())?;
     session.output.show(&dossier, |style| {
         let mut page = Page::new(style);
-        page.heading(&dossier.heading());
+        page.heading(&dossier.heading(when::local_core));
         dossier.fields(when::local_core).into_iter().for_each(|(label, lines)| page.fields(label, lines));
+        let changes = dossier.change_rows(when::local_core);
+        if !changes.is_empty() {
+            page.heading("CHANGED SINCE");
+            let rows =
+                changes.into_iter().map(|row| vec![row.what, row.before.join(" | "), row.after.join(" | "), row.by]);
+            table(style, &["WHAT", "BEFORE", "AFTER", "BY"], rows.collect()).lines().for_each(|line| page.line(line));
+        }
+        page.heading("What was checked");
+        dossier.checked(when::local_core).into_iter().for_each(|(label, lines)| page.fields(label, lines));
         page.finish()
     })?;
     verdicts::note(session.output, dossier.caveats);

@@ -4,19 +4,21 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
-use comity_core::dossier::DossierChange;
-use comity_core::export::{KeyStanding, Known, Older};
+use comity_core::export::{KeyStanding, Known, Older, PublishedStatus};
 use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Network};
-use comity_core::{MemberId, Timestamp, counted};
-use comity_dossier::{Change, Cover, Signed};
+use comity_core::subject::state_name;
+use comity_core::{MemberId, Timestamp, counted, sha256};
+use comity_dossier::{Cover, PROOF, Signed};
 use comity_publish::Proven;
 use serde::Serialize;
 
+use crate::changes::{ChangeRow, ChangeView, status_in};
 use crate::list;
 use crate::received::{Received, unproven};
 use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat};
+use crate::standing::{Doubt, Findings, Standing, status_in_words};
 
 const WEEK_S: i64 = 7 * 24 * 3_600;
 
@@ -41,14 +43,11 @@ pub struct ProvenDossier<'a> {
     not_compared: Vec<EntryId>,
     #[serde(skip)]
     pub caveats: Vec<Caveat>,
-}
-
-#[derive(Serialize)]
-struct ChangeView {
-    #[serde(flatten)]
-    what: DossierChange,
-    message: String,
-    time: Option<Timestamp>,
+    #[serde(skip)]
+    findings: Findings,
+    /// By the dossier's own proof.
+    #[serde(skip)]
+    status_then: PublishedStatus,
 }
 
 #[derive(Serialize)]
@@ -58,6 +57,11 @@ struct NewerList {
     fresh_as_of: Option<Timestamp>,
     older: Option<Older>,
     key: KeyStanding,
+    /// Whether it has a publication or a time that the dossier's own proof lacks.
+    #[serde(skip)]
+    is_later: bool,
+    #[serde(skip)]
+    is_own_proof: bool,
 }
 
 impl<'a> ProvenDossier<'a> {
@@ -70,7 +74,7 @@ impl<'a> ProvenDossier<'a> {
         newer: Option<&Proven>,
         now: Timestamp,
     ) -> Result<Self, Refusal> {
-        let newer_list = newer.map(|newer| NewerList::of(received.path, signed, newer, now)).transpose()?;
+        let mut newer_list = newer.map(|newer| NewerList::of(received, signed, newer, now)).transpose()?;
         if newer_list.is_some() {
             // The newer list vouches for the voters of that time.
             known.compared = [signed.list()].into();
@@ -87,22 +91,24 @@ impl<'a> ProvenDossier<'a> {
                 [list::caveats(Path::new("the dossier's own proof"), &proof), vec![theft]].concat()
             }
         };
-        let is_later = |list: &Proven| {
-            list.root_at(signed.list().size.saturating_add(1)).is_some()
-                || list.list().fresh_as_of(now) > proof.fresh_as_of(now)
-        };
-        if !newer.is_none_or(is_later) {
-            let same = "the list is no newer than the dossier's own proof, so it shows nothing that has happened since";
-            caveats
-                .push(Caveat::new(same, Advice::Plain("fetch it from a member, and never take it from the dossier")));
+        if let Some(newer) = &mut newer_list {
+            newer.is_later |= newer.fresh_as_of > proof.fresh_as_of(now);
         }
+        let status = status_in(&latest.list, &entry.id);
         if entry_status == Some(EndStatus::Annulled) {
-            let annulled = "the entry was ANNULLED since: a court decided so, or the wrong person was listed. Ask the \
-                ministry before you use this";
+            let annulled = format!("the entry was {}. Ask the ministry before you use this", status_in_words(&status));
             caveats.push(Caveat::new(annulled, None));
         }
-        let changes =
-            newer.map(|newer| signed.changes(genesis, &proof.list, &newer.list().list, newer.verified_export()));
+        let changes: Option<Vec<ChangeView>> = newer.map(|newer| {
+            let changes = signed.changes(genesis, &proof.list, &latest.list, newer.verified_export());
+            changes.into_iter().map(|change| ChangeView::of(change, &latest.list)).collect()
+        });
+        let findings = Findings {
+            confirmed: newer_list.as_ref().map_or(Err(Doubt::NoList), |newer| newer.confirmed(now)),
+            status,
+            changed: changes.iter().flatten().map(ChangeView::changed).max(),
+        };
+        let status_then = status_in(&proof.list, &entry.id);
         Ok(Self {
             member: signed.statement.member,
             entry: &entry.id,
@@ -113,55 +119,76 @@ impl<'a> ProvenDossier<'a> {
             sha256: signed.sha256,
             older: proof.older,
             newer_list,
-            changes: changes.map(|changes| changes.into_iter().map(ChangeView::of).collect()),
+            changes,
             not_compared: newer.iter().flat_map(|newer| signed.not_compared(&newer.list().list)).collect(),
             caveats,
+            findings,
+            status_then,
         })
     }
 
-    pub fn heading(&self) -> String {
-        format!("PROVEN: {} as the node of {} signed them", counted(self.files, "file"), self.member)
+    pub fn standing(&self) -> Standing {
+        self.findings.standing()
     }
 
-    /// Whether the newer list says something else than the dossier.
-    pub fn is_outdated(&self) -> bool {
-        self.changes.as_ref().is_some_and(|changes| !changes.is_empty())
+    pub fn heading(&self, time: TimeFormat) -> String {
+        self.findings.heading(time)
     }
 
+    /// What it is about, and for whom.
     pub fn fields(&self, time: TimeFormat) -> Vec<Field> {
         let status = self.entry_status.map_or("", EndStatus::as_str);
-        let signer = match &self.newer_list {
-            Some(list) => {
-                let as_of = list.fresh_as_of.map_or_else(|| "an unknown time".to_owned(), time);
-                format!("not revoked or suspended in the list, which was current as of {as_of}")
-            }
-            None => "revocation and suspension are UNCHECKED".to_owned(),
-        };
-        let mut fields = vec![
+        let from = state_name(self.member.as_str()).unwrap_or(self.member.as_str());
+        vec![
             ("entry", vec![format!("{} {}: {status}", self.entry, self.name)]),
+            ("from", vec![from.to_owned()]),
             ("for", vec![format!("{}, {}", self.cover.to, self.cover.intended_use.in_words())]),
             ("marking", self.cover.marking.iter().map(ToString::to_string).collect()),
             ("written", vec![time(self.cover.written)]),
-            ("sha256", vec![self.sha256.to_string()]),
-            ("signer", vec![signer]),
-        ];
-        let nothing_new = "the list says nothing new of the entry, its measures or its network";
-        fields.push(match self.changes.as_deref() {
-            Some([]) => ("since then", vec![nothing_new.to_owned()]),
-            changes => ("CHANGED SINCE", changes.into_iter().flatten().flat_map(|it| it.lines(time)).collect()),
+        ]
+    }
+
+    /// The entry's status first, and then in the order of the list.
+    pub fn change_rows(&self, time: TimeFormat) -> Vec<ChangeRow> {
+        let status = (self.status_then != self.findings.status).then(|| ChangeRow {
+            what: "Status".to_owned(),
+            by: String::new(),
+            before: vec![status_in_words(&self.status_then)],
+            after: vec![status_in_words(&self.findings.status)],
         });
-        if !self.not_compared.is_empty() {
-            let entries = Vec::from_iter(self.not_compared.iter().map(ToString::to_string)).join(", ");
-            let texts =
-                format!("later texts of {entries}, which were annulled or erased: disregard what you heard of those");
-            fields.push(("not compared", vec![texts]));
+        status.into_iter().chain(self.changes.iter().flatten().flat_map(|change| change.rows(time))).collect()
+    }
+
+    /// What was checked. It stands last.
+    pub fn checked(&self, time: TimeFormat) -> Vec<Field> {
+        let mut fields = vec![("files", vec![format!("{} as the node of {} signed them", self.files, self.member)])];
+        if let Some(list) = &self.newer_list {
+            let as_of = list.fresh_as_of.map_or_else(|| "an unknown time".to_owned(), time);
+            fields.push((
+                "signer",
+                vec![format!("not revoked or suspended in the list, which was current as of {as_of}")],
+            ));
+            let since = match self.changes.as_deref() {
+                _ if !list.is_later => Some("the list is no newer than the dossier's own proof"),
+                Some([]) => Some("the list says nothing new of the entry, its measures or its network"),
+                _ => None,
+            };
+            fields.push(("since then", since.into_iter().map(str::to_owned).collect()));
+        } else {
+            fields.push(("signer", vec!["revocation and suspension are UNCHECKED".to_owned()]));
         }
+        if !self.not_compared.is_empty() {
+            let erased = format!("{} whose later texts are erased", counted(self.not_compared.len(), "entry"));
+            fields.push(("not compared", vec![erased]));
+        }
+        fields.push(("sha256", vec![self.sha256.to_string()]));
         fields
     }
 }
 
 impl NewerList {
-    fn of(dossier: &Path, signed: &Signed, newer: &Proven, now: Timestamp) -> Result<Self, Refusal> {
+    fn of(received: &Received<'_>, signed: &Signed, newer: &Proven, now: Timestamp) -> Result<Self, Refusal> {
+        let dossier = received.path;
         let digest = signed.list();
         let Some(root) = newer.root_at(digest.size) else {
             let advice = Advice::Plain("fetch the published list again");
@@ -172,7 +199,30 @@ impl NewerList {
         }
         let list = newer.list();
         let key = signed.signer_in(list).map_err(|error| unproven(dossier, error))?;
-        Ok(Self { cosigned: newer.cosigned(), fresh_as_of: list.fresh_as_of(now), older: list.older.clone(), key })
+        let proof = Hex32(sha256(newer.proof()));
+        Ok(Self {
+            cosigned: newer.cosigned(),
+            fresh_as_of: list.fresh_as_of(now),
+            older: list.older.clone(),
+            key,
+            is_later: list.size > digest.size,
+            is_own_proof: received.files.iter().any(|file| file.name == PROOF && file.sha256 == proof),
+        })
+    }
+
+    /// Until when it was current, unless that is over a week ago.
+    fn recently_current(&self, now: Timestamp) -> Option<Timestamp> {
+        self.fresh_as_of.filter(|time| now.as_seconds() - time.as_seconds() <= WEEK_S)
+    }
+
+    fn confirmed(&self, now: Timestamp) -> Result<Timestamp, Doubt> {
+        if self.key != KeyStanding::Current {
+            Err(Doubt::ReplacedKey)
+        } else if self.is_own_proof {
+            Err(Doubt::OwnProof)
+        } else {
+            self.recently_current(now).ok_or(Doubt::OldList)
+        }
     }
 
     fn caveats(&self, now: Timestamp) -> Vec<Caveat> {
@@ -188,22 +238,15 @@ impl NewerList {
             KeyStanding::Current | KeyStanding::Revoked => None,
         };
         let mut caveats = Vec::from_iter(key);
-        if self.fresh_as_of.is_none_or(|time| now.as_seconds() - time.as_seconds() > WEEK_S) {
+        if self.recently_current(now).is_none() {
             let old = "the list is over a week old, and a later revocation is UNCHECKED";
             caveats.push(Caveat::new(old, Advice::Plain("fetch it from a member")));
         }
+        if self.is_own_proof {
+            let same = "the list is no newer than the dossier's own proof, so it shows nothing that has happened since";
+            caveats
+                .push(Caveat::new(same, Advice::Plain("fetch it from a member, and never take it from the dossier")));
+        }
         caveats
-    }
-}
-
-impl ChangeView {
-    fn of(Change { what, time, .. }: Change) -> Self {
-        Self { message: what.in_words(), what, time }
-    }
-
-    fn lines(&self, time: TimeFormat) -> impl Iterator<Item = String> {
-        let published = self.time.map(|at| format!(", published no earlier than {}", time(at))).unwrap_or_default();
-        let differences = self.what.differences().iter().map(|difference| format!("- {difference}"));
-        std::iter::once(format!("{}{published}", self.what)).chain(differences)
     }
 }

@@ -4,11 +4,15 @@
 //! May use files through `comity_system::fs`, but no node, no network and no clock.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod changes;
 mod dossier;
 pub mod list;
 mod received;
 mod remark;
+mod standing;
 
+pub use self::changes::ChangeRow;
 pub use self::dossier::ProvenDossier;
 pub use self::received::{Received, ensure_intact};
 pub use self::remark::{Advice, Caveat, Field, Refusal, TimeFormat};
+pub use self::standing::Standing;

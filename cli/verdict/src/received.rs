@@ -10,7 +10,9 @@ use comity_core::bag::{PayloadFile, payload_sha256, tag_unlike_a_new_bags};
 use comity_core::counted;
 use comity_core::export::{Known, ListExport, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_dossier::{CONTENTS, PROOF, STATEMENT, Signed, Unproven, UnreadableZip, Unzipped, ZIP_MAX_BYTES};
+use comity_dossier::{
+    CONTENTS, DESKTOP_FILES, PROOF, STATEMENT, Signed, Unproven, UnreadableZip, Unzipped, ZIP_MAX_BYTES,
+};
 use comity_intake::{Delivery, IntakeError, Report};
 use comity_system::fs::{self, File};
 
@@ -18,8 +20,12 @@ use crate::list;
 use crate::remark::{Advice, Refusal};
 
 const CONTENTS_MAX_BYTES: u64 = 16 * 1024 * 1024;
-const DESKTOP_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
 const UNPACK: Advice = Advice::Plain("unpack a copy of it, and check the dossier's own folder");
+
+const WITHOUT_DESKTOP_FILES: Advice = Advice::Plain(
+    "check the ZIP file as the ministry sent it. Or unpack a copy of this one, delete what was added, and check the \
+    dossier's own folder",
+);
 
 pub struct Received<'a> {
     pub(crate) path: &'a Path,
@@ -59,8 +65,9 @@ impl<'a> Received<'a> {
         read.map_err(Refusal::unreadable(path))?;
         let bag = Unzipped::read(&bytes).map_err(|error| match error {
             UnreadableZip::NoMemory => Refusal::Unreadable(format!("{}: {error}", path.display())),
-            UnreadableZip::Invalid(_) => Refusal::not_proven(path, error, UNPACK),
-            error => unproven(path, error),
+            UnreadableZip::Ambiguous(_) | UnreadableZip::Doubled => Refusal::not_proven(path, error, UNPACK),
+            UnreadableZip::DesktopFile(_) => Refusal::not_proven(path, error, WITHOUT_DESKTOP_FILES),
+            UnreadableZip::Escaping(_) | UnreadableZip::TooLarge => unproven(path, error),
         })?;
         if !bag.payload.contains_key(STATEMENT) {
             return Err(Refusal::not_proven(path, "it has no dossier at its top, or in its only folder", UNPACK));

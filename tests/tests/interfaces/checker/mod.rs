@@ -31,6 +31,8 @@ const CUSTOMERS: [[&str; 4]; 6] = [
 fn a_true_a_forged_and_an_older_list_get_the_commands_verdicts() {
     let page = &mut Page::start();
     page.open_with(&["today", "genesis.json"]);
+    assert!(page.text(".card:not(.good) h3").starts_with("Only proof.json was checked"));
+    page.open_with(&["today/proof.json", "genesis.json"]);
     let said = page.comity("reader", &format!("list verify today/proof.json {GENESIS}"));
     // Only the command goes on, with the log entries that a proof never has, and with the entries.
     assert_eq!(page.verdict(), in_one_line(said.out.split_once("\n  commands").unwrap().0));
@@ -58,13 +60,12 @@ fn a_true_and_a_changed_dossier_get_the_commands_verdicts() {
     zip_dossier(page);
     for dossier in ["dossier", "dossier.zip"] {
         page.open_with(&[dossier, "genesis.json"]);
-        assert_eq!(
-            page.verdict(),
-            in_one_line(&page.comity("new", &format!("dossier verify {dossier} {GENESIS}")).out)
-        );
+        let said = page.comity("new", &format!("dossier verify {dossier} {GENESIS}"));
+        assert_eq!(page.verdict(), without_sections(&said.out));
         page.open_with(&[dossier, "genesis.json", "today/proof.json"]);
         let said = page.comity(&format!("of-{dossier}"), &format!("dossier verify {dossier} {GENESIS} --list today"));
-        assert_eq!(page.verdict(), in_one_line(&said.out));
+        assert_eq!(page.verdict(), without_sections(&said.out));
+        assert_eq!(page.text(".card tbody").is_empty(), !said.out.contains("CHANGED SINCE"));
     }
     assert_accessible(&mut page.browser, &axe(), "checker-dossier");
 
@@ -76,6 +77,12 @@ fn a_true_and_a_changed_dossier_get_the_commands_verdicts() {
         assert_eq!(page.verdict(), page.comity("new", &format!("dossier verify {dossier} {GENESIS}")).error());
         assert!(page.text(".bad").contains("material/001.wav"));
     }
+}
+
+/// A dossier's verdict without the table of changes, whose cells the command wraps, and without the headings of sections.
+fn without_sections(verdict: &str) -> String {
+    let (first, checked) = verdict.split_once("What was checked").unwrap();
+    in_one_line(&[first.split("CHANGED SINCE").next().unwrap(), checked].concat())
 }
 
 fn zip_dossier(page: &Page) {

@@ -98,9 +98,10 @@ impl Page {
         in_one_line(self.browser.find(&script).unwrap().as_str().unwrap())
     }
 
-    /// The heading and the fields of the first verdict.
+    /// The heading and the fields of the first verdict, without the statement on the memory file.
     pub fn verdict(&mut self) -> String {
-        self.text("#verdicts .card:first-child :is(h3, dt, dd)")
+        let verdict = self.text("#verdicts .card:first-child :is(h3, dt, dd)");
+        verdict.split(" memory a rollback").next().unwrap().to_owned()
     }
 
     /// Runs a command that remembers lists in the folder `state`.
