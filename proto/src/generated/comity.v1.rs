@@ -11107,7 +11107,7 @@ pub struct ComparedMeasure {
     pub id: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "4")]
     pub published: ::core::option::Option<MeasureParts>,
-    /// The record that it stands on. Empty if that has left, or no list of this member has the subject.
+    /// The record that it stands on. Empty if that has left, no list of this member has the subject, or it fits none.
     #[prost(string, tag = "5")]
     pub record: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "6")]

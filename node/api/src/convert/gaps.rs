@@ -67,12 +67,12 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
 }
 
 pub(crate) fn compared_measure(compared: ComparedMeasure) -> v1::ComparedMeasure {
-    let ComparedMeasure { entry, subject, measure, listed, gap } = compared;
+    let ComparedMeasure { entry, subject, measure, listed, fits_no_record, gap } = compared;
     v1::ComparedMeasure {
         entry: entry.to_string(),
         subject,
         id: measure.id.to_string(),
-        differs: listed.as_ref().is_some_and(|listed| !listed.differences(&measure).is_empty()),
+        differs: fits_no_record || listed.as_ref().is_some_and(|listed| !listed.differences(&measure).is_empty()),
         published: Some(v1::MeasureParts {
             programme: measure.programme,
             legal_act: measure.legal_act,

@@ -17,8 +17,10 @@ pub struct ComparedMeasure {
     /// Empty if the entry's text is erased.
     pub subject: String,
     pub measure: Measure,
-    /// `None` if no list of this member has the subject, or the record that it cites has left.
+    /// `None` if no list of this member has the subject, the record that it cites has left, or it fits no record.
     pub listed: Option<ListedMeasure>,
+    /// Whether the member's list has records of the subject, of which none is its own or agrees with it.
+    pub fits_no_record: bool,
     /// The gap that is about it, and whether that is dismissed.
     pub gap: Option<(GapId, bool)>,
 }
@@ -51,12 +53,16 @@ impl OfficialLists {
             let measures = Vec::from_iter(measures.filter(|it| !it.standing(None, comity_system::now()).is_over()));
             let pairing = Pairing::of(&measures, records, &histories);
             let differing = pairing.differing_measures();
+            let has_spare_record = !pairing.differing_records().is_empty();
             for &measure in &measures {
+                let fits_no_record = !records.is_empty() && differing.contains(&measure);
                 let live = pairing.live_record_of(measure);
                 let moved = live.zip(part).and_then(|(record, part)| Move::of(measure, record, part, &histories));
                 let left = pairing.record_of(measure).filter(|_| live.is_none());
                 let is_about_it = |gap: &Gap| match gap.kind {
-                    _ if matches!(gap.detail, Some(MissingDetail::Measures { .. })) => differing.contains(&measure),
+                    _ if matches!(gap.detail, Some(MissingDetail::Measures { .. })) => {
+                        fits_no_record || has_spare_record
+                    }
                     GapKind::DifferingMeasure => gap.id == GapId::of_differing(&entry.id, &measure.id),
                     GapKind::MovedProgramme => moved.is_some() && gap.members.contains(&own),
                     GapKind::DelistedAtSource => records.is_empty() && gap.members.contains(&own),
@@ -71,6 +77,7 @@ impl OfficialLists {
                     subject: view.whole_text.as_ref().map_or("", |part| part.subject.primary_name()).to_owned(),
                     measure: measure.clone(),
                     listed: pairing.shown_beside(measure),
+                    fits_no_record,
                     gap: gap.map(|(gap, is_dismissed)| (gap.id, *is_dismissed)),
                 });
             }

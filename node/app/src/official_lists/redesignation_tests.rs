@@ -47,6 +47,22 @@ async fn a_second_designation_is_a_gap_and_leaves_the_first_measure_alone() {
     let gap = only_gap(&node).await;
     assert!(is_side_by_side(&gap), "{gap:?}");
     assert!(gap.what.contains("us:70 (IRAN; Executive Order 13582; from 2020-01-02; arms embargo)"), "{gap:?}");
+
+    // The table gives no all-clear beside the second record, and guesses none for a measure that cites neither.
+    let table = node.official_lists.compare_measures(&operator()).await.unwrap();
+    assert_eq!(table[0].gap, Some((gap.id, false)));
+    let mut third = with_new_id();
+    third.record = "us:71".parse().unwrap();
+    third.subject.source_records[0] = third.record.clone();
+    third.imposes = read(json!(["arms_embargo"]));
+    let second = Designation { imposes: third.imposes.clone(), ..with_new_id() };
+    import_of(&node, "FR", &[whole_record(), second, third.clone()]).await;
+    let decision = Decision { a: whole_record().record, b: third.record, is_same: true, because: "One".into() };
+    node.official_lists.decide_match(&operator(), decision, true).await.unwrap();
+    let own = json!({"id": "z", "programme": "Visas", "legal_act": "Act 1", "imposes": ["travel_ban"], "from": "2018"});
+    node.approve(node.ballots.ask_attach_measure(&operator(), entry, read(own)).await.unwrap()).await;
+    let row = node.official_lists.compare_measures(&operator()).await.unwrap().pop().unwrap();
+    assert!(row.fits_no_record && row.listed.is_none() && row.gap.is_some(), "{row:?}");
 }
 
 #[tokio::test]

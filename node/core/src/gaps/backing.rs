@@ -10,6 +10,7 @@ use crate::gaps::fact::{Fact, Field};
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::history::History;
 use crate::gaps::missing_detail::MissingDetail;
+use crate::gaps::normal::letters;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
 use crate::subject::{NameKind, SourceRecord, Subject};
@@ -30,6 +31,8 @@ enum Backing<'a> {
     Withdrawn(Vec<&'a History>),
     /// Records have it, but they or the entry call it weak or forged.
     Disputed,
+    /// Records have it, but with another remark: this one, or none.
+    Remarked(String),
     /// No text that this node has seen has it. A list may have withdrawn it before that.
     Unknown,
 }
@@ -72,6 +75,11 @@ impl Findings {
                 }
                 Backing::Disputed => {
                     self.differences.push((format!("only the records call weak or forged the {described}"), key));
+                }
+                Backing::Remarked(remark) => {
+                    let [ours, theirs] = [detail.remark(), &remark].map(remark_in_words);
+                    let words = format!("the entry has {ours} and a record has {theirs} on the {described}");
+                    self.differences.push((words, format!("{key} {}", letters(&remark))));
                 }
                 Backing::Unknown => self.differences.push((format!("no record has the {described}"), key)),
             }
@@ -116,10 +124,15 @@ fn backing<'a, T: Compared>(sources: &EntrySources<'a>, sort: Sort<T>, detail: &
     let texts = sources.histories.iter().chain(sources.strangers).flat_map(History::texts);
     let mut backing = Backing::Unknown;
     for stated in texts.flat_map(|text| sort(&text.designation.subject)).filter(|it| T::covers(&it.key(), &key)) {
-        if stated.is_doubted() == detail.is_doubted() {
+        // The remark on a street says nothing about a bare country in the entry.
+        let is_other_detail = detail.remark().is_empty() && stated.key() != key;
+        backing = if stated.is_doubted() != detail.is_doubted() {
+            Backing::Disputed
+        } else if has_same_remark(stated, detail) || is_other_detail {
             return Backing::Stands;
-        }
-        backing = Backing::Disputed;
+        } else {
+            Backing::Remarked(stated.remark().to_owned())
+        };
     }
     if is_members_own(sources, sort, detail) { Backing::Stands } else { backing }
 }
@@ -127,9 +140,9 @@ fn backing<'a, T: Compared>(sources: &EntrySources<'a>, sort: Sort<T>, detail: &
 /// Only the versions from which this node drafted a text show that a detail which the text added came from no list.
 fn is_members_own<T: Compared>(sources: &EntrySources<'_>, sort: Sort<T>, detail: &T) -> bool {
     let key = detail.key();
-    let has_it = |subject: &Subject| {
-        sort(subject).iter().any(|it| T::covers(&it.key(), &key) && it.is_doubted() == detail.is_doubted())
-    };
+    let is_it =
+        |it: &T| T::covers(&it.key(), &key) && it.is_doubted() == detail.is_doubted() && has_same_remark(it, detail);
+    let has_it = |subject: &Subject| sort(subject).iter().any(is_it);
     let has_added_it = |text: &&VotedText| has_it(&text.subject) && !text.before.as_ref().is_some_and(has_it);
     let adding: Vec<&VotedText> = sources.voted.iter().filter(has_added_it).collect();
     !adding.is_empty() && adding.iter().all(|text| was_drafted_from_imports(sources, text))
@@ -145,6 +158,14 @@ fn was_drafted_from_imports(sources: &EntrySources<'_>, text: &VotedText) -> boo
 
 fn has<T: Compared>(sort: Sort<T>, subject: &Subject, key: &T::Key) -> bool {
     sort(subject).iter().any(|known| T::covers(&known.key(), key))
+}
+
+fn has_same_remark<T: Compared>(one: &T, other: &T) -> bool {
+    letters(one.remark()) == letters(other.remark())
+}
+
+fn remark_in_words(remark: &str) -> String {
+    if remark.is_empty() { "no remark".to_owned() } else { format!("the remark “{remark}”") }
 }
 
 fn official(records: &[SourceRecord]) -> Vec<SourceRecord> {

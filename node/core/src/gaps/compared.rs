@@ -21,6 +21,11 @@ pub(super) trait Compared {
         false
     }
 
+    /// What a list remarks on it, such as that the person who lived there has died.
+    fn remark(&self) -> &str {
+        ""
+    }
+
     /// The detail for people, and its text in the id of a gap.
     fn described(&self) -> (MissingDetail, String);
 }
@@ -128,6 +133,10 @@ impl Compared for Address {
     /// `Damascus` adds nothing if there is a street in Damascus.
     fn covers(known: &Self::Key, other: &Self::Key) -> bool {
         (other.1.is_none() || known.1 == other.1) && other.0.iter().all(|word| known.0.binary_search(word).is_ok())
+    }
+
+    fn remark(&self) -> &str {
+        self.remark.as_deref().unwrap_or_default()
     }
 
     fn described(&self) -> (MissingDetail, String) {

@@ -194,6 +194,22 @@ fn only_the_version_from_which_this_node_drafted_shows_that_a_detail_is_the_memb
 }
 
 #[test]
+fn a_first_import_shows_another_remark_on_an_address() {
+    let with = |remark: Option<&str>| {
+        let mut record = record(&[Stated::Not; DETAILS.len()]);
+        record.subject.addresses = serde_json::from_value(json!([{"country": "LY", "remark": remark}])).unwrap();
+        record
+    };
+    let remarks = [None, Some("Resides in Egypt"), Some("Deceased")];
+    for (drafted, today) in remarks.into_iter().flat_map(|drafted| remarks.map(|today| (drafted, today))) {
+        let scene = Scene { histories: vec![history(&[(5, with(today))], true)], ..Scene::default() };
+        let gaps = scene.gaps(text_of(&with(drafted)));
+        assert_eq!(gaps.len(), usize::from(drafted != today), "{gaps:?}");
+        assert!(gaps.iter().all(|gap| gap.what.contains(today.unwrap_or("a record has no remark"))), "{gaps:?}");
+    }
+}
+
+#[test]
 fn without_one_of_its_lists_an_entry_is_not_compared() {
     let plain = record(&[Stated::Not; DETAILS.len()]);
     let scene = Scene { histories: vec![history(&[(5, plain)], true)], ..Scene::default() };

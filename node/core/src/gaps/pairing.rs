@@ -61,13 +61,12 @@ impl<'a> Pairing<'a> {
         ListedMeasure::of_measure(measure, &own, &stated(&self.unpaired_records()), programmes, given)
     }
 
-    /// What a table shows beside a measure: its own record, or else one that agrees with it, or else the first.
+    /// What a table shows beside a measure: its own record, or else one that agrees with it.
     pub fn shown_beside(&self, measure: &Measure) -> Option<ListedMeasure> {
         if self.record_of(measure).is_some() {
             return self.listed(measure, &BTreeSet::new(), &GivenParts::default());
         }
-        let agreeing = self.records.iter().find(|record| self.agrees(measure, record));
-        self.beside(measure, agreeing.or(self.records.first())?)
+        self.beside(measure, self.records.iter().find(|record| self.agrees(measure, record))?)
     }
 
     /// The unpaired measures with which no record agrees.
@@ -78,7 +77,7 @@ impl<'a> Pairing<'a> {
     }
 
     /// The unpaired records with which no measure agrees.
-    pub(super) fn differing_records(&self) -> Vec<&'a History> {
+    pub fn differing_records(&self) -> Vec<&'a History> {
         let mut records = self.unpaired_records();
         records.retain(|record| !self.measures.iter().any(|measure| self.agrees(measure, record)));
         records

@@ -210,7 +210,7 @@ impl Survey<'_> {
         let last = own().filter(|p| closed.is_none() || !is_retired(p)).filter_map(Profile::delisted_on).max();
         let mut lists = self.whose.keys().filter(|list| is_own(list) && !self.retired.contains(*list)).peekable();
         let why = match (last, closed) {
-            (Some(last), _) => format!("the list that it stood on has it no more since {last}"),
+            (Some(last), _) => format!("its list has the subject no more since {last}"),
             // Without a successor nothing is known.
             (None, Some(list)) if lists.peek().is_some() => format!("{list} is closed, and no list in use has it"),
             (None, _) => {
@@ -227,7 +227,9 @@ impl Survey<'_> {
         // Of several measures, only a person can tell which ones stood on the list.
         let is_clear = later.is_none() && unended.len() == 1;
         let remedy = if is_partial { Some(Remedy::ImportWhole) } else { is_clear.then_some(Remedy::EndMeasures) };
-        let (gone, what) = (own().map(|p| p.record().clone()), format!("{member}'s measure is {standing}, and {why}"));
+        let doubt = if is_partial { "; only part of that list was imported, so it may still be there" } else { "" };
+        let what = format!("{member}'s measure is {standing}, and {why}{doubt}");
+        let gone = own().map(|p| p.record().clone());
         let gap = about(entry, group, GapKind::DelistedAtSource, member, gone.collect(), what);
         Some(Gap { remedy, since: later.or(Some(last)), ..gap })
     }

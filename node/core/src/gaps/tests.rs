@@ -254,7 +254,7 @@ fn a_delisting_by_an_authority_is_only_proposed_here() {
     for listed in &mut world.designations[1..] {
         listed.delisted_on = "2025-06-30".parse().ok();
     }
-    let what = "measure is in force, and the list that it stood on has it no more since 2025-06-30";
+    let what = "measure is in force, and its list has the subject no more since 2025-06-30";
     assert_eq!(
         delisted(&world),
         [
@@ -304,8 +304,7 @@ fn a_measure_that_begins_later_is_neither_missing_nor_in_force() {
     for listed in &mut world.designations[1..] {
         listed.delisted_on = "2025-06-30".parse().ok();
     }
-    let what =
-        "US's measure is not in force before 2099, and the list that it stood on has it no more since 2025-06-30";
+    let what = "US's measure is not in force before 2099, and its list has the subject no more since 2025-06-30";
     assert_eq!(told(&world, GapKind::DelistedAtSource, "US"), [what]);
     assert!(world.report(&BTreeSet::new()).gaps.iter().all(|gap| gap.remedy != Some(crate::gaps::Remedy::EndMeasures)));
 }

@@ -23,6 +23,7 @@ texts! { struct Words {
     listed: "Your list says", "Selon votre liste";
     agrees: "No difference", "Aucune différence";
     differs: "Differs", "Diffère";
+    unfitting: "Fits none of your list’s records", "Ne correspond à aucune fiche de votre liste";
     removed: "Its record has left your list", "Sa fiche ne figure plus sur votre liste";
     not_listed: "Not on an imported list of your state", "Absence des listes importées de votre État";
     dismissed: "Difference dismissed", "Différence classée sans suite";
@@ -65,6 +66,7 @@ fn result(visit: &Visit, measure: &ComparedMeasure) -> Cell {
     let words = Words::of(visit.language);
     let (text, tone) = match (&measure.record, measure.gap) {
         _ if measure.is_dismissed => (words.dismissed, Tone::Neutral),
+        (None, _) if measure.differs => (words.unfitting, Tone::Waiting),
         (None, Some(_)) => (words.removed, Tone::Waiting),
         (None, None) => (words.not_listed, Tone::Neutral),
         (Some(_), gap) if gap.is_some() || measure.differs => (words.differs, Tone::Waiting),
