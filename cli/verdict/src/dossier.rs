@@ -243,9 +243,10 @@ impl NewerList {
             caveats.push(Caveat::new(old, Advice::Plain("fetch it from a member")));
         }
         if self.is_own_proof {
+            let advice = "fetch it from a member, and never take it from the dossier. If it is from a member, \
+                fetch it again in an hour";
             let same = "the list is no newer than the dossier's own proof, so it shows nothing that has happened since";
-            caveats
-                .push(Caveat::new(same, Advice::Plain("fetch it from a member, and never take it from the dossier")));
+            caveats.push(Caveat::new(same, Advice::Plain(advice)));
         }
         caveats
     }

@@ -65,7 +65,9 @@ impl<'a> Received<'a> {
         read.map_err(Refusal::unreadable(path))?;
         let bag = Unzipped::read(&bytes).map_err(|error| match error {
             UnreadableZip::NoMemory => Refusal::Unreadable(format!("{}: {error}", path.display())),
-            UnreadableZip::Ambiguous(_) | UnreadableZip::Doubled => Refusal::not_proven(path, error, UNPACK),
+            UnreadableZip::Ambiguous(_) | UnreadableZip::Doubled | UnreadableZip::EmptyFolder(_) => {
+                Refusal::not_proven(path, error, UNPACK)
+            }
             UnreadableZip::DesktopFile(_) => Refusal::not_proven(path, error, WITHOUT_DESKTOP_FILES),
             UnreadableZip::Escaping(_) | UnreadableZip::TooLarge => unproven(path, error),
         })?;

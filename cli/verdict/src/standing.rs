@@ -84,7 +84,7 @@ impl Doubt {
     const fn in_words(self) -> &'static str {
         match self {
             Self::NoList => "today's list is missing",
-            Self::OwnProof => "the list is the dossier's own proof",
+            Self::OwnProof => "the list is the same as the dossier's own proof",
             Self::OldList => "the list is over a week old",
             Self::ReplacedKey => "the key that signed it was replaced",
         }

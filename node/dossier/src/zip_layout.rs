@@ -43,8 +43,10 @@ const UNIX_FOLDER: u64 = 0o040_000;
 /// Extra fields (4.5, 4.6).
 const ZIP64_FIELD: u64 = 0x0001;
 const UNICODE_PATH: u64 = 0x7075;
+const WINDOWS_TIMES: u64 = 0x000a;
+const UNIX_TIMES: u64 = 0x5455;
 /// Those with only times and owners, and the mark of `jar`. Any other may rename a file, or make it a link.
-const HARMLESS_FIELDS: [u64; 6] = [0x000a, 0x5455, 0x5855, 0x7855, 0x7875, 0xcafe];
+const HARMLESS_FIELDS: [u64; 6] = [WINDOWS_TIMES, UNIX_TIMES, 0x5855, 0x7855, 0x7875, 0xcafe];
 const HARMLESS_FIELD_MAX_BYTES: usize = 32;
 
 /// The upper half of code page 437, in which a name is that is not UTF-8 (appendix D).
@@ -60,8 +62,10 @@ pub enum Ambiguity {
     StrayBytes,
     #[error("the header of a file contradicts the table of contents")]
     Headers,
-    #[error("a file has a comment, or a field that can rename it")]
+    #[error("a file has a comment, or a field that can rename it or stop an unpacker")]
     Fields,
+    #[error("its names have both slashes and backslashes")]
+    Separators,
     #[error("a file is encrypted, or is compressed in a way that not every program reads")]
     Method,
     #[error("a file is a link, or of another special kind")]
@@ -107,6 +111,8 @@ pub(crate) fn entries(file: &[u8]) -> Result<Vec<Entry<'_>>, Ambiguity> {
         headers.push(directory_header(&mut directory)?);
     }
     ensure(headers.len() as u64 == count, Ambiguity::StrayBytes)?;
+    let has = |separator: u8| headers.iter().any(|(_, header)| header.name.contains(&separator));
+    ensure(!(has(b'/') && has(b'\\')), Ambiguity::Separators)?;
     headers.sort_by_key(|(offset, _)| *offset);
     let mut rest = data;
     let mut entries = Vec::with_capacity(headers.len());
@@ -198,8 +204,9 @@ fn local_entry<'a>(rest: &mut Reader<'a>, listed: &Header<'_>) -> Result<Entry<'
     } else {
         let is_open_or_same =
             measures(&local).into_iter().zip(measures(listed)).all(|(local, it)| local == 0 || local == it);
-        let width = if local.zip64.is_some() { 8 } else { 4 };
-        let descriptor = rest.skip(DESCRIPTOR).and_then(|()| rest.numbers([4, width, width]));
+        // With ZIP64 a descriptor has wider sizes, which `jar` expects only of a file beyond 4 GiB.
+        ensure(local.zip64.is_none(), Ambiguity::Fields)?;
+        let descriptor = rest.skip(DESCRIPTOR).and_then(|()| rest.numbers([4, 4, 4]));
         ensure(is_open_or_same && descriptor == Some(measures(listed)), Ambiguity::Headers)?;
     }
     Ok(Entry { name: listed.name()?, size: listed.size, crc: listed.crc, is_deflated: listed.method == DEFLATED, data })
@@ -241,7 +248,8 @@ impl<'a> Header<'a> {
             let path = field.get(5..).and_then(|path| str::from_utf8(path).ok());
             return Ok(path.map(with_slashes) == Some(self.name()?));
         }
-        Ok((id == ZIP64_FIELD || HARMLESS_FIELDS.contains(&id)) && field.len() <= HARMLESS_FIELD_MAX_BYTES)
+        let is_known = id == ZIP64_FIELD || HARMLESS_FIELDS.contains(&id);
+        Ok(is_known && field.len() <= HARMLESS_FIELD_MAX_BYTES && !is_before_1970(id, field))
     }
 
     /// A value of 32 bits, or the next one of ZIP64 that stands for it (4.5.3).
@@ -265,6 +273,19 @@ impl<'a> Header<'a> {
             None => Some(char::from(*byte)),
         };
         Ok(with_slashes(&self.name.iter().filter_map(character).collect::<String>()))
+    }
+}
+
+/// Whether a field dates a file so early that `jar` stops there. The time of the last change comes first in both.
+fn is_before_1970(id: u64, field: &[u8]) -> bool {
+    /// Windows counts tenths of microseconds since 1601.
+    const EPOCH_ON_WINDOWS: i64 = 116_444_736_000_000_000;
+    match id {
+        UNIX_TIMES => Reader(field).numbers([1, 4]).is_some_and(|[_flags, time]| time > i32::MAX as u64),
+        WINDOWS_TIMES => {
+            Reader(field).numbers([8, 8]).is_some_and(|[_tags, time]| time.cast_signed() < EPOCH_ON_WINDOWS)
+        }
+        _ => false,
     }
 }
 

@@ -41,6 +41,8 @@ pub enum UnreadableZip {
     Ambiguous(#[from] Ambiguity),
     #[error("it has a name twice, so programs can unpack different files from it")]
     Doubled,
+    #[error("it has the empty folder {0:?}, which was not signed, and can take the place of a file")]
+    EmptyFolder(String),
     #[error("{0:?} would be unpacked outside the dossier")]
     Escaping(String),
     #[error("it has {0}, which macOS or Windows adds to a folder that it shows or packs, and which was not signed")]
@@ -122,7 +124,7 @@ fn desktop_part(name: &str) -> Option<&'static str> {
 
 fn files_in(bytes: &[u8]) -> Result<BTreeMap<String, Vec<u8>>, UnreadableZip> {
     let mut files = BTreeMap::new();
-    let mut folders = BTreeSet::new();
+    let mut folders = Vec::new();
     let mut room = ZIP_MAX_BYTES;
     for entry in entries(bytes)? {
         if escapes(&entry.name) {
@@ -133,23 +135,17 @@ fn files_in(bytes: &[u8]) -> Result<BTreeMap<String, Vec<u8>>, UnreadableZip> {
         contents.try_reserve_exact(entry.size as usize + 1).map_err(|_| UnreadableZip::NoMemory)?;
         entry.unpack_into(&mut contents)?;
         if entry.name.ends_with('/') {
-            folders.insert(folded(&entry.name));
+            folders.push(entry.name);
         } else if files.insert(entry.name, contents).is_some() {
             return Err(UnreadableZip::Doubled);
         }
     }
-    // An empty folder says nothing, unless it takes the place of a file.
-    let is_folder = |name: &String| {
-        let as_folder = folded(name) + "/";
-        folders.range(as_folder.clone()..).next().is_some_and(|folder| folder.starts_with(&as_folder))
-    };
-    if files.keys().any(is_folder) { Err(UnreadableZip::Doubled) } else { Ok(files) }
-}
-
-/// A name as Windows and macOS compare it.
-fn folded(name: &str) -> String {
-    let parts: Vec<&str> = name.split('/').map(|part| part.trim_end_matches(['.', ' '])).collect();
-    parts.join("/").nfc().collect::<String>().to_lowercase()
+    let has_file =
+        |folder: &String| files.range(folder.clone()..).next().is_some_and(|(name, _)| name.starts_with(folder));
+    match folders.into_iter().find(|folder| !has_file(folder)) {
+        Some(empty) => Err(desktop_part(&empty).map_or(UnreadableZip::EmptyFolder(empty), UnreadableZip::DesktopFile)),
+        None => Ok(files),
+    }
 }
 
 fn escapes(name: &str) -> bool {
@@ -213,12 +209,14 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_does_not_take_the_place_of_a_file() {
-        for (folder, is_doubled) in [("data/b/", false), ("data/A/", true), ("data/a./", true), ("data/a/b/", true)] {
-            let mut writer = ZipWriter::new_append(Cursor::new(with_names(&["data/a"]))).unwrap();
+    fn a_folder_is_read_only_if_a_file_is_in_it() {
+        for folder in ["data/", "data/b/", "data/A/", "data/a./", "data/a/", "data/a\u{1}/"] {
+            let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
+            writer.start_file("data/a", SimpleFileOptions::default()).unwrap();
             writer.add_directory(folder, SimpleFileOptions::default()).unwrap();
             let refusal = Unzipped::read(writer.finish().unwrap().get_ref()).err().map(|it| it.to_string());
-            assert_eq!(refusal, is_doubled.then(|| UnreadableZip::Doubled.to_string()), "{folder}");
+            let expected = (folder != "data/").then(|| UnreadableZip::EmptyFolder(folder.into()).to_string());
+            assert_eq!(refusal, expected, "{folder}");
         }
     }
 
@@ -227,7 +225,10 @@ mod tests {
         for name in ["../a", "/a", "data/../../a", "..\\a", "C:/a", "data/./a", "data//a", ".. /a"] {
             assert!(matches!(Unzipped::read(&with_names(&[name])), Err(UnreadableZip::Escaping(_))), "{name}");
         }
-        assert!(matches!(Unzipped::read(&with_names(&["data/a", "data\\a"])), Err(UnreadableZip::Doubled)));
+        for names in [["data/a", "data\\a"], ["data/a", "data\\b"], ["a", "data/b\\c"]] {
+            let read = Unzipped::read(&with_names(&names));
+            assert!(matches!(read, Err(UnreadableZip::Ambiguous(Ambiguity::Separators))), "{names:?}");
+        }
         let mut bytes = with_names(&["data/a", "data/b"]);
         rename(&mut bytes);
         assert!(matches!(Unzipped::read(&bytes), Err(UnreadableZip::Ambiguous(Ambiguity::Headers))));

@@ -31,16 +31,10 @@ fn packed(files: &Files) -> Vec<Vec<u8>> {
     }
     let mut all = Vec::new();
     for method in [CompressionMethod::Stored, CompressionMethod::Deflated] {
-        for is_large in [false, true] {
-            let options = SimpleFileOptions::default().compression_method(method).large_file(is_large);
-            all.push(fill(ZipWriter::new(Cursor::new(Vec::new())), files, options).into_inner());
-            let mut streamed = fill(ZipWriter::new_stream(Vec::new()), files, options).into_inner();
-            // This library fills sizes that it does not know yet with ones, where the format asks for zeros.
-            for at in places(&streamed, &[0xff; 16]) {
-                streamed[at..at + 16].fill(0);
-            }
-            all.push(streamed);
-        }
+        let options = SimpleFileOptions::default().compression_method(method);
+        all.push(fill(ZipWriter::new(Cursor::new(Vec::new())), files, options).into_inner());
+        all.push(fill(ZipWriter::new(Cursor::new(Vec::new())), files, options.large_file(true)).into_inner());
+        all.push(fill(ZipWriter::new_stream(Vec::new()), files, options).into_inner());
     }
     all
 }
@@ -168,11 +162,16 @@ fn a_field_may_repeat_the_name_but_not_give_another() {
     assert_eq!(with_field(0x7075, b"\x01....data/b"), Err(Ambiguity::Fields));
     assert_eq!(with_field(0x756e, b"a link"), Err(Ambiguity::Fields));
     assert_eq!(with_field(0x5455, &[0; 200]), Err(Ambiguity::Fields));
+    assert_eq!(with_field(0x5455, &[1, 0, 0, 0, 0x6b]), Ok(1));
+    assert_eq!(with_field(0x5455, &[1, 0, 0, 0, 0x80]), Err(Ambiguity::Fields));
+    let on_windows = |time: u64| [0x0018_0001_0000_0000, time, 0, 0].map(u64::to_le_bytes).concat();
+    assert_eq!(with_field(0x000a, &on_windows(134_400_000_000_000_000)), Ok(1));
+    assert_eq!(with_field(0x000a, &on_windows(1)), Err(Ambiguity::Fields));
 }
 
 #[test]
 fn a_stream_ends_exactly_with_its_data() {
-    let bytes = &packed(&files("He is named."))[4];
+    let bytes = &packed(&files("He is named."))[3];
     let entry = entries(bytes).unwrap().remove(0);
     let unpack = |data: &[u8]| Entry { data, name: String::new(), ..entry }.unpack_into(&mut Vec::with_capacity(100));
     assert_eq!(unpack(entry.data), Ok(()));
