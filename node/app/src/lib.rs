@@ -56,7 +56,7 @@ pub use approvals::details::ApprovalDetails;
 pub use approvals::set_items::{ItemQuery, ItemView};
 pub use approvals::view::{ApprovalView, ApprovalWarnings, Decided, SetDecision, SetView, Signing, ToSign};
 pub use ballots::acknowledgements::{Acknowledgements, BallotToAcknowledge};
-pub use ballots::cases::{NewsFilter, NewsLine};
+pub use ballots::cases::{CaseView, NewsFilter, NewsLine};
 pub use ballots::consequences::BallotConsequences;
 pub use ballots::entry_attention::GapsOfEntries;
 pub use ballots::listed_already::ListedAlready;

@@ -7429,6 +7429,10 @@ pub struct Case {
     /// As in lists: the newest 200, the oldest of them first.
     #[prost(message, repeated, tag = "2")]
     pub ballots: ::prost::alloc::vec::Vec<Ballot>,
+    /// Those of the ballots' proposals that belong to the case. A failed amendment that was then adopted for another entry
+    /// does not. Empty from nodes before 0.7.0.
+    #[prost(string, repeated, tag = "3")]
+    pub proposals: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetNewsRequest {

@@ -26,15 +26,16 @@ impl v1::case_service_server::CaseService for Cases {
         let case = self.node.ballots.case(&id).await;
         if let CaseId::Proposal(proposal) = id {
             // The answer has nothing of the record itself, which need not exist.
-            let is_known = case.as_ref().is_ok_and(|(_, ballots)| !ballots.is_empty())
+            let is_known = case.as_ref().is_ok_and(|case| !case.ballots.is_empty())
                 || self.node.records.may_know(&caller.peer.id, proposal).await.map_err(status::of)?;
             scope.touch(Touched::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
         }
-        let (entry, ballots) = case.map_err(status::of)?;
+        let comity_app::CaseView { entry, ballots, proposals } = case.map_err(status::of)?;
         let entry = entry.map(|view| convert::entry(view, false, &scope));
         scope.touch_all(ballots.iter().map(comity_app::BallotView::touched));
         let ballots = ballots.into_iter().map(|view| convert::ballot(view, false)).collect();
-        Ok(Response::new(v1::Case { entry, ballots }))
+        let proposals = proposals.iter().map(ToString::to_string).collect();
+        Ok(Response::new(v1::Case { entry, ballots, proposals }))
     }
 
     async fn get_news(&self, request: Request<v1::GetNewsRequest>) -> Result<Response<v1::GetNewsResponse>, Status> {

@@ -2,7 +2,7 @@
 
 use comity_core::list::{Ballot, Case, CaseId};
 use comity_core::news::{self, NewsEvent, NewsKind};
-use comity_core::{MemberId, SpiffeId};
+use comity_core::{MemberId, RecordId, SpiffeId};
 
 use crate::agreed_list::EntryView;
 use crate::ballots::{BallotView, Ballots, subject_name};
@@ -11,6 +11,16 @@ use crate::error::{AppError, InternalError};
 
 /// The most ballots of a case that are shown.
 const BALLOTS_MAX: usize = 200;
+
+/// What a case's page is made of.
+#[derive(Debug)]
+pub struct CaseView {
+    pub entry: Option<EntryView>,
+    /// The oldest first.
+    pub ballots: Vec<BallotView>,
+    /// Those of the ballots that belong to the case, in their order.
+    pub proposals: Vec<RecordId>,
+}
 
 /// Which news is wanted.
 #[derive(Debug, Clone, Copy)]
@@ -31,19 +41,20 @@ pub struct NewsLine {
 }
 
 impl Ballots {
-    /// The entry of a case, and its ballots, the oldest first.
+    /// The entry of a case, its ballots, and their proposals.
     ///
     /// # Errors
     /// The list's storage cannot be read.
     #[boxed]
-    pub async fn case(&self, id: &CaseId) -> Result<(Option<EntryView>, Vec<BallotView>), AppError> {
-        let (entry, ballots) = self.consensus.read(|list| {
+    pub async fn case(&self, id: &CaseId) -> Result<CaseView, AppError> {
+        let (entry, ballots, mut of_case) = self.consensus.read(|list| {
             let case = Case::of(list, id);
             let entry = case.entry.map(|entry| entry.id.clone());
             let ballots = case.ballots_of_entry();
             let older = ballots.len().saturating_sub(BALLOTS_MAX);
-            (entry, ballots.into_iter().skip(older).cloned().collect::<Vec<Ballot>>())
+            (entry, ballots.into_iter().skip(older).cloned().collect::<Vec<Ballot>>(), case.proposals)
         });
+        let proposals = ballots.iter().filter_map(Ballot::proposal).filter(|id| of_case.remove(id)).collect();
         let entry = match entry {
             Some(entry) => Some(self.agreed_list.entry(&entry).await?),
             None => None,
@@ -52,7 +63,7 @@ impl Ballots {
         for ballot in ballots {
             views.push(self.with_text(ballot).await?);
         }
-        Ok((entry, views))
+        Ok(CaseView { entry, ballots: views, proposals })
     }
 
     /// The ids under which the access log has those who saw something: for an entry those of its whole case, and for a

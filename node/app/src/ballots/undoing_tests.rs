@@ -2,7 +2,7 @@
 
 use comity_core::approval::Attention;
 use comity_core::gaps::{Gap, GapKind};
-use comity_core::list::{Choice, EntryId, Ground, Measure};
+use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};
@@ -266,4 +266,22 @@ async fn another_spelling_of_an_attack_is_a_caution_as_long_as_a_listed_entry_ha
 
     delist(&node, &entry, "mistaken_identity").await;
     assert_eq!(node.records.cautions(&odd).await.unwrap(), []);
+}
+
+#[tokio::test]
+async fn the_page_of_a_case_lacks_a_failed_amendment_that_was_then_listed_by_itself() {
+    let node = TestNode::with_rules(3).await;
+    let entry = listed(&node, &["QUILL, Nora"], None).await;
+    let stranger = draft(&node, &["FREMD, Karl"], None).await;
+    node.approve(node.ballots.ask_table(&operator(), stranger, None, Some(entry.clone())).await.unwrap()).await;
+    let ballot = open_ballot(&node).await.0;
+    let reason = Some("Another person.".into());
+    node.approve(node.ballots.ask_vote(&operator(), &ballot, Choice::No, reason, false).await.unwrap()).await;
+    let id = CaseId::Entry(entry);
+    let before = node.ballots.case(&id).await.unwrap().proposals;
+    assert_eq!(before[1..], [stranger]);
+
+    table(&node, stranger, None).await;
+    let case = node.ballots.case(&id).await.unwrap();
+    assert_eq!((case.ballots.len(), &case.proposals[..]), (2, &before[..1]));
 }

@@ -1,5 +1,6 @@
 //! The entry and the ballots that belong to one subject.
 
+use comity_core::RecordId;
 use comity_core::list::CaseId;
 use comity_proto::v1;
 use tonic::Code;
@@ -8,6 +9,7 @@ use super::ballot::Ballot;
 use super::entry::Entry;
 use crate::connection::{Node, local_read};
 use crate::refusal::CallError;
+use crate::wire::parse_all;
 
 /// Texts are left out, as in lists.
 #[derive(Debug, Clone, Default)]
@@ -15,6 +17,8 @@ pub struct CaseOutline {
     pub entry: Option<Entry>,
     /// The oldest first.
     pub ballots: Vec<Ballot>,
+    /// Those of the ballots that belong to the case.
+    pub proposals: Vec<RecordId>,
 }
 
 impl CaseOutline {
@@ -28,9 +32,17 @@ impl CaseOutline {
             Err(status) if status.code() == Code::Unimplemented => return Ok(None),
             answer => answer?.into_inner(),
         };
-        Ok(Some(Self {
-            entry: case.entry.map(Entry::read).transpose()?,
-            ballots: case.ballots.into_iter().map(Ballot::read).collect::<Result<_, _>>()?,
+        let entry = case.entry.map(Entry::read).transpose()?;
+        let ballots = case.ballots.into_iter().map(Ballot::read).collect::<Result<_, _>>()?;
+        Ok(Some(match parse_all("proposals", &case.proposals)? {
+            proposals if proposals.is_empty() => Self::of_released_node(entry, ballots),
+            proposals => Self { entry, ballots, proposals },
         }))
+    }
+
+    /// Nodes before 0.7.0 do not say which proposals belong to a case.
+    pub fn of_released_node(entry: Option<Entry>, ballots: Vec<Ballot>) -> Self {
+        let proposals = ballots.iter().filter_map(|ballot| ballot.proposal).collect();
+        Self { entry, ballots, proposals }
     }
 }

@@ -25,6 +25,8 @@ pub(super) struct CaseFile {
     pub(super) entry: Option<Entry>,
     /// The oldest first.
     pub(super) ballots: Vec<Ballot>,
+    /// The proposals of the ballots that belong to the case.
+    pub(super) tabled: Vec<RecordId>,
     /// The proposal that the opinions are about.
     pub(super) proposal: Option<RecordId>,
     /// Those of the case's proposals.
@@ -64,6 +66,7 @@ impl CaseFile {
             outline = Box::pin(CaseOutline::get(node, &CaseId::Entry(entry))).await?.unwrap_or_default();
         }
         file.ballots = outline.ballots;
+        file.tabled = outline.proposals;
         let entry = outline.entry;
         let latest = file.ballots.iter().rev().find_map(|ballot| ballot.proposal);
         let of_entry = file.entry.as_ref().or(entry.as_ref()).map(|entry| entry.proposal);
@@ -120,7 +123,7 @@ impl CaseFile {
     /// Every proposal of the case, once.
     pub(super) fn proposals(&self) -> Vec<RecordId> {
         let mut proposals = Vec::new();
-        for id in self.ballots.iter().filter_map(|ballot| ballot.proposal).chain(self.proposal) {
+        for id in self.tabled.iter().copied().chain(self.proposal) {
             if !proposals.contains(&id) {
                 proposals.push(id);
             }
@@ -169,7 +172,7 @@ async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<
         Some(entry) => Some(Entry::get(node, entry).await?),
         None => None,
     };
-    Ok(CaseOutline { entry, ballots: vec![ballot] })
+    Ok(CaseOutline::of_released_node(entry, vec![ballot]))
 }
 
 /// The questions, opinions and replies on a proposal. They are records of their own, and outlive the copy of it.
