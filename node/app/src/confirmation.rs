@@ -15,7 +15,7 @@ use std::sync::{Mutex, PoisonError};
 
 use comity_consensus::{AccessLogMark, Consensus};
 use comity_core::access::witness::answers_needed;
-use comity_core::access::{AccessRecord, DeclaredLoss, Touched};
+use comity_core::access::{AccessRecord, Touched};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::dsse::PublicKey;
 use comity_core::peer_problem::WitnessProblem;
@@ -26,7 +26,7 @@ use tokio::sync::{Semaphore, watch};
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;
 use crate::confirmation::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
-use crate::error::{AppError, InternalError};
+use crate::error::AppError;
 use crate::members::Members;
 use crate::room::room;
 
@@ -59,13 +59,6 @@ pub struct Fields {
     offering: tokio::sync::Mutex<()>,
     /// Permits for one running and one waiting round. The waiting round also covers later requests.
     offers: Semaphore,
-}
-
-/// The leaf of the access log that declares a loss.
-struct Declaration {
-    leaf: u64,
-    at: comity_core::Timestamp,
-    loss: DeclaredLoss,
 }
 
 impl Confirmation {
@@ -319,36 +312,6 @@ impl Confirmation {
         Ok(grown && self.access_log.root_at(head.size).await? == head.root)
     }
 
-    /// Signs the log as it is now, to be offered to the other members.
-    ///
-    /// # Errors
-    /// The log cannot be read, or the checkpoint cannot be stored.
-    #[boxed]
-    pub async fn head_to_offer(&self) -> Result<SignedCheckpoint, AppError> {
-        self.mark_as_offered(self.access_log.access_checkpoint().await?).await
-    }
-
-    /// The head that was signed last, for members that have not cosigned it yet. A new one if the key or the incarnation
-    /// has changed since.
-    ///
-    /// # Errors
-    /// The log cannot be read, or the checkpoint cannot be stored.
-    #[boxed]
-    pub async fn head_to_offer_again(&self) -> Result<SignedCheckpoint, AppError> {
-        let last = self.access_log.stored.latest_checkpoint().await.map_err(InternalError::from)?;
-        let (origin, key) = (self.access_log.access_log_origin(), self.members.keys().node.verifying_key());
-        match last.filter(|note| note.verify(&origin, &key).is_ok()) {
-            Some(note) => self.mark_as_offered(note).await,
-            None => self.head_to_offer().await,
-        }
-    }
-
-    async fn mark_as_offered(&self, note: SignedCheckpoint) -> Result<SignedCheckpoint, AppError> {
-        let mark = AccessLogMark { incarnation: self.access_log.incarnation(&note), size: note.checkpoint.size };
-        self.consensus.mark_access_log(mark).await.map_err(InternalError::List)?;
-        Ok(note)
-    }
-
     /// Starts serving at a person's request although too few witnesses have answered. The request is recorded first.
     /// The node keeps asking them, and stops if one saw leaves that it lacks.
     ///
@@ -411,30 +374,6 @@ impl Confirmation {
         let signed = keyring.node_keys_of(member).any(|key| note.verify(origin, &key.0).is_ok());
         if signed { Ok(()) } else { Err(InvalidCheckpoint::Unsigned(origin.clone())) }
     }
-
-    pub(crate) async fn declared_losses(&self) -> Result<Vec<DeclaredLoss>, AppError> {
-        Ok(self.declarations().await?.into_iter().map(|declaration| declaration.loss).collect())
-    }
-
-    /// Those of all incarnations, the oldest first. One that this member's node did not sign is forged, and is ignored.
-    async fn declarations(&self) -> Result<Vec<Declaration>, AppError> {
-        let openings = self.access_log.stored.openings().await.map_err(InternalError::from)?;
-        let mut keys = self.members.node_keys_ever(self.members.member());
-        keys.push(self.members.keys().node.verifying_key());
-        let declarations = openings.iter().filter_map(|opening| {
-            let record = opening.record().ok()?;
-            Some(Declaration { leaf: opening.n, at: record.at, loss: *record.loss? })
-        });
-        Ok(declarations.filter(|declaration| declaration.loss.is_signed_by(&keys)).collect())
-    }
-
-    /// Waits until no other round of cosigning runs. Returns `None` if another round is already waiting, which makes
-    /// this one unnecessary.
-    #[boxed]
-    pub async fn lock_offering(&self) -> Option<OfferingGuard<'life_self>> {
-        let permit = self.offers.try_acquire().ok()?;
-        Some(OfferingGuard { _guard: self.offering.lock().await, _permit: permit })
-    }
 }
 
 /// Replaces a member's earlier heads by its new ones of the same incarnation. INVARIANT: its heads of other
@@ -477,13 +416,6 @@ fn unsigned(from: MemberId, error: InvalidCheckpoint) -> AppError {
         FieldProblem::invalid(format!("{from} names a checkpoint that this node never signed: {error}")),
     )
     .into()
-}
-
-/// Held for the length of a round of cosigning.
-#[derive(Debug)]
-pub struct OfferingGuard<'a> {
-    _guard: tokio::sync::MutexGuard<'a, ()>,
-    _permit: tokio::sync::SemaphorePermit<'a>,
 }
 
 #[cfg(test)]

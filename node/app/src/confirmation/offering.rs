@@ -4,6 +4,7 @@
 
 use std::sync::PoisonError;
 
+use comity_consensus::AccessLogMark;
 use comity_core::MemberId;
 use comity_core::access::witness::{OPENINGS_MAX, Opening};
 use comity_core::canonical::Hex32;
@@ -28,7 +29,52 @@ pub struct Offer {
     pub openings: Vec<Opening>,
 }
 
+/// Held for the length of a round of cosigning.
+#[derive(Debug)]
+pub struct OfferingGuard<'a> {
+    _guard: tokio::sync::MutexGuard<'a, ()>,
+    _permit: tokio::sync::SemaphorePermit<'a>,
+}
+
 impl Confirmation {
+    /// Waits until no other round of cosigning runs. Returns `None` if another round is already waiting, which makes
+    /// this one unnecessary.
+    #[boxed]
+    pub async fn lock_offering(&self) -> Option<OfferingGuard<'life_self>> {
+        let permit = self.offers.try_acquire().ok()?;
+        Some(OfferingGuard { _guard: self.offering.lock().await, _permit: permit })
+    }
+
+    /// Signs the log as it is now, to be offered to the other members.
+    ///
+    /// # Errors
+    /// The log cannot be read, or the checkpoint cannot be stored.
+    #[boxed]
+    pub async fn head_to_offer(&self) -> Result<SignedCheckpoint, AppError> {
+        self.mark_as_offered(self.access_log.access_checkpoint().await?).await
+    }
+
+    /// The head that was signed last, for members that have not cosigned it yet. A new one if the key or the incarnation
+    /// has changed since.
+    ///
+    /// # Errors
+    /// The log cannot be read, or the checkpoint cannot be stored.
+    #[boxed]
+    pub async fn head_to_offer_again(&self) -> Result<SignedCheckpoint, AppError> {
+        let last = self.access_log.stored.latest_checkpoint().await.map_err(InternalError::from)?;
+        let (origin, key) = (self.access_log.access_log_origin(), self.members.keys().node.verifying_key());
+        match last.filter(|note| note.verify(&origin, &key).is_ok()) {
+            Some(note) => self.mark_as_offered(note).await,
+            None => self.head_to_offer().await,
+        }
+    }
+
+    async fn mark_as_offered(&self, note: SignedCheckpoint) -> Result<SignedCheckpoint, AppError> {
+        let mark = AccessLogMark { incarnation: self.access_log.incarnation(&note), size: note.checkpoint.size };
+        self.consensus.mark_access_log(mark).await.map_err(InternalError::List)?;
+        Ok(note)
+    }
+
     /// The proofs that `note` continues `named`, which the member asked for, or else the last head that it saw. After a
     /// declared loss `named` is an older head, of any incarnation.
     ///

@@ -15,12 +15,19 @@ use comity_store::{LostWrites, NationalStore};
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::confirmation::serving_state::ServingState;
-use crate::confirmation::{Confirmation, Declaration, check_reason, consensus_restored};
+use crate::confirmation::{Confirmation, check_reason, consensus_restored};
 use crate::error::{AppError, InternalError};
 use crate::plan::Occasion;
 
 /// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
+
+/// The leaf of the access log that declares a loss.
+struct Declaration {
+    leaf: u64,
+    at: Timestamp,
+    loss: DeclaredLoss,
+}
 
 /// What is lost of the access log, and the members that have seen it.
 struct KnownLoss {
@@ -54,6 +61,22 @@ impl KnownLoss {
 }
 
 impl Confirmation {
+    pub(crate) async fn declared_losses(&self) -> Result<Vec<DeclaredLoss>, AppError> {
+        Ok(self.declarations().await?.into_iter().map(|declaration| declaration.loss).collect())
+    }
+
+    /// Those of all incarnations, the oldest first. One that this member's node did not sign is forged, and is ignored.
+    async fn declarations(&self) -> Result<Vec<Declaration>, AppError> {
+        let openings = self.access_log.stored.openings().await.map_err(InternalError::from)?;
+        let mut keys = self.members.node_keys_ever(self.members.member());
+        keys.push(self.members.keys().node.verifying_key());
+        let declarations = openings.iter().filter_map(|opening| {
+            let record = opening.record().ok()?;
+            Some(Declaration { leaf: opening.n, at: record.at, loss: *record.loss? })
+        });
+        Ok(declarations.filter(|declaration| declaration.loss.is_signed_by(&keys)).collect())
+    }
+
     /// Asks that what is lost of the access log be declared.
     ///
     /// # Errors
