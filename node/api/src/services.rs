@@ -19,6 +19,7 @@ mod matches;
 mod members;
 mod nodes;
 mod peers;
+mod pending;
 mod personal_data;
 mod policies;
 mod recalls;

@@ -28,8 +28,7 @@ const PAGE_TEXTS_MAX_BYTES: usize = 1024 * 1024;
 /// Notes a new approval and its resource for the access record, and returns it.
 fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
     scope.touch(Touched::resource(view.action.resource()));
-    scope.touch(Touched::resource(&view.approval.id));
-    Response::new(convert::approval(view, true, scope))
+    super::pending::pending(view, scope)
 }
 
 /// Answers with a ballot and its text, and records that the caller saw the public part of its proposal.

@@ -1,11 +1,11 @@
 //! `InquiryService`.
 
 use comity_app::{InquiryState, InquiryView};
-use comity_core::access::Touched;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::context;
 use crate::convert::{self, parse_optional};
 use crate::paging::{limited, page};
@@ -66,8 +66,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         }
         let asked = call.ask_once(self.node.inquiries.ask_reply(&caller.peer.id, inquiry, records)).await;
         let asked = asked.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 }
 

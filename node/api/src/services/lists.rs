@@ -14,6 +14,7 @@ use futures::TryStreamExt as _;
 use futures::stream::try_unfold;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert;
 use crate::paging::wanted;
@@ -238,8 +239,7 @@ impl v1::list_service_server::ListService for Lists {
             .ask_once(self.node.ballots.ask_attach_measure(&caller.peer.id, entry, measure))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn end_measure(&self, request: Request<v1::EndMeasureRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -253,8 +253,7 @@ impl v1::list_service_server::ListService for Lists {
             .ask_once(self.node.ballots.ask_end_measure(&caller.peer.id, entry, measure, ended))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn review_entry(&self, request: Request<v1::ReviewEntryRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -262,7 +261,6 @@ impl v1::list_service_server::ListService for Lists {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let entry = entry_id("entry", &request.into_inner().entry, &scope)?;
         let asked = call.ask_once(self.node.ballots.ask_review(&caller.peer.id, entry)).await.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 }

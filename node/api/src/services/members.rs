@@ -9,6 +9,7 @@ use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::context;
 use crate::convert;
 use crate::paging::page;
@@ -65,8 +66,7 @@ impl v1::member_service_server::MemberService for Members {
         let asked =
             call.ask_once(self.node.ballots.ask_change_keys(&caller.peer.id, payload_type, payload, signatures)).await;
         let asked = asked.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn submit_signed(

@@ -12,6 +12,7 @@ use comity_core::{FieldProblem, Role, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::context;
 use crate::convert;
 use crate::repeated::Repeatable;
@@ -173,8 +174,7 @@ impl v1::node_service_server::NodeService for Nodes {
         let asked =
             call.ask_once(self.node.confirmation.ask_declare_loss(&caller.peer.id, request.into_inner().reason)).await;
         let asked = asked.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn archive_log(

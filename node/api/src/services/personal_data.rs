@@ -8,6 +8,7 @@ use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::context;
 use crate::convert::{self, parse};
 use crate::repeated::Repeatable;
@@ -74,8 +75,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let overruled = overrule.iter().map(|party| parse("overrule", party)).collect::<Result<_, _>>()?;
         let ask = self.node.recalls.ask_erasure(&caller.peer.id, record, reason, overruled);
         let asked = call.ask_once(ask).await.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 }
 

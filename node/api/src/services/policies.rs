@@ -14,6 +14,7 @@ use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::paging::page;
@@ -140,8 +141,7 @@ impl v1::policy_service_server::PolicyService for Policies {
             .ask_once(self.node.policies.ask_policy(&caller.peer.id, party, request.text, replaces))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn preview_policies(
@@ -308,8 +308,7 @@ impl v1::policy_service_server::PolicyService for Policies {
             .ask_once(self.node.policies.ask_people(&caller.peer.id, &request.document, replaces))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn get_display_names(

@@ -8,6 +8,7 @@ use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::context;
 use crate::convert;
 use crate::paging::unknown_token;
@@ -75,8 +76,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             .ask_once(self.node.recalls.ask_recall(&caller.peer.id, record, request.reason))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn get_recall(&self, request: Request<v1::GetRecallRequest>) -> Result<Response<v1::Recall>, Status> {
@@ -173,8 +173,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         };
         let asked =
             call.ask_once(self.node.recalls.ask_take_back(&caller.peer.id, party, chosen)).await.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn hold_copy(&self, request: Request<v1::HoldCopyRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -187,8 +186,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             .ask_once(self.node.recalls.ask_hold_copy(&caller.peer.id, record, because))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn answer_cannot_comply(
@@ -203,8 +201,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             .ask_once(self.node.recalls.ask_cannot_comply(&caller.peer.id, recall, request.because))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn list_lost_records(
@@ -254,7 +251,6 @@ impl v1::recall_service_server::RecallService for Recalls {
             .ask_once(self.node.recalls.ask_recall_lost(&caller.peer.id, None, reason))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 }

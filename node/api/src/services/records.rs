@@ -16,6 +16,7 @@ use comity_proto::v1;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
@@ -301,8 +302,7 @@ impl v1::record_service_server::RecordService for Records {
             .ask_once(self.node.records.ask_share(&caller.peer.id, records, parties, until))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn give_opinion(&self, request: Request<v1::GiveOpinionRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -338,8 +338,7 @@ impl v1::record_service_server::RecordService for Records {
             self.node.ballots.ask_table(&caller.peer.id, id, expected, amends).await
         };
         let asked = call.ask_once(ask).await.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn withdraw_record(

@@ -6,6 +6,7 @@ use comity_core::document::{GrantDecision, Purpose};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
+use super::pending::pending;
 use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
 use crate::paging::page;
@@ -57,8 +58,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         if !asked.warnings.cautions.is_empty() {
             scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
         }
-        scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, &scope)))
+        Ok(pending(asked, &scope))
     }
 
     async fn list_releases(
