@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use comity_core::Timestamp;
-use comity_names::DEFAULT_MIN_SCORE;
+use comity_names::{DEFAULT_MIN_SCORE, MATCHER_VERSION};
 use comity_screen::{DecisionKind, Heading, LOWEST_MIN_SCORE, ListInfo, MaxAge, Screening};
 
 use self::customers::{CustomerOptions, FileOptions};
@@ -127,7 +127,7 @@ pub(crate) async fn run(options: &ScreenOptions, session: &mut Session<'_>) -> R
 
 fn screen(options: &ScreenOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let (settings, now) = (options.file.settings()?, comity_system::now());
-    let customers = options.customers.open(&settings, session.output)?;
+    let customers = options.customers.open(&settings, MATCHER_VERSION, session.output)?;
     let receipts = options.receipts()?;
     let since = receipts.as_ref().zip(options.since.as_ref());
     let baseline = since.map(|(receipts, since)| receipts.baseline(since, options.accept_losses)).transpose()?;

@@ -50,9 +50,12 @@ pub struct Answer<'a> {
     pub dismissed: Vec<ListHit<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub namesakes: Vec<ListNamesake<'a>>,
-    /// Whether `id` is the bank's own.
+    /// The bank's own number. `id` is that, unless it is a free reference or the number of the row.
     #[serde(skip)]
-    pub has_id: bool,
+    pub own_id: Option<String>,
+    /// Whether `id` is a free reference.
+    #[serde(skip)]
+    pub(crate) has_reference: bool,
     #[serde(skip)]
     pub(crate) parties: Vec<Party>,
     #[serde(skip)]
@@ -69,7 +72,7 @@ impl Answer<'_> {
 
     /// Whether it is known again in another screening, so that it can be dismissed. A customer needs an id for that.
     pub fn is_identified(&self) -> bool {
-        self.has_id || self.kind != RowKind::Customer
+        self.own_id.is_some() || self.kind != RowKind::Customer
     }
 
     /// The further cell in which a hit was found.

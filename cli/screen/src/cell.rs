@@ -17,7 +17,7 @@ pub struct FurtherCell {
 /// Where a hit was found.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ColumnName {
-    /// `C`, or `C+D` for columns that were joined. Empty for the name of a sheet.
+    /// `C`, or `C+D` for columns that were joined. Empty for the name of a sheet, and for a property of a query.
     pub column: String,
     /// Empty if it has none.
     pub header: String,
@@ -27,6 +27,8 @@ pub struct ColumnName {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Reading {
     Text,
+    /// Its header says that it is a name, so even an ordinary word is one.
+    Name,
     /// Its header says that it is a name, and its letters are unknown or lost.
     UnreadableName,
     /// It is a party already, but only its header says that this is a company.
@@ -50,7 +52,8 @@ impl ColumnName {
 impl fmt::Display for ColumnName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.header.as_str() {
-            _ if self.column.is_empty() => f.write_str("the name of the sheet"),
+            "" if self.column.is_empty() => f.write_str("the name of the sheet"),
+            header if self.column.is_empty() => f.write_str(header),
             "" => write!(f, "column {}", self.column),
             header => write!(f, "column {} ({header})", self.column),
         }

@@ -16,6 +16,8 @@ const CLEAR_TEXT_MAX_BYTES: usize = 200;
 const OVERLAP_CHARS: usize = 600;
 /// Two cells are seldom one name, so they must be more alike.
 const NEIGHBOURS_MIN_SCORE: u8 = 92;
+/// Names with this score differ at most in their spaces, or in a legal form.
+const EQUAL_MIN_SCORE: u8 = 97;
 
 /// What the parties of a row have found.
 #[derive(Default)]
@@ -54,12 +56,14 @@ impl PartyFindings {
             |year: &str| cells.iter().any(|it| it.text.split(|c: char| !c.is_numeric()).any(|it| it == year));
         let may_be_relative = self.namesakes.iter().any(|(subject, year)| *subject == hit.subject && has_year(year));
         let mut names = parties.iter().filter(|party| party.role != Role::Text).flat_map(Party::names);
-        let has_new_name = hit.name.is_some() && (may_be_relative || !names.any(|name| hit.repeats(&cell.text, name)));
+        // Glued letters can have a party's name within somebody else's.
+        let may_repeat = !may_be_relative && (!hit.is_glued || self.subjects.contains(&hit.subject));
+        let has_new_name = hit.name.is_some() && !(may_repeat && names.any(|name| hit.repeats(&cell.text, name)));
         let is_known = |number: &Reason| self.numbers.iter().any(|it| it.0 == hit.subject && it.1 == *number);
         let says_more = has_new_name || !numbers(hit).all(is_known);
         match cell.reading {
             Reading::Company => !self.subjects.contains(&hit.subject),
-            Reading::Text | Reading::UnreadableName | Reading::Craft => says_more,
+            Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Craft => says_more,
             Reading::Lines | Reading::Neighbours => {
                 let joined = without_spaces(&cell.text);
                 says_more
@@ -102,16 +106,23 @@ impl CellSearch {
             return Vec::new();
         }
         let as_name = |kind| Customer { name: cell.text.clone(), kind: Some(kind), ..Customer::default() };
+        let as_texts = || -> Vec<Hit> {
+            let texts = pieces(&cell.text).into_iter().map(|piece| Party::text(piece.to_owned()).customer);
+            texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
+        };
         let hits = match cell.reading {
             Reading::Craft => screener.screen(&as_name(SubjectKind::Vessel), min_score).hits,
             Reading::Neighbours => {
                 let person = Customer { is_text: true, ..as_name(SubjectKind::Person) };
                 screener.screen(&person, min_score.max(NEIGHBOURS_MIN_SCORE)).hits
             }
-            Reading::Text | Reading::UnreadableName | Reading::Company | Reading::Lines => {
-                let texts = pieces(&cell.text).into_iter().map(|piece| Party::text(piece.to_owned()).customer);
-                texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
+            Reading::Name if !cell.text.contains(' ') => {
+                let mut hits = as_texts();
+                let name = Customer { name: cell.text.clone(), ..Customer::default() };
+                hits.extend(screener.screen(&name, min_score.max(EQUAL_MIN_SCORE)).hits);
+                hits
             }
+            Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Company | Reading::Lines => as_texts(),
         };
         if hits.is_empty() && cell.text.len() <= CLEAR_TEXT_MAX_BYTES {
             let mut clear = self.clear.write().unwrap_or_else(PoisonError::into_inner);

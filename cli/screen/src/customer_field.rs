@@ -17,6 +17,9 @@ pub(crate) const HEADER_MAX_BYTES: usize = 80;
 pub enum CustomerField {
     /// The bank's own number, which is only repeated in the answer.
     Id,
+    /// It is repeated in the same way, but it identifies nobody: different payments can have the reference `RENT`.
+    /// No map has it.
+    Reference,
     Name,
     GivenNames,
     FamilyName,
@@ -50,10 +53,16 @@ impl CustomerField {
         matches!(self, Self::Name | Self::GivenNames | Self::FamilyName)
     }
 
+    /// Whether the answer repeats it as its `id`.
+    pub(crate) fn is_id(self) -> bool {
+        matches!(self, Self::Id | Self::Reference)
+    }
+
     /// The text in a map.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Id => "id",
+            Self::Reference => "reference",
             Self::Name => "name",
             Self::GivenNames => "given_names",
             Self::FamilyName => "family_name",
@@ -69,12 +78,13 @@ impl CustomerField {
 }
 
 /// Each field, the fields of a coalition's spreadsheet whose headers mean it, and the headers that only banks use.
-const HEADERS: [(CustomerField, &[Field], &str); 10] = [
+const HEADERS: [(CustomerField, &[Field], &str); 11] = [
     (
         CustomerField::Id,
-        &[Field::Reference],
-        "customer id|customer no|customer number|client id|client no|client number|kundennummer",
+        &[],
+        "id|unique id|customer id|customer no|customer number|client id|client no|client number|kundennummer",
     ),
+    (CustomerField::Reference, &[Field::Reference], ""),
     (CustomerField::Name, &[Field::Name], "customer name|client name|legal name"),
     (CustomerField::GivenNames, &[Field::GivenNames], ""),
     (CustomerField::FamilyName, &[Field::FamilyName], ""),

@@ -7,13 +7,13 @@ mod looks;
 mod parties;
 mod table;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
 use comity_import::spreadsheet::{Column, ColumnMap, SpreadsheetError};
 use comity_import::{Grid, GridRow, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables, letters};
-use comity_names::Customer;
+use comity_names::{Customer, MATCHER_VERSION};
 
 use self::headers::CustomerHeaders;
 use self::table::Table;
@@ -48,6 +48,8 @@ pub enum CustomersError {
 pub struct CustomerRow {
     /// The bank's own number.
     pub id: Option<String>,
+    /// A free reference, which the answer has as its `id`. It identifies nobody.
+    pub reference: Option<String>,
     /// Its sheet, and whether that is not the first one with customers.
     pub sheet: Option<(Arc<str>, bool)>,
     /// As a spreadsheet shows it.
@@ -113,7 +115,12 @@ impl FileRow {
             RowKind::Header => {
                 CustomerRow { id: Some("header".to_owned()), row: None, cells: table.further.headers(), ..place }
             }
-            RowKind::Other => CustomerRow { id: table.id(row), cells: table.further_cells(row, &[]), ..place },
+            RowKind::Other => CustomerRow {
+                id: table.id(row),
+                reference: table.reference(row),
+                cells: table.further_cells(row, &[]),
+                ..place
+            },
             RowKind::Customer if self.shape == Shape::Lost => {
                 let parties = table.parties(&GridRow::default(), &mut Vec::new());
                 let cells = Table::default().further_cells(row, &[]);
@@ -123,7 +130,15 @@ impl FileRow {
                 let mut unread = Vec::new();
                 let parties = table.parties(row, &mut unread);
                 let cells = table.further_cells(row, &parties);
-                CustomerRow { id: table.id(row), parties, cells, unread, doubt: self.doubt(), ..place }
+                CustomerRow {
+                    id: table.id(row),
+                    reference: table.reference(row),
+                    parties,
+                    cells,
+                    unread,
+                    doubt: self.doubt(),
+                    ..place
+                }
             }
         }
     }
@@ -146,6 +161,8 @@ pub struct FileSummary {
     pub notes: Vec<String>,
     /// The headers that say nothing of their columns.
     pub(crate) unknown_headers: BTreeSet<String>,
+    /// The map that reads all tables as they were read, but takes their references for ids.
+    pub(crate) map_with_ids: BTreeMap<String, PartyField>,
     /// Set if no table has a column of names. Then finding nothing clears nobody.
     pub no_names: Option<CustomersError>,
 }
@@ -153,7 +170,7 @@ pub struct FileSummary {
 /// The rows of a file, in their order.
 pub struct CustomerFile {
     tables: Tables<CustomerHeaders>,
-    map: ColumnMap<PartyField>,
+    headers: CustomerHeaders,
     hints: Hints,
     sheet: Option<Arc<str>>,
     is_sheet_wanted: bool,
@@ -191,7 +208,23 @@ impl CustomerFile {
         hints: &Hints,
         progress: &Progress,
     ) -> Result<Self, CustomersError> {
-        let open = |progress: &Progress| Tables::open(path, sheets, hints, CustomerHeaders(map.clone()), progress);
+        Self::open_for_matcher(MATCHER_VERSION, path, sheets, map, hints, progress)
+    }
+
+    /// The same with the headers of an earlier version of the matcher, for its receipts.
+    ///
+    /// # Errors
+    /// As [`Self::open`].
+    pub fn open_for_matcher(
+        matcher: u32,
+        path: &Path,
+        sheets: &[String],
+        map: &ColumnMap<PartyField>,
+        hints: &Hints,
+        progress: &Progress,
+    ) -> Result<Self, CustomersError> {
+        let headers = CustomerHeaders { map: map.clone(), matcher };
+        let open = |progress: &Progress| Tables::open(path, sheets, hints, headers.clone(), progress);
         let tables = open(progress)?;
         let mut failure = None;
         let again = std::iter::once_with(|| open(&Progress::default())).flatten().flatten();
@@ -202,7 +235,7 @@ impl CustomerFile {
         checked?;
         Ok(Self {
             tables,
-            map: map.clone(),
+            headers,
             hints: hints.clone(),
             sheet: None,
             is_sheet_wanted: true,
@@ -255,7 +288,9 @@ impl CustomerFile {
     }
 
     fn begin_table(&mut self, sample: Grid, short_rows: usize) -> Arc<Table> {
-        let columns = self.map.present_columns(&sample);
+        let columns = self.headers.columns(&sample);
+        let mapped = columns.iter().filter_map(|it| Some((it.header.clone(), it.field?.with_reference_as_id())));
+        self.summary.map_with_ids.extend(mapped);
         let table = Table::new(sample, &columns, &self.hints);
         for column in columns.iter().filter(|column| further::is_ignored(column)) {
             self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);

@@ -46,8 +46,7 @@ impl ReceiptKey {
     }
 
     /// The id and the parties, without their further names. The number of the row is left out, because files get sorted.
-    pub(crate) fn customer(&self, answer: &Answer<'_>) -> Hex32 {
-        let id = answer.has_id.then_some(&answer.id);
+    pub(crate) fn customer(&self, id: Option<&str>, answer: &Answer<'_>) -> Hex32 {
         if answer.kind != RowKind::Customer {
             // Without an id, only all its cells tell a row from another one with the same name.
             let cells = answer.cells.iter().filter(|_| id.is_none()).map(|cell| &cell.text);

@@ -35,7 +35,8 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     for row in rows.by_ref() {
         let row = row?.customer();
         let is_missed = row.may_name_somebody();
-        let CustomerRow { id, sheet, row, parties, unread, doubt, .. } = row;
+        let CustomerRow { id, reference, sheet, row, parties, unread, doubt, .. } = row;
+        let id = reference.or(id);
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
         let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
         unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.as_str())));

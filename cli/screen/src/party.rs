@@ -93,7 +93,7 @@ impl Party {
 pub struct PartyField {
     /// `None` if the header does not say it.
     pub(crate) role: Option<Role>,
-    /// The header's word for the role. It tells `Bill-to` from `Sold-to`.
+    /// The header's word for the role, unless it is the plain one. It tells `Bill-to` from `Sold-to`, also in a map.
     pub(crate) word: &'static str,
     pub(crate) number: Option<u8>,
     pub(crate) field: CustomerField,
@@ -126,9 +126,22 @@ impl PartyField {
             (before, "") => customer_field::of_key(before)?,
             _ => return None,
         };
-        let is_plain = HOLDERS.iter().take(PLAIN_HOLDERS).any(|plain| *plain == word);
-        Some(Self { role: Some(role), word: if is_plain { "" } else { word }, number, field })
+        Some(Self::of_party(role, word, number, field))
     }
+
+    fn of_party(role: Role, word: &'static str, number: Option<u8>, field: CustomerField) -> Self {
+        let is_plain = word == role.as_str() || HOLDERS.iter().take(PLAIN_HOLDERS).any(|plain| *plain == word);
+        Self { role: Some(role), word: if is_plain { "" } else { word }, number, field }
+    }
+
+    /// The same, if a reference is the customer's own number.
+    pub(crate) fn with_reference_as_id(self) -> Self {
+        if self.field == CustomerField::Reference { Self { field: CustomerField::Id, ..self } } else { self }
+    }
+}
+
+fn role_words() -> impl Iterator<Item = (Role, &'static str)> {
+    ROLES.iter().flat_map(|(role, _, words)| words.iter().map(move |word| (*role, *word)))
 }
 
 impl ColumnField for PartyField {
@@ -136,9 +149,8 @@ impl ColumnField for PartyField {
 
     fn of_header(header: &str) -> Option<Self> {
         let key = (header.len() <= HEADER_MAX_BYTES).then(|| header_key(header))?;
-        let mut words = ROLES.iter().flat_map(|(role, _, words)| words.iter().map(move |word| (*role, *word)));
         customer_field::of_key(&key).map(Self::from).or_else(|| {
-            words.find_map(|(role, word)| {
+            role_words().find_map(|(role, word)| {
                 let (before, after) = key.contains(word).then(|| key.split_once(word))??;
                 Self::around(role, word, before, after)
             })
@@ -164,19 +176,22 @@ impl FromStr for PartyField {
             return Ok(field.into());
         }
         let (party, named) = text.split_once('.').unwrap_or((text, "name"));
-        let (role, number) =
-            ROLES.iter().find_map(|(role, text, _)| Some((*role, party.strip_prefix(text)?))).ok_or(InvalidField)?;
+        let (word, number) = party.split_at(party.trim_end_matches(|c: char| c.is_ascii_digit()).len());
         let number = (!number.is_empty()).then(|| number.parse().map_err(|_| InvalidField)).transpose()?;
-        let field =
-            field(named).filter(|it| !matches!(it, CustomerField::Id | CustomerField::Text | CustomerField::Ignore));
-        Ok(Self { role: Some(role), word: "", number, field: field.ok_or(InvalidField)? })
+        let field = field(named).filter(|field| *field != CustomerField::Ignore).ok_or(InvalidField)?;
+        if let Some((role, ..)) = ROLES.iter().find(|(_, text, _)| *text == word) {
+            return Ok(Self { role: Some(*role), word: "", number, field });
+        }
+        let (role, word) = role_words().find(|(_, known)| *known == word).ok_or(InvalidField)?;
+        Ok(Self::of_party(role, word, number, field))
     }
 }
 
 impl fmt::Display for PartyField {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(role) = self.role {
-            write!(f, "{}{}.", role.as_str(), self.number.map(|it| it.to_string()).unwrap_or_default())?;
+            let party = if self.word.is_empty() { role.as_str() } else { self.word };
+            write!(f, "{party}{}.", self.number.map(|it| it.to_string()).unwrap_or_default())?;
         }
         f.write_str(self.field.as_str())
     }
@@ -207,19 +222,23 @@ mod tests {
             ("Account Holder 2", Some("holder2.name")),
             ("Joint holder DOB", Some("holder2.birth_date")),
             ("Company Name", Some("company.name")),
-            ("ShipToName", Some("consignee.name")),
-            ("End User", Some("end_user.name")),
-            ("Name of the Beneficial Owner", Some("owner.name")),
-            ("UBO 3 - Date of birth", Some("owner3.birth_date")),
+            ("ShipToName", Some("shipto.name")),
+            ("End User", Some("enduser.name")),
+            ("Name of the Beneficial Owner", Some("beneficialowner.name")),
+            ("UBO 3 - Date of birth", Some("ubo3.birth_date")),
             ("Director's surname", Some("director.family_name")),
             ("Director(s)", Some("director.name")),
             ("Company phone", None),
             ("Ownership", None),
         ] {
             assert_eq!(PartyField::of_header(header).map(|it| it.to_string()).as_deref(), expected, "{header}");
-            assert_eq!(expected.map(|it| it.parse::<PartyField>().unwrap().to_string()).as_deref(), expected);
+            assert_eq!(expected.map(|it| it.parse().unwrap()), PartyField::of_header(header));
         }
         assert_eq!("owner2".parse::<PartyField>().unwrap().to_string(), "owner2.name");
-        assert!(["boss", "owner.id", "ownerx", "name.owner", ""].iter().all(|it| it.parse::<PartyField>().is_err()));
+        assert!(
+            ["boss", "owner.ignore", "reference", "ownerx", "name.owner", ""]
+                .iter()
+                .all(|it| it.parse::<PartyField>().is_err())
+        );
     }
 }

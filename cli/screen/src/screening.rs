@@ -1,5 +1,6 @@
 //! Screens customers against all lists at once.
 
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::sync::Arc;
 
@@ -86,7 +87,7 @@ impl Screening {
     }
 
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
-        let CustomerRow { id, sheet, row, mut parties, cells, kind, mut unread, doubt } = row;
+        let CustomerRow { id: own_id, reference, sheet, row, mut parties, cells, kind, mut unread, doubt } = row;
         let mut hits = Vec::new();
         let mut unchecked = Vec::new();
         let mut namesakes = Vec::new();
@@ -108,7 +109,7 @@ impl Screening {
                 let Entry { list, record, primary_name, .. } = self.entries.get(subject)?;
                 Some(ListNamesake { list, record, primary_name, born })
             }));
-            hits.extend(finding.hits.into_iter().filter_map(|hit| self.list_hit(party(hit.holder()), hit)));
+            hits.extend(finding.hits.into_iter().map(|hit| (party(hit.holder()), hit)));
         }
         let in_cell = |at: usize, cell: &FurtherCell, name: Option<&str>| PartyName {
             role: Role::Text,
@@ -118,8 +119,10 @@ impl Screening {
         };
         for (at, hit) in self.cells.hits(&self.screener, (&parties, &cells), findings, min_score) {
             let Some(cell) = cells.get(at) else { continue };
-            hits.extend(self.list_hit(in_cell(at, cell, hit.holder()), hit));
+            hits.push((in_cell(at, cell, hit.holder()), hit));
         }
+        drop_repeated_glued(&mut hits);
+        let mut hits = Vec::from_iter(hits.into_iter().filter_map(|(party, hit)| self.list_hit(party, hit)));
         for (at, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.reading == Reading::UnreadableName) {
             unchecked.push((NotChecked::UnknownLetters, in_cell(at, cell, None)));
         }
@@ -131,8 +134,9 @@ impl Screening {
         let also_not_checked = unchecked.map(|(_, party)| party).collect();
         hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
         let verdict = hits.first().map_or(Verdict::None, |hit| hit.verdict);
-        let (has_id, number) = (id.is_some(), row.unwrap_or(1));
-        let id = id.unwrap_or_else(|| match &sheet {
+        let has_reference = reference.is_some();
+        let number = row.unwrap_or(1);
+        let id = reference.or_else(|| own_id.clone()).unwrap_or_else(|| match &sheet {
             Some((sheet, true)) => format!("{sheet}!{number}"),
             _ => number.to_string(),
         });
@@ -153,7 +157,8 @@ impl Screening {
             hits,
             dismissed,
             namesakes,
-            has_id,
+            own_id,
+            has_reference,
             parties,
             cells,
             kind,
@@ -214,4 +219,10 @@ impl Screening {
         answers.retain(|answer| answer.kind == RowKind::Customer || !answer.hits.is_empty());
         answers
     }
+}
+
+/// INVARIANT: a glued name is a hit only if the row has no other on its entry, whose code it would change.
+fn drop_repeated_glued(hits: &mut Vec<(PartyName, Hit)>) {
+    let mut known = BTreeSet::from_iter(hits.iter().filter(|(_, hit)| !hit.is_glued).map(|(_, hit)| hit.subject));
+    hits.retain(|(_, hit)| !hit.is_glued || known.insert(hit.subject));
 }

@@ -8,6 +8,7 @@ use comity_core::shown_text::one_line;
 use comity_core::{Timestamp, counted};
 use comity_names::Verdict;
 use serde::Serialize;
+use serde_json::Value;
 
 use crate::alert::Alert;
 use crate::answer::{AlertStatus, Answer};
@@ -117,7 +118,9 @@ impl Tally {
         ];
         let counts: String =
             counts.iter().filter(|it| it.0 > 0).map(|(count, what)| format!(", {count} {what}")).collect();
-        let mut lines = vec![format!("{}{}.", counted(customers, "customer"), counts.replacen(',', ":", 1))];
+        // Without a column of names, only the rows with a hit have an answer.
+        let rows = counted(customers, if file.no_names.is_some() { "row" } else { "customer" });
+        let mut lines = vec![format!("{rows}{}.", counts.replacen(',', ":", 1))];
         lines.extend((self.confirmed > 0).then(|| format!("Confirmed as true: {}.", counted(self.confirmed, "hit"))));
         if self.dismissed_unchecked > 0 {
             let who = counted(self.dismissed_unchecked, "customer");
@@ -132,6 +135,7 @@ impl Tally {
         lines.extend(self.namesakes.iter().map(|(count, first)| {
             format!("Namesakes: {} with a listed name. For {first}.", counted(count, "customer"))
         }));
+        lines.extend(receipt.filter(|it| it.lapsed > 0).map(|it| lapsed(it.lapsed, file)).unwrap_or_default());
         let since = receipt.and_then(|it| it.changes.as_ref()).map(Changes::in_words).unwrap_or_default();
         lines.iter().map(|line| one_line(line)).chain(since).collect()
     }
@@ -178,6 +182,18 @@ impl Tally {
         };
         Outcome { kind, words }
     }
+}
+
+/// Says that decisions have lapsed, and gives the lines of the map that keeps them.
+fn lapsed(decisions: u64, file: &FileSummary) -> Vec<String> {
+    let said = format!(
+        "LAPSED: {}, because a reference identifies no customer. If it is your own number for each customer, \
+         --map FILE with these lines keeps them, but never for payments:",
+        counted(decisions, "earlier decision")
+    );
+    // A string of JSON is one of TOML, too.
+    let lines = file.map_with_ids.iter().map(|(header, field)| format!("{} = \"{field}\"", Value::from(&**header)));
+    [said].into_iter().chain(lines).collect()
 }
 
 /// A headline must not hide alerts that nobody has decided.

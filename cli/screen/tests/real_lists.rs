@@ -116,6 +116,39 @@ fn listed_names_are_found_in_the_texts_of_payments() {
     }
 }
 
+/// The forms are model-written, after those of SEPA, PayPal and SWIFT.
+#[test]
+#[ignore = "slow; needs outside test data"]
+fn listed_people_are_found_whatever_banks_glue_to_their_names() {
+    const LETTERS_MIN: usize = 12;
+    const FORMS: [fn(&str, &str) -> String; 4] = [
+        |given, surname| format!("EREF+100532580591SVWZ+Miete fuer {given} {surname}ABWA+Helga Brandt"),
+        |given, surname| format!("/TRTP/SEPA OVERBOEKING/NAME/{surname} {given}/REMI/huur mei"),
+        |given, surname| format!("PAYPAL *{given}{surname}").to_uppercase(),
+        |given, surname| {
+            let (first, second) = surname.split_at(surname.floor_char_boundary(surname.len() / 2));
+            format!("1/{given} {first}\n1/{second}\n2/HIGH STREET 4")
+        },
+    ];
+    let list = List::read(&files(&need(Need::Data("data/lists")), &[US])[0], Timestamp::MAX).unwrap();
+    let mut people = Vec::new();
+    for (entry, subject) in list.entries.iter().filter(|(_, it)| it.kind == SubjectKind::Person).step_by(5) {
+        let Some((surname, given)) = subject.primary_name().split_once(", ") else { continue };
+        let first = given.split(' ').next().unwrap();
+        if format!("{first}{surname}").matches(char::is_alphabetic).count() >= LETTERS_MIN {
+            people.push((entry.record.clone(), first.to_owned(), surname.to_owned()));
+        }
+    }
+    let screening = Screening::new(vec![list], DEFAULT_MIN_SCORE, Timestamp::MAX);
+    for form in FORMS {
+        let rows = Vec::from_iter(people.iter().map(|(_, given, surname)| vec![form(given, surname)]));
+        let hits = hits_in(&screening, "text", &rows);
+        let found = people.iter().zip(hits).filter(|((record, ..), hits)| hits.contains(record)).count();
+        println!("{:?}: {found} of {} are found", form("Oskar", "Dravenne"), people.len());
+        assert!(found * 100 >= people.len() * 98);
+    }
+}
+
 /// Screens a file, and returns the records of each row's hits.
 fn hits_in(screening: &Screening, header: &str, rows: &[Vec<String>]) -> Vec<Vec<String>> {
     let lines = rows.iter().map(|row| csv::row(row.iter().map(String::as_str), ',') + "\n");

@@ -124,15 +124,26 @@ impl CustomerOptions {
         self.customers.as_deref().map_or_else(|| self.typed().in_words(), file_in_words)
     }
 
-    pub(super) fn open(&self, settings: &FileSettings, output: &mut Output) -> Result<Customers, Failure> {
+    /// A file is read with the headers that this version of the matcher knows.
+    pub(super) fn open(
+        &self,
+        settings: &FileSettings,
+        matcher: u32,
+        output: &mut Output,
+    ) -> Result<Customers, Failure> {
         match &self.customers {
-            Some(path) => open_file(path, settings, output),
+            Some(path) => open_file(path, settings, matcher, output),
             None => Ok(Customers::One(self.typed().row())),
         }
     }
 }
 
-pub(super) fn open_file(path: &Path, settings: &FileSettings, output: &mut Output) -> Result<Customers, Failure> {
+pub(super) fn open_file(
+    path: &Path,
+    settings: &FileSettings,
+    matcher: u32,
+    output: &mut Output,
+) -> Result<Customers, Failure> {
     let FileSettings { map, sheet, further_sheets, dates, encoding } = settings;
     let sheets: Vec<String> = sheet.iter().chain(further_sheets).cloned().collect();
     let map = map.clone().map(Into::into).unwrap_or_default();
@@ -140,7 +151,8 @@ pub(super) fn open_file(path: &Path, settings: &FileSettings, output: &mut Outpu
     let day_order = dates.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
     let (hints, progress) = (Hints { code_page, day_order, as_of: None }, Progress::default());
     output.working("reading the customers");
-    let file = CustomerFile::open(path, &sheets, &map, &hints, &progress).map_err(|error| refusal(path, error))?;
+    let file = CustomerFile::open_for_matcher(matcher, path, &sheets, &map, &hints, &progress);
+    let file = file.map_err(|error| refusal(path, error))?;
     let bytes = std::fs::metadata(path).map_or(0, |file| file.len());
     Ok(Customers::File { path: path.to_owned(), file: Box::new(file), progress, bytes })
 }

@@ -13,6 +13,7 @@ use axum::http::StatusCode;
 use axum::middleware::from_fn_with_state;
 use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::get;
+use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, FormPage};
 use comity_screen::{FileSettings, Heading, SPREADSHEET_ADVICE, TypedCustomer};
 use tempfile::NamedTempFile;
@@ -74,7 +75,7 @@ impl Page {
         // The readers open a file several times. Only this user can read it, and it is deleted on return.
         let file = NamedTempFile::new().and_then(|mut file| file.write_all(bytes).map(|()| file));
         let file = file.map_err(Failure::unwritable(&std::env::temp_dir()))?;
-        let mut open = || open_file(file.path(), &settings, unseen);
+        let mut open = || open_file(file.path(), &settings, MATCHER_VERSION, unseen);
         let customers = open().and_then(Customers::ensure_names).and_then(|()| open()).map_err(|failure| {
             let problem = failure.message().replace(&file.path().display().to_string(), name);
             Failure::error(format!("{problem}. Please {SPREADSHEET_ADVICE}."))

@@ -103,7 +103,7 @@ impl<'a> Report<'a> {
 
     fn add_to_table(&mut self, answer: &Answer<'_>) {
         let name: String = answer.name.chars().take(SHOWN_NAME_MAX_CHARS).collect();
-        let customer = if answer.row.is_some() || name.is_empty() && answer.has_id {
+        let customer = if answer.row.is_some() || name.is_empty() && answer.own_id.is_some() {
             format!("{}: {name}", answer.id)
         } else {
             name

@@ -56,7 +56,7 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     let path = options.receipt.as_path();
     let mut receipt = Receipt::open(path, key::read(&options.key)?).map_err(|error| invalid(path, error))?;
     let run = receipt.run.clone();
-    let customers = options.customers.open(&run.file, session.output)?;
+    let customers = options.customers.open(&run.file, run.matcher, session.output)?;
     session.output.working("reading the lists");
     // The folder may be older than what this machine has verified since, so it is not compared with later editions.
     let mut older_list = None;

@@ -1,9 +1,12 @@
 //! Compares two names. Each difference has a cost, and the rarer their common words are, the more cost is allowed.
 
+mod chance;
+
 use smallvec::SmallVec;
 
+pub(crate) use self::chance::Setting;
 use crate::distance;
-use crate::letters::{Letters, Script};
+use crate::letters::Script;
 use crate::name::{Class, Name, Places, Term};
 use crate::syllables::Syllables;
 use crate::verdict::Reason;
@@ -73,10 +76,6 @@ const SAME_SOUNDS_SCORE: u8 = 95;
 /// The highest score with another syllable. That can be a misspelling, so a fitting date of birth still makes it a hit.
 const OTHER_SYLLABLE_SCORE: u8 = 75;
 
-/// So many names of this length sound alike that only their letters count.
-const SHORT_NAME_LETTERS: usize = 4;
-/// In a text, a name of one word that is only similar needs so many letters.
-const SIMILAR_WORD_LETTERS: usize = 8;
 /// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
 const FULL_FIELD_CHARS: usize = 30;
 
@@ -183,11 +182,8 @@ impl<'a> Comparison<'a> {
 
     /// Whether one typing error is all that tells the names apart. It can happen to make another syllable.
     fn may_be_mistyped(&self) -> bool {
-        let letters = |name: &Name, places| -> Letters {
-            name.words(places).flat_map(|term| term.word.letters.iter().copied()).collect()
-        };
         let is_one_edit = |pair: &Pair| {
-            distance::one_edit(&letters(self.asked, pair.asked), &letters(self.listed, pair.listed)).is_some()
+            distance::one_edit(&self.asked.letters(pair.asked), &self.listed.letters(pair.listed)).is_some()
         };
         let mut unequal = self.main_pairs().filter(|pair| pair.likeness != Likeness::Equal);
         (self.extra & self.asked.main) | (self.missing & self.listed.main) == 0
@@ -280,34 +276,6 @@ impl<'a> Comparison<'a> {
             _ => Lacks::Middle,
         };
         (is_within && has_first).then_some((cost, lacks))
-    }
-
-    /// Whether they have only one very short word in common, which is not even spelled the same: `Dow` and `DOV`.
-    pub(crate) fn is_only_a_sound(&self) -> bool {
-        let is_short = |name: &Name, places| {
-            name.words(places).all(|term| term.word.script == Script::Latin)
-                && name.words(places).map(|term| term.word.letters.len()).sum::<usize>() <= SHORT_NAME_LETTERS
-        };
-        self.main_pairs().nth(1).is_none()
-            && !self.is_other_romanisation()
-            && self.main_pairs().all(|pair| {
-                pair.likeness != Likeness::Equal
-                    && is_short(self.asked, pair.asked)
-                    && is_short(self.listed, pair.listed)
-            })
-    }
-
-    /// Whether they have one word in common, in Latin letters that differ too much to tell a name from an ordinary word
-    /// or a place: `Zamora` and `CAMORRA`.
-    pub(crate) fn is_only_a_similar_word(&self) -> bool {
-        let letters = |places| self.asked.words(places).map(|term| term.word.letters.len()).sum::<usize>();
-        let is_latin = |name: &Name| name.written.iter().all(|word| word.chars().all(|c| c < '\u{370}'));
-        let is_near = |pair: &Pair| pair.likeness == Likeness::Equal || letters(pair.asked) >= SIMILAR_WORD_LETTERS;
-        self.main_pairs().nth(1).is_none()
-            && !self.is_other_romanisation()
-            && !self.main_pairs().any(is_near)
-            && is_latin(self.asked)
-            && is_latin(self.listed)
     }
 
     /// Of the common words, in bits.

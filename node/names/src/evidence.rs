@@ -25,7 +25,6 @@ pub(crate) const SAME_BIRTH_DAY: i8 = 10;
 /// For a date that fits, since the other syllable is then likely a typing error.
 const DATE_FOR_SYLLABLE: u8 = 5;
 const OTHER_BIRTH_DATE: i8 = -12;
-const OTHER_COUNTRY: i8 = -6;
 const OTHER_KIND: i8 = -10;
 
 /// What a customer has in common with one subject.
@@ -47,6 +46,8 @@ pub(crate) enum Whose {
     Holder(String),
     /// Some words of a longer text, and whether the other words are enough to name another party.
     Run(String, bool),
+    /// The same for words that have the letters of the name.
+    Glued(String, bool),
 }
 
 pub(crate) struct NameMatch {
@@ -101,7 +102,13 @@ impl Evidence {
         for (whose, names) in &self.names {
             // A run says nothing new of a name that is a hit as a whole.
             let is_known = |hit: &Hit| hit.holder().is_none() && hit.name.is_some();
-            if !(matches!(whose, Whose::Run(..)) && (is_whole || found.iter().any(is_known))) {
+            let is_wanted = match whose {
+                Whose::Customer | Whose::Holder(_) => true,
+                Whose::Run(..) => !is_whole && !found.iter().any(is_known),
+                // These come last.
+                Whose::Glued(..) => !is_whole && found.is_empty(),
+            };
+            if is_wanted {
                 found.extend(pair.hit(at, whose, names, min_score));
             }
         }
@@ -136,7 +143,7 @@ impl Pair<'_> {
         let (part, is_alone) = match whose {
             Whose::Customer => (None, true),
             Whose::Holder(holder) => (Some(holder), false),
-            Whose::Run(run, has_other_party) => (Some(run), !has_other_party),
+            Whose::Run(run, has_other_party) | Whose::Glued(run, has_other_party) => (Some(run), !has_other_party),
         };
         let has_own_dates = is_alone && !customer.shares_dates;
         if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
@@ -146,7 +153,7 @@ impl Pair<'_> {
             |name: &NameMatch| subject.names.get(name.position).is_some_and(|it| it.quality == NameQuality::Weak);
         let country = self.country(is_alone);
         let is_local_body =
-            Class::of(subject.kind) == Class::Organization && matches!(country, Some((Reason::SameCountry { .. }, _)));
+            Class::of(subject.kind) == Class::Organization && matches!(country, Some(Reason::SameCountry { .. }));
         // INVARIANT: a weak alias alone is never a hit.
         let is_backed = |name: &NameMatch| {
             has_day || has_identifier || (is_local_body && part.is_none() && name.reasons == [Reason::SameName])
@@ -176,12 +183,14 @@ impl Pair<'_> {
         if agreement == Some(Agreement::Fits) && best.is_some_and(|best| best.has_other_syllable) {
             score += DATE_FOR_SYLLABLE;
         }
-        let other_data = [self.kind().filter(|_| has_kind), self.date(has_own_dates), country];
+        let other_data = [self.kind().filter(|_| has_kind), self.date(has_own_dates)];
         for (reason, points) in other_data.into_iter().flatten() {
             // Only an equal name has 100.
             score = score.saturating_add_signed(points).min(score.max(99));
             reasons.push(reason);
         }
+        // INVARIANT: a country clears nobody. People move, and have second passports.
+        reasons.extend(country);
         for identifier in identifiers {
             let (kind, listed) = (identifier.kind.clone(), identifier.value.clone());
             reasons.push(match identifier.is_forged() {
@@ -201,14 +210,15 @@ impl Pair<'_> {
                     && has_day
                     && customer.birth_dates.len() == 1
                     && self.kind().is_none()
-                    && !matches!(whose, Whose::Run(..))
+                    && !matches!(whose, Whose::Run(..) | Whose::Glued(..))
                     && !reasons.iter().any(is_doubtful)
             }
         };
         let is_certain = is_confirmed && !self.is_former && agreement < Some(Agreement::Different);
         let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
         reasons.splice(..0, part.map(|part| Reason::PartOfName { customer: part.clone() }));
-        (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons })
+        let is_glued = matches!(whose, Whose::Glued(..));
+        (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons, is_glued })
     }
 
     /// What the kind says, and what it adds to the score.
@@ -230,21 +240,17 @@ impl Pair<'_> {
         })
     }
 
-    fn country(&self, is_own: bool) -> Option<(Reason, i8)> {
-        let Self { customer, subject, birth, .. } = self;
+    fn country(&self, is_own: bool) -> Option<Reason> {
+        let Self { customer, subject, .. } = self;
         let mut listed = subject.nationalities.clone();
         listed.extend(subject.addresses.iter().filter_map(|address| address.country));
         listed.extend(subject.identifiers.iter().filter_map(|identifier| identifier.country));
         listed.sort_unstable();
         listed.dedup();
         match customer.countries.iter().find(|country| listed.contains(country)) {
-            Some(country) => Some((Reason::SameCountry { country: *country }, 0)),
+            Some(country) => Some(Reason::SameCountry { country: *country }),
             None if listed.is_empty() || customer.countries.is_empty() || !is_own => None,
-            // People move, and have second passports.
-            None if birth.is_some_and(|(agreement, _)| agreement <= Agreement::Near) => {
-                Some((Reason::OtherCountry { listed }, 0))
-            }
-            None => Some((Reason::OtherCountry { listed }, OTHER_COUNTRY)),
+            None => Some(Reason::OtherCountry { listed }),
         }
     }
 }

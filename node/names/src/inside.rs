@@ -6,12 +6,12 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::comparison::{Comparison, Lacks};
+use crate::comparison::{Comparison, Lacks, Setting};
 use crate::dictionary;
 use crate::index::Index;
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
-use crate::minor_words::{self, marks_a_name};
+use crate::minor_words;
 use crate::name::{Class, Name, Places, WORDS_MAX, merged};
 use crate::verdict::Reason;
 
@@ -36,17 +36,12 @@ const LAST_WORD_BITS: f32 = 4.0;
 /// Added for the cost of differences above [`SPELLING_COST`].
 const BITS_PER_COST: f32 = 1.5;
 const SPELLING_COST: f32 = 0.75;
+/// A word of this rarity is a person's own.
 const ONE_WORD_BITS: f32 = 9.0;
 /// The longest word that may be one syllable of a name.
 const SYLLABLE_LETTERS: usize = 5;
 /// A longer word is hardly a part of a person's name.
 const NAME_PART_LETTERS: usize = 14;
-
-// The fewest letters of a name of one word: if it is equal, and if it is only similar.
-const MARKED_WORD_LETTERS: [usize; 2] = [4, 7];
-const PLAIN_WORD_LETTERS: [usize; 2] = [7, 10];
-/// Most ships have an ordinary word as their name.
-const PLAIN_CRAFT_LETTERS: [usize; 2] = [11, 11];
 
 /// What is known of the text that is searched. Whatever is found in any text is found in a name without a kind, too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,8 +67,6 @@ struct Piece<'a> {
     index: &'a Index,
     words: &'a [Token],
     name: Name,
-    /// Whether the whole text has lower-case letters, so that a word in capitals stands out.
-    has_lower_case: bool,
     sort: Sort,
     /// By their first and last places.
     runs: FxHashMap<(usize, usize), Name>,
@@ -101,12 +94,11 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
     // A comma must not keep apart what a name without commas has as one word.
     let word = |word: &Token| Token { follows_comma: word.follows_comma && word.letters.len() > 2, ..word.clone() };
     let words = merged(text.iter().map(word).collect(), class);
-    let has_lower_case = words.iter().any(|word| word.written.contains(char::is_lowercase));
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
         let name = names.index.read(plain(words), sort == Sort::Text);
-        let mut piece = Piece { index: names.index, words, name, has_lower_case, sort, runs: FxHashMap::default() };
+        let mut piece = Piece { index: names.index, words, name, sort, runs: FxHashMap::default() };
         for (at, common) in names.index.within(&piece.name, words) {
             if let Some(place) = names.place(at) {
                 found.extend(piece.best_run(place, &names.name(at), common.alike));
@@ -160,10 +152,12 @@ impl Piece<'_> {
         if other_words == 0 && (self.sort != Sort::Text || self.words.len() <= SHORT_TEXT_WORDS) {
             return None;
         }
-        let is_object = self.is_object(first, last);
         let is_craft = listed.class == Class::Craft && self.sort != Sort::NameOfKind;
-        let is_rare_ship = is_craft && first == last && self.is_rare_and_alone(first);
         let is_of_shipping = is_craft && self.is_of_shipping(first, last);
+        let is_ship = is_of_shipping || (listed.class == Class::Craft && self.has_ship_prefix(first));
+        // Many ships have the name of a person.
+        let may_be_other_name =
+            listed.class == Class::Craft && !is_ship && (!is_craft || self.may_be_person(first, last));
         // A fleet makes its word frequent among ships, but not in texts: `ALVENNA V`.
         let is_of_fleet = is_craft && first < last && words.iter().any(is_long_and_rare);
         let run = self.runs.entry((first, last)).or_insert_with(|| self.index.read(plain(words), false));
@@ -174,7 +168,7 @@ impl Piece<'_> {
         // `Yusuf Abbas` is not the name of `Ibrahim Yusuf Abbas`.
         let after = self.words.get(last + 1).filter(|word| !word.follows_comma);
         let before = before.filter(|_| words.first().is_some_and(|word| !word.follows_comma));
-        let has_capitals = words.iter().any(|word| Case::of(word) != Case::Lower);
+        let has_capitals = words.iter().any(|word| word.written.starts_with(char::is_uppercase));
         let is_lower_case = |word: &Token| has_capitals && word.written.starts_with(char::is_lowercase);
         let is_continued = before.into_iter().chain(after).any(|word| is_of_people(word) && !is_lower_case(word));
         let has_own_word = || {
@@ -191,26 +185,9 @@ impl Piece<'_> {
             _ if is_of_shipping && cost == 0.0 && words.iter().any(|it| it.written.contains(char::is_alphabetic)) => {
                 true
             }
+            _ if comparison.is_by_chance(Setting::Within { is_ship }) => false,
             (_, 2..) if is_of_fleet && cost == 0.0 => true,
-            (class, ..=1) => {
-                // People write their family name in capitals, too.
-                let may_stand_out = self.has_lower_case && !is_continued && other_words > 2;
-                let is_in_capitals = may_stand_out && words.iter().all(|word| Case::of(word) == Case::Upper);
-                let is_proper_noun = first > 0
-                    && words.iter().all(|word| Case::of(word) == Case::Title && !is_of_people(word))
-                    && before.is_none_or(|word| Case::of(word) != Case::Title)
-                    && after.is_none_or(|word| Case::of(word) == Case::Lower)
-                    && (class == Class::Organization || has_rare_word(run));
-                // Firms with a legal form, and ships, often have an ordinary word as their name. A coined word can be in
-                // many listed names, as `IRGC` is.
-                let is_coined =
-                    class == Class::Organization && listed.written.len() == 1 && !run.has_only_common_words();
-                let is_rare = !words.iter().any(is_of_people) && (is_coined || (is_object && has_rare_word(run)));
-                let is_meant = self.sort != Sort::NameOfKind && cost == 0.0 && (is_rare || is_rare_ship);
-                let is_marked = is_in_capitals || before.into_iter().chain(words).any(marks_a_name);
-                let is_vague = self.sort == Sort::Text && !is_marked && comparison.is_only_a_similar_word();
-                !is_vague && is_name_alone(run, words, before, cost, is_in_capitals || is_proper_noun || is_meant)
-            }
+            (_, ..=1) => !may_be_other_name,
             (class, _) => {
                 let is_person = class == Class::Person;
                 // `Rent Oskar Dravenne` is a text, unless the other word is known from names, or the name differs.
@@ -239,54 +216,21 @@ impl Piece<'_> {
 
     /// As in `M/V TERN`, `TERN VOYAGE 12` and `CREW WAGES TERN`.
     fn is_of_shipping(&self, first: usize, last: usize) -> bool {
-        let is_shipping_word = |word: &Token| minor_words::OF_SHIPPING.has(word);
-        let is_introduced = match self.words.get(..first).unwrap_or_default() {
-            // `MT` is also a mountain, and a unit of weight.
-            [.., prefix] if matches!(prefix.letters.as_slice(), b"mv" | b"vessel" | b"tanker") => true,
-            [.., what, next] => is_shipping_word(what) && minor_words::OF_CHARGES.has(next),
-            _ => false,
-        };
-        is_introduced || self.beside(first, last).any(is_shipping_word)
+        let before = self.words.get(first.saturating_sub(2)..first).unwrap_or_default();
+        // `MT` is also a mountain, and a unit of weight.
+        let has_prefix = before.last().is_some_and(|it| matches!(it.letters.as_slice(), b"mv" | b"vessel" | b"tanker"));
+        has_prefix || before.iter().chain(self.words.get(last + 1)).any(|word| minor_words::OF_SHIPPING.has(word))
     }
 
-    /// Whether a word is rare, and no part of the name of a person or a street.
-    fn is_rare_and_alone(&self, at: usize) -> bool {
-        let Some(word) = self.words.get(at) else { return false };
+    fn has_ship_prefix(&self, first: usize) -> bool {
+        let before = self.words.get(..first).and_then(<[_]>::last);
+        before.is_some_and(|word| matches!(word.letters.as_slice(), b"ex" | b"mv" | b"mt" | b"vessel" | b"tanker"))
+    }
+
+    /// Whether a run stands beside a part of a person's name, or in a text that may be no more than such a name.
+    fn may_be_person(&self, first: usize, last: usize) -> bool {
         let is_one_name = self.words.len() <= PERSON_WORDS && !self.words.iter().any(is_of_sentences);
-        let continues = |next: &Token| {
-            let are_capitalised = Case::of(word) == Case::Title && Case::of(next) == Case::Title;
-            (are_capitalised || is_of_people(next)) && !is_of_sentences(next)
-        };
-        is_rare(word) && !is_one_name && !self.beside(at, at).any(continues)
-    }
-
-    /// Whether a run follows a preposition, in a text whose capitals say nothing: `FREIGHT FOR TERN IN MAY`. A usual
-    /// word of firms must also stand alone there, unlike in `RENT FOR HORIZON HOUSE`.
-    fn is_object(&self, first: usize, last: usize) -> bool {
-        let is_preposition = |word: &Token| minor_words::OF_SENTENCES.has(word);
-        let ends = |next: &Token| next.follows_comma || is_preposition(next) || next.written.contains(char::is_numeric);
-        let is_usual = |word: &Token| Class::Organization.counts().is_frequent(&word.letters);
-        !self.has_lower_case
-            && self.words.get(..first).and_then(<[_]>::last).is_some_and(is_preposition)
-            && (self.words.get(last + 1).is_none_or(ends) || !self.words.get(last).is_some_and(is_usual))
-    }
-}
-
-/// How a word is written. A word without letters counts as lower case.
-#[derive(PartialEq, Eq)]
-enum Case {
-    Lower,
-    Title,
-    Upper,
-}
-
-impl Case {
-    fn of(word: &Token) -> Self {
-        match (word.written.starts_with(char::is_uppercase), word.written.contains(char::is_lowercase)) {
-            (false, _) => Self::Lower,
-            (true, true) => Self::Title,
-            (true, false) => Self::Upper,
-        }
+        is_one_name || self.beside(first, last).any(|word| is_of_people(word) && !is_of_sentences(word))
     }
 }
 
@@ -295,28 +239,20 @@ fn is_of_syllables(name: &Name) -> bool {
     name.words(name.main).all(|term| term.word.letters.len() <= SYLLABLE_LETTERS)
 }
 
-fn has_rare_word(name: &Name) -> bool {
-    name.words(name.main).any(|term| term.word.rarity >= ONE_WORD_BITS)
-}
-
 /// Whether it is a usual word in the names of people.
 fn is_of_people(word: &Token) -> bool {
-    let is_usual = word.letters.len() > 2 && Class::Person.counts().is_frequent(&word.letters);
-    is_usual || matches!(word.script, Script::Han | Script::Hangul)
+    dictionary::is_of_people(&word.letters) || matches!(word.script, Script::Han | Script::Hangul)
 }
 
 /// Whether it is a number or an English word.
 fn is_of_sentences(word: &Token) -> bool {
-    word.written.contains(char::is_numeric) || dictionary::is_english(&word.letters) || marks_a_name(word)
-}
-
-/// Whether it is known neither as a word, nor as a place or a part of people's names.
-fn is_rare(word: &Token) -> bool {
-    !(dictionary::is_english(&word.letters) || dictionary::is_proper_noun(&word.letters) || is_of_people(word))
+    word.written.contains(char::is_numeric) || dictionary::is_english(&word.letters)
 }
 
 fn is_long_and_rare(word: &Token) -> bool {
-    word.letters.len() > SYLLABLE_LETTERS && !word.written.contains(char::is_numeric) && is_rare(word)
+    word.letters.len() > SYLLABLE_LETTERS
+        && !word.written.contains(char::is_numeric)
+        && !dictionary::is_ordinary(&word.letters, Class::Craft)
 }
 
 /// Whether a word can be a part of a person's name, unlike `Trust` and `Erbengemeinschaft`.
@@ -324,24 +260,4 @@ fn may_be_in_name(word: &Token) -> bool {
     let is_of_firms = word.letters.len() > SYLLABLE_LETTERS && Class::Organization.counts().is_frequent(&word.letters);
     let is_long = word.script == Script::Latin && word.letters.len() > NAME_PART_LETTERS;
     is_of_people(word) || !(is_of_firms || is_long || minor_words::OF_ESTATES.has(word))
-}
-
-/// Whether a listed name of one main word is surely meant, and not an ordinary word of the text.
-fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32, stands_out: bool) -> bool {
-    let letters = run.words(run.main).flat_map(|term| &term.word.letters).filter(|it| !it.is_ascii_digit()).count();
-    // As in `M/V Tern` and `(ex Tern)`. A word alone in brackets is mostly a place.
-    let is_quoted = before.is_some_and(|before| {
-        let is_ship = matches!(before.letters.as_slice(), b"ex" | b"mv" | b"mt" | b"vessel" | b"tanker");
-        (is_ship && run.class == Class::Craft) || (before.is_bracketed && words.iter().all(|word| word.is_bracketed))
-    });
-    let is_of_person = words.iter().any(is_of_people);
-    let has_legal_form = run.main != run.all() && !is_of_person && !run.has_only_common_words();
-    let [equal, similar] = match run.class {
-        _ if is_quoted || stands_out || has_legal_form => MARKED_WORD_LETTERS,
-        _ if is_of_person => return false,
-        Class::Craft => PLAIN_CRAFT_LETTERS,
-        Class::Person | Class::Organization => PLAIN_WORD_LETTERS,
-    };
-    letters >= if cost == 0.0 { equal } else { similar }
-        && (is_quoted || has_legal_form || stands_out || has_rare_word(run))
 }

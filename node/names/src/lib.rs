@@ -5,8 +5,8 @@
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
 //! their differences and the rarity of their common words (`comparison`), or from their Korean or Chinese `syllables`.
 //! The `index` chooses the few names that are worth comparing, and
-//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text,
-//! and identifiers among its `codes`. A `search` and the `pairs` of records that may be one subject use the same index.
+//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text or
+//! `glued` to it, and identifiers among its `codes`. A `search` and the `pairs` of records that may be one subject use the same index.
 
 mod arabic;
 mod birth;
@@ -17,6 +17,7 @@ mod dictionary;
 mod distance;
 mod evidence;
 mod garbled;
+mod glued;
 mod holders;
 mod index;
 mod inside;
@@ -56,4 +57,4 @@ pub use self::word_counts::WordCounts;
 
 /// Raise it with every change of a released matcher that can change a score, also of the files in `counts`
 /// and `words`.
-pub const MATCHER_VERSION: u32 = 3;
+pub const MATCHER_VERSION: u32 = 4;

@@ -11,6 +11,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::subject::{Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
+use crate::glued::GluedNames;
 use crate::index::Index;
 use crate::letters::{Letters, Token, tokens};
 use crate::name::{Class, Name, Term};
@@ -49,6 +50,8 @@ struct Texts {
     names: Vec<Text>,
     /// Also the names by the hashes of their letters without spaces.
     indexed: OnceLock<(Index, Table)>,
+    /// Only screenings need them.
+    glued: OnceLock<GluedNames>,
 }
 
 struct Text {
@@ -117,6 +120,7 @@ impl NameIndex {
     fn add_text(&mut self, class: Class, name: &str, position: u32, is_derived: bool) {
         if let Some(texts) = self.classes.get_mut(class as usize) {
             texts.indexed.take();
+            texts.glued.take();
             texts.written.push_str(name);
             texts.lower_case.extend([&name.to_lowercase(), "\n"]);
             let (written_end, lower_case_end) = (texts.written.len(), texts.lower_case.len());
@@ -193,6 +197,12 @@ impl<'a> Names<'a> {
             let found = self.by_letters.get(hash(&letters)).map(|at| at as usize);
             found.filter(move |at| without_spaces(&tokens(self.written(*at))).any(|listed| listed == letters))
         })
+    }
+
+    /// The names for a search by letters alone. The first call blocks.
+    pub(crate) fn glued(self) -> &'a GluedNames {
+        let names = (0..self.texts.names.len()).map(|at| tokens(self.written(at)));
+        self.texts.glued.get_or_init(|| GluedNames::new(self.index.class, names))
     }
 
     /// The names with a text in lower case.

@@ -35,34 +35,20 @@ const SHIPPING_WORDS: &str = "cargo, freight, voyage, voy, vsl, charter, hire, b
     pilotage, towage, drydock, crew, aboard, onboard, imo, schiff, fracht, seefracht, ladung, navire, fret, cargaison, \
     buque, flete";
 
-/// What can stand between such a word and the ship.
-const CHARGE_WORDS: &str = "payment, wages, charges, costs, fee, fees, dues, invoice, mt";
-
 /// What stands beside the name of somebody who has died, or has a foundation.
 const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
     succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
 
-const PREPOSITIONS: &str = "for, of, on, by, to, via, per, from, in, at, with, für, von, mit, pour, de, par";
-
-/// What exports have as a status, a rating or a class. Ships have such names, too.
-const STATUS_WORDS: &str = "success, failure, alert, safe, clear, active, open, closed, pending, progress, complete, \
-    approved, normal, standard, basic, classic, premium, premier, prime, elite, select, superior, loyal, prospect, \
-    partner, bronze, silver, gold, platinum, diamond, red, amber, green, low, medium, high, express, direct, online, \
-    mobile, north, south, east, west, central, global";
-
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
-pub(crate) static OF_CHARGES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CHARGE_WORDS]));
-pub(crate) static OF_SENTENCES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PREPOSITIONS]));
-pub(crate) static OF_STATUSES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[STATUS_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
 pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, CONNECTIVES]));
 pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIP_PREFIXES]));
 
-/// Whether a word says that the one beside it is a name: a legal form, a ship's prefix, or a preposition.
-pub(crate) fn marks_a_name(word: &Token) -> bool {
-    static MARKS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, "mv, mt, ex, vessel, tanker, ship"]));
-    MARKS.has(word) || OF_SENTENCES.has(word)
+/// Whether a word only joins others. Any other minor word of a firm or a ship is a legal form or a prefix.
+pub(crate) fn is_connective(letters: &[u8]) -> bool {
+    static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CONNECTIVES, "my, no"]));
+    WORDS.0.contains_key(letters)
 }
 
 /// Whether a word is a title or an article. Other particles can be names: `Ben`, `Di`.

@@ -161,6 +161,11 @@ impl Name {
         self.terms.iter().take(self.written.len()).filter(move |term| term.places & places != 0)
     }
 
+    /// The letters of the words at these places, without spaces.
+    pub(crate) fn letters(&self, places: Places) -> Letters {
+        self.words(places).flat_map(|term| term.word.letters.iter().copied()).collect()
+    }
+
     /// The rarity of the main words at these places, in bits.
     pub(crate) fn rarity(&self, places: Places) -> f32 {
         self.words(places & self.main).map(|term| term.word.rarity).sum()
@@ -202,7 +207,7 @@ pub(crate) fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
 }
 
 /// [`Name::main`] and [`Name::needed`].
-fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
+pub(crate) fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
     let phrases = match class {
         Class::Person => &minor_words::OF_PEOPLE,
         Class::Organization => &minor_words::OF_ORGANIZATIONS,

@@ -5,23 +5,28 @@ use std::collections::BTreeMap;
 
 use comity_core::subject::{self, Subject};
 
-use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
+use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE, Setting};
 use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
 use crate::garbled::{is_garbled, is_unreadable};
+use crate::glued::TextLetters;
 use crate::holders::{self, Asked};
 use crate::inside::{SHORT_TEXT_WORDS, Sort};
 use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
-use crate::minor_words::{is_title, marks_a_name};
+use crate::minor_words::is_title;
 use crate::name::{Class, Name, WORDS_MAX, merged};
-use crate::verdict::{Finding, NotChecked, Reason};
-use crate::{birth, codes, inside, minor_words, number};
+use crate::verdict::{Finding, Hit, NotChecked, Reason};
+use crate::{birth, codes, dictionary, inside, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
 /// The score of an equal name with other spaces.
 const OTHER_SPACES_SCORE: u8 = 97;
+/// The score of a name that is found only by its letters.
+const GLUED_SCORE: u8 = 92;
+/// A text with fewer letters is a code, such as that of a state.
+const TEXT_LETTERS_MIN: usize = 3;
 /// The longest text that is searched for names.
 pub const TEXT_MAX_CHARS: usize = 2_000;
 
@@ -98,6 +103,7 @@ impl NameIndex {
             let text = text.char_indices().nth(TEXT_MAX_CHARS).map_or(text.as_str(), |(end, _)| text.split_at(end).0);
             codes::in_text(text).iter().for_each(|code| self.find_number(code, false, &mut found));
             self.find_inside(&Asked { text: text.into(), ..whole }, least, &mut found);
+            self.find_glued(text, &mut found);
         }
         if customer.is_text {
             let not_checked = self.find_text(&whole, least, &mut found);
@@ -146,9 +152,8 @@ impl NameIndex {
         let tokens = tokens(&whole.text);
         match tokens.as_slice() {
             _ if !whole.text.contains(char::is_alphabetic) => {}
-            _ if tokens.len() > SHORT_TEXT_WORDS => self.find_equal(&tokens, &Class::ALL, found),
-            // Ships have ordinary words as their names.
-            [word] if minor_words::OF_STATUSES.has(word) => self.find_equal(&tokens, &[Class::Organization], found),
+            _ if tokens.len() > SHORT_TEXT_WORDS => self.find_equal(&tokens, found),
+            [word] if word.script == Script::Latin && word.letters.len() < TEXT_LETTERS_MIN => {}
             // One word, such as `Rent`, is like too many names.
             [_] => drop(self.find_name(whole, OTHER_SPACES_SCORE, found)),
             _ => drop(self.find_name(whole, least, found)),
@@ -156,8 +161,8 @@ impl NameIndex {
         is_unreadable(&whole.text).then_some(NotChecked::UnknownLetters)
     }
 
-    fn find_equal(&self, tokens: &[Token], classes: &[Class], found: &mut BTreeMap<usize, Evidence>) {
-        for names in self.classes().filter(|names| classes.contains(&names.index.class)) {
+    fn find_equal(&self, tokens: &[Token], found: &mut BTreeMap<usize, Evidence>) {
+        for names in self.classes() {
             for (subject, position) in names.equal_to(tokens).filter_map(|at| names.place(at)) {
                 let reasons = vec![Reason::SameName];
                 let name = NameMatch {
@@ -168,6 +173,22 @@ impl NameIndex {
                     has_other_syllable: false,
                 };
                 found.entry(subject).or_default().add(Whose::Customer, name);
+            }
+        }
+    }
+
+    fn find_glued(&self, text: &str, found: &mut BTreeMap<usize, Evidence>) {
+        let words = tokens(text);
+        let letters = TextLetters::of(&words);
+        for names in self.classes() {
+            for (at, run) in names.glued().find(&letters) {
+                let (Some((subject, position)), Some(run)) = (names.place(at), words.get(run)) else { continue };
+                let has_other_party = words.len() > run.len() + 1;
+                let run = Vec::from_iter(run.iter().map(|word| word.written.as_str())).join(" ");
+                let reasons = vec![Reason::OtherSpelling { customer: run.clone(), listed: names.written(at).into() }];
+                let name =
+                    NameMatch { position, score: GLUED_SCORE, reasons, has_kind: false, has_other_syllable: false };
+                found.entry(subject).or_default().add(Whose::Glued(run, has_other_party), name);
             }
         }
     }
@@ -218,7 +239,10 @@ impl NameIndex {
         };
         let tokens = tokens(text);
         // An equal name is found under any kind, because banks and authorities can have that wrong.
-        for place in self.classes().flat_map(|names| names.equal_to(&tokens).filter_map(move |at| names.place(at))) {
+        let is_no_ship =
+            name.is_text && matches!(&*tokens, [word] if dictionary::is_ordinary(&word.letters, Class::Craft));
+        let classes = self.classes().filter(|names| !(is_no_ship && names.index.class == Class::Craft));
+        for place in classes.flat_map(|names| names.equal_to(&tokens).filter_map(move |at| names.place(at))) {
             add(place, OTHER_SPACES_SCORE, vec![Reason::SameName], false);
         }
         if tokens.len() > WORDS_MAX {
@@ -227,7 +251,7 @@ impl NameIndex {
         let is_unknown = is_garbled(text) || tokens.iter().any(|token| token.script == Script::Other);
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
-        let needs_more_than_a_word = name.is_text && !merged(tokens.clone(), Class::Craft).iter().any(marks_a_name);
+        let setting = if name.is_text { Setting::Text } else { Setting::Name };
         let may_be = |other| class.is_none_or(|class| class == other) || is_ship_as_firm(&tokens, class, other);
         for names in self.classes().filter(|names| may_be(names.index.class)) {
             let index = names.index;
@@ -239,17 +263,18 @@ impl NameIndex {
             let candidates = index.candidates(&asked);
             let is_common = index.class == Class::Organization && asked.has_only_common_words();
             let is_part = index.class == Class::Person && tokens.iter().filter(|it| !is_title(it)).count() < 2;
-            problem = problem
-                .or(is_common.then_some(NotChecked::OnlyCommonWords))
-                .or((is_part && (class.is_some() || !candidates.is_empty())).then_some(NotChecked::OneWord));
+            let mut may_be_surname = class.is_some();
             for (listed, place) in candidates.into_iter().filter_map(|at| Some((names.name(at), names.place(at)?))) {
                 let comparison = Comparison::new(&asked, &listed);
                 let score = comparison.score();
-                let is_vague = || needs_more_than_a_word && comparison.is_only_a_similar_word();
-                if score >= least && !comparison.is_only_a_sound() && !is_vague() {
+                may_be_surname |= is_part && comparison.may_be_part_of_name();
+                if score >= least && !comparison.is_by_chance(setting) {
                     add(place, score, comparison.reasons(), comparison.has_other_syllable());
                 }
             }
+            problem = problem
+                .or(is_common.then_some(NotChecked::OnlyCommonWords))
+                .or((is_part && may_be_surname).then_some(NotChecked::OneWord));
         }
         problem.or((!has_name).then_some(NotChecked::NoName))
     }
@@ -274,7 +299,8 @@ impl Leads {
             hits.extend(found);
             namesakes.extend(namesake);
         }
-        hits.sort_by_key(|hit| Reverse((hit.verdict, hit.score)));
+        let is_elsewhere = |hit: &Hit| hit.reasons.iter().any(|it| matches!(it, Reason::OtherCountry { .. }));
+        hits.sort_by_key(|hit| (Reverse((hit.verdict, hit.score)), is_elsewhere(hit)));
         Finding { hits, namesakes, not_checked: self.not_checked }
     }
 }

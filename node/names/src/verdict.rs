@@ -43,6 +43,8 @@ pub struct Hit {
     /// Up to 100. It is not a probability.
     pub score: u8,
     pub reasons: Vec<Reason>,
+    /// Whether only a search by letters has found it. It says nothing new beside another hit on the same subject.
+    pub is_glued: bool,
 }
 
 /// A listed person who would be a hit, but for another date of birth.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::glued::letters_of;
 use crate::inside::set_apart;
 use crate::letters::{Letters, tokens};
 use crate::minor_words;
@@ -23,6 +24,10 @@ impl WordSet {
 impl Hit {
     /// Whether the text in which this was found has all of a name, and no other word of it is like the listed name.
     pub fn repeats(&self, text: &str, name: &str) -> bool {
+        if self.is_glued {
+            let run = letters_of(&tokens(self.holder().unwrap_or(text)));
+            return has_words_of(&run, name);
+        }
         let mut matched = WordSet::of(self.holder().unwrap_or(text)).0;
         for reason in &self.reasons {
             if let Reason::ExtraWords { customer } = reason {
@@ -35,6 +40,12 @@ impl Hit {
             && matched.iter().all(|word| name.iter().any(|own| stands_for(word, own)))
             && name.iter().all(|own| text.iter().any(|word| stands_for(word, own)))
     }
+}
+
+/// Whether glued words have every word of a name, which is more than a surname.
+fn has_words_of(run: &[u8], name: &str) -> bool {
+    let words = WordSet::of(name).0;
+    words.len() > 1 && words.iter().all(|word| memchr::memmem::find(run, word).is_some())
 }
 
 /// The title of an account often has initials: `MR O DRAVENNE`.

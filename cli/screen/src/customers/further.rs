@@ -81,10 +81,13 @@ impl FurtherColumns {
             });
             if !field.is_some_and(|it| is_covered(it.field, text, parties)) {
                 let is_craft = column.is_some_and(|it| it.is_of_craft);
-                let is_unreadable =
-                    column.is_some_and(|it| it.has_names) && (is_unreadable(text) || is_formula_error(text));
+                let has_names = column.is_some_and(|it| it.has_names);
                 cells.extend(is_craft.then(|| cell(Reading::Craft)));
-                cells.push(cell(if is_unreadable { Reading::UnreadableName } else { Reading::Text }));
+                cells.push(cell(match has_names {
+                    true if is_unreadable(text) || is_formula_error(text) => Reading::UnreadableName,
+                    true => Reading::Name,
+                    false => Reading::Text,
+                }));
             } else if is_company && !has_kind {
                 cells.push(cell(Reading::Company));
             }
@@ -179,7 +182,7 @@ fn is_covered(field: Field, text: &str, parties: &[Party]) -> bool {
         Field::Name | Field::GivenNames | Field::FamilyName => is_in_a_name(text),
         Field::Aliases => text.split([';', '\n']).map(str::trim).all(is_in_a_name),
         Field::Country => CountryCode::of_text(text).is_some(),
-        Field::Id | Field::Kind | Field::BirthDate | Field::Identifier => false,
+        Field::Id | Field::Reference | Field::Kind | Field::BirthDate | Field::Identifier => false,
     }
 }
 
@@ -192,7 +195,7 @@ fn may_be_name_part(text: &str) -> bool {
 fn numbered(columns: &[Column<PartyField>]) -> Vec<Vec<&Column<PartyField>>> {
     let mut groups = BTreeMap::<String, Vec<(u32, &Column<PartyField>)>>::new();
     for column in
-        columns.iter().filter(|column| column.field.is_none_or(|it| matches!(it.field, Field::Text | Field::Id)))
+        columns.iter().filter(|column| column.field.is_none_or(|it| it.field == Field::Text || it.field.is_id()))
     {
         let (digits, letters): (String, String) = header_key(&column.header).chars().partition(char::is_ascii_digit);
         groups.entry(letters).or_default().push((digits.parse().unwrap_or(0), column));

@@ -1,29 +1,63 @@
 //! Tells the header of a table from a customer's row, anywhere in a file.
 
-use comity_import::Headers;
-use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, header_key};
+use comity_import::spreadsheet::{Column, ColumnField as _, ColumnMap, Field, header_key};
+use comity_import::{Grid, Headers};
 
 use super::further::is_of_craft;
 use super::looks::{has_letters, is_full_name, is_other_header, is_other_value};
-use crate::customer_field::CustomerField;
+use crate::customer_field::{CustomerField, HEADER_MAX_BYTES};
 use crate::party::PartyField;
 
 /// Headers of names that are also found in cells, as a company's name or as the type of a name.
 const ALSO_VALUES: [&str; 6] = ["subject", "target", "text", "primaryname", "legalname", "fullname"];
 
-/// The headers of a map, and the usual ones.
-pub(super) struct CustomerHeaders(pub(super) ColumnMap<PartyField>);
+/// The first version of the matcher for which a reference is no id, and the names of ships can be a table's names.
+const FIRST_WITH_REFERENCES: u32 = 4;
+
+/// The headers of a map, or else the usual ones, as one version of the matcher knows them.
+#[derive(Clone)]
+pub(super) struct CustomerHeaders {
+    pub(super) map: ColumnMap<PartyField>,
+    pub(super) matcher: u32,
+}
 
 impl CustomerHeaders {
-    fn has_names(&self, header: &str) -> bool {
+    /// The columns of a table, with their fields.
+    pub(super) fn columns(&self, sample: &Grid) -> Vec<Column<PartyField>> {
+        let names = self.places_of_names(&sample.header);
+        let mut columns = self.map.present_columns(sample);
+        for column in &mut columns {
+            if self.matcher < FIRST_WITH_REFERENCES {
+                column.field = column.field.map(PartyField::with_reference_as_id);
+            } else if names.contains(&column.at) {
+                column.field = column.field.or(Some(CustomerField::Name.into()));
+            }
+        }
+        columns
+    }
+
+    /// The headers of names and of texts. Without any, `Ship Name` has the names: those of ships, or of consignees.
+    fn places_of_names(&self, headers: &[String]) -> Vec<usize> {
         use CustomerField::{FamilyName, Name, Text};
-        self.0.field(header).is_some_and(|it| matches!(it.field, Name | FamilyName | Text))
+        let has_names =
+            |header: &str| self.map.field(header).is_some_and(|it| matches!(it.field, Name | FamilyName | Text));
+        let places = Vec::from_iter(headers.iter().enumerate().filter(|(_, it)| has_names(it)).map(|(at, _)| at));
+        if !places.is_empty() || self.matcher < FIRST_WITH_REFERENCES {
+            return places;
+        }
+        let names_ships = |header: &String| {
+            header.len() <= HEADER_MAX_BYTES
+                && header_key(header).contains("name")
+                && is_of_craft(header)
+                && self.map.field(header).is_none()
+        };
+        Vec::from_iter(headers.iter().position(names_ships))
     }
 }
 
 impl Headers for CustomerHeaders {
     fn is_known(&self, cell: &str) -> bool {
-        self.0.field(cell).is_some()
+        self.map.field(cell).is_some()
     }
 
     /// INVARIANT: a customer's row is never taken for a header because of a kind, a role or a country in it.
@@ -43,11 +77,11 @@ impl Headers for CustomerHeaders {
                     .is_some_and(|present| present.iter().any(|it| !it.is_empty() && it.eq_ignore_ascii_case(cell)))
                 || (!is_full_name(cell) && is_other_header(cell))
         };
-        let names: Vec<&str> = filled().filter(|cell| self.has_names(cell)).collect();
+        let names: Vec<&String> = self.places_of_names(cells).into_iter().filter_map(|at| cells.get(at)).collect();
         let is_sure = names.iter().any(|name| !is_also_value(name));
         // Where the table above has its names.
-        let places = present.unwrap_or_default().iter().enumerate().filter(|(_, header)| self.has_names(header));
-        let mut unknown = places.map(|(at, _)| cells.get(at).map_or("", String::as_str)).filter(|it| !is_known(it));
+        let places = self.places_of_names(present.unwrap_or_default()).into_iter();
+        let mut unknown = places.map(|at| cells.get(at).map_or("", String::as_str)).filter(|it| !is_known(it));
         if !is_sure && (unknown.next().is_some() || (names.is_empty() && present.is_none())) {
             return false;
         }

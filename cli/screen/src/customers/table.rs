@@ -41,7 +41,7 @@ impl Table {
         let read = columns.iter().filter_map(ReadColumn::of).filter(is_as_named);
         let (texts, read) = read.partition(|column| column.of.field == Field::Text);
         let (parties, mut data) = parties::assign(read);
-        data.retain(|it| !it.parties.is_empty() || (it.column.of.field == Field::Id && it.column.of.role.is_none()));
+        data.retain(|it| !it.parties.is_empty() || (it.column.of.field.is_id() && it.column.of.role.is_none()));
         let order =
             |it: &DataColumn| (it.column.of.field == Field::BirthDate).then(|| sample.day_order(it.column.at, hints));
         let day_orders = data.iter().map(|it| order(it).flatten()).collect();
@@ -59,7 +59,7 @@ impl Table {
     /// The same table, if its rows are no customers. Only its id and what a map ignores count then.
     pub(super) fn without_parties(self, mut columns: Vec<Column<PartyField>>, hints: &Hints) -> Self {
         for column in &mut columns {
-            column.field = column.field.filter(|it| matches!(it.field, Field::Id | Field::Ignore));
+            column.field = column.field.filter(|it| it.field.is_id() || it.field == Field::Ignore);
         }
         Self::new(self.sample, &columns, hints)
     }
@@ -91,10 +91,22 @@ impl Table {
 
     /// The bank's own number.
     pub(super) fn id(&self, row: &GridRow) -> Option<String> {
-        let ids = self.data.iter().filter(|it| it.column.of.field == Field::Id);
-        let own = ids.clone().filter(|it| it.column.of.role.is_none()).map(|it| &it.column);
-        let of_first = ids.filter(|it| it.parties == [0]).map(|it| &it.column);
-        cells(row, own.chain(of_first), Field::Id).next().and_then(known).map(str::to_owned)
+        self.ids(row).find(|(field, _)| *field == Field::Id).and_then(|(_, cell)| known(cell)).map(str::to_owned)
+    }
+
+    /// A free reference that stands before any id.
+    pub(super) fn reference(&self, row: &GridRow) -> Option<String> {
+        let (field, cell) = self.ids(row).next()?;
+        known(cell).filter(|_| field == Field::Reference).map(str::to_owned)
+    }
+
+    /// The filled ids and references of the row itself, and then those of its first party.
+    fn ids<'a>(&'a self, row: &'a GridRow) -> impl Iterator<Item = (Field, &'a str)> {
+        let ids = self.data.iter().filter(|it| it.column.of.field.is_id());
+        let own = ids.clone().filter(|it| it.column.of.role.is_none());
+        let all = own.chain(ids.filter(|it| it.parties == [0]));
+        let cells = all.filter_map(|it| Some((it.column.of.field, row.cells.get(it.column.at)?.as_str())));
+        cells.filter(|(_, cell)| !cell.is_empty())
     }
 
     /// Those with a name or a number, and at least one if the table has names. Then come its texts.

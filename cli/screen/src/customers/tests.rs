@@ -239,3 +239,26 @@ fn hidden_and_struck_customers_are_read() {
     assert!(names.contains("Rim Sarvo, Hidden Row, Anna Orlo, Struck Row, Milo Vek"), "{names}");
     assert!(rows[0].sheet.as_ref().is_some_and(|(sheet, _)| &**sheet == "Old"), "{rows:?}");
 }
+
+#[test]
+fn a_free_reference_is_repeated_and_identifies_a_customer_only_by_a_map() {
+    let ids = |text: &str, map| {
+        let row = read_with(text.as_bytes(), &[], map).unwrap().0.remove(0);
+        [row.reference, row.id].map(Option::unwrap_or_default)
+    };
+    for header in ["Reference", "Ref", "Ref no", "Reference number", "Our reference", "Référence", "Payee ref"] {
+        assert_eq!(ids(&format!("{header},Payee\nRENT,Helga Brandt"), &[]), ["RENT", ""], "{header}");
+    }
+    assert_eq!(ids("Ref,Customer No,Name\nRENT,7,Helga Brandt", &[]), ["RENT", "7"]);
+    assert_eq!(ids("Unique ID,Ref,Name\n7,RENT,Helga Brandt", &[]), ["", "7"]);
+    assert_eq!(ids("Ref,Name\nK1,Helga Brandt", &[("Ref", "id"), ("Name", "name")]), ["", "K1"]);
+}
+
+#[test]
+fn the_names_of_ships_are_those_of_a_table_that_has_no_others() {
+    assert_eq!(
+        names(&read("orderID,shipName,shipCity\n1,Tern Air,Lyon\n2,Halden Optics,Bonn")),
+        ["Tern Air", "Halden Optics"]
+    );
+    assert_eq!(parties(&read("Ship Name,Consignee\nSilver Tern,Halden Optics")[0]), "consignee Halden Optics");
+}

@@ -88,7 +88,7 @@ pub(super) struct HitLine {
 impl CustomerLine {
     /// Its hits have the order of the answer's, and none is dismissed.
     pub(super) fn of(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
-        let customer = key.customer(answer);
+        let customer = key.customer(answer.own_id.as_deref(), answer);
         let hits = answer.hits.iter().zip(key.alerts(customer, answer)).map(|(hit, alert)| HitLine {
             alert,
             certain: hit.verdict == Verdict::Certain,
@@ -102,7 +102,7 @@ impl CustomerLine {
             customer,
             not_checked: answer.not_checked.is_some(),
             no_customer: answer.kind != RowKind::Customer,
-            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| answer.has_id),
+            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| answer.own_id.is_some()),
             not_checked_dismissed: false,
             hits: hits.collect(),
         }

@@ -29,6 +29,7 @@ pub struct ReceiptWriter {
     baseline: Option<Baseline>,
     file: BufWriter<NewFile>,
     seal: Seal,
+    lapsed: u64,
 }
 
 /// A finished receipt.
@@ -39,6 +40,8 @@ pub struct WrittenReceipt {
     pub sha256: Hex32,
     /// Set if the screening was compared with an earlier one.
     pub changes: Option<Changes>,
+    /// How many decisions would count if the references of the file were ids.
+    pub(crate) lapsed: u64,
 }
 
 impl ReceiptWriter {
@@ -63,8 +66,16 @@ impl ReceiptWriter {
         };
         fs::create_dir_all(folder)?;
         let file = BufWriter::new(NewFile::beside(&folder.join("unfinished"), ORDINARY)?);
-        let mut writer =
-            Self { folder: folder.to_owned(), run: run.clone(), key, decisions, baseline, file, seal: Seal::default() };
+        let mut writer = Self {
+            folder: folder.to_owned(),
+            run: run.clone(),
+            key,
+            decisions,
+            baseline,
+            file,
+            seal: Seal::default(),
+            lapsed: 0,
+        };
         writer.write(&run)?;
         Ok(writer)
     }
@@ -97,10 +108,25 @@ impl ReceiptWriter {
         let dismissal = line.not_checked_alert.and_then(|alert| self.decisions.get(DecisionKind::Dismissal, alert));
         answer.not_checked_dismissal = dismissal.cloned();
         line.not_checked_dismissed = dismissal.is_some();
+        self.lapsed += self.lapsed_decisions(answer);
         self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &mut line));
         answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
         answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
         self.write(&line)
+    }
+
+    /// The decisions that were made while a reference counted as an id, and that nobody has made again.
+    fn lapsed_decisions(&self, answer: &Answer<'_>) -> u64 {
+        if !answer.has_reference || (answer.hits.is_empty() && answer.not_checked.is_none()) {
+            return 0;
+        }
+        let customer = self.key.customer(Some(&answer.id), answer);
+        let hits = answer.hits.iter().zip(self.key.alerts(customer, answer));
+        let undecided = hits.filter(|(hit, _)| hit.dismissal.is_none() && hit.confirmation.is_none());
+        let not_checked = self.key.not_checked_alert(customer, answer).filter(|_| answer.is_unchecked());
+        let alerts = undecided.map(|(_, alert)| alert).chain(not_checked);
+        let kinds = [DecisionKind::Dismissal, DecisionKind::Confirmation];
+        alerts.filter(|alert| kinds.iter().any(|kind| self.decisions.get(*kind, *alert).is_some())).count() as u64
     }
 
     /// Seals the receipt, and gives it its name.
@@ -117,7 +143,7 @@ impl ReceiptWriter {
         let path = self.folder.join(format!("{NAME_START}{time}-{:.12}.jsonl", seal.to_string()));
         self.file.into_inner().map_err(io::IntoInnerError::into_error)?.keep(&path)?;
         self.seal.add(line.as_bytes());
-        Ok(WrittenReceipt { path, sha256: self.seal.sha256(), changes })
+        Ok(WrittenReceipt { path, sha256: self.seal.sha256(), changes, lapsed: self.lapsed })
     }
 
     fn write(&mut self, line: &impl Serialize) -> io::Result<()> {

@@ -1,6 +1,7 @@
 //! Reads the customers of a request, in the terms of FollowTheMoney.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use comity_core::ftm;
 use comity_core::subject::CountryCode;
@@ -10,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::request::{QUERIES_MAX, Refusal};
+use crate::cell::{ColumnName, FurtherCell, Reading};
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
 use crate::party::Party;
@@ -23,7 +25,8 @@ const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
 /// Each says whom a query means, also without a name.
 const SURE_NUMBERS: [&str; 4] = ["publicKey", "cryptoWallets", "imoNumber", "swiftBic"];
 /// `text` is comity's own.
-const OTHERS: [&str; 3] = ["name", "birthDate", "text"];
+const OTHERS: [&str; 4] = ["name", "birthDate", "text", ADDRESS];
+const ADDRESS: &str = "address";
 
 /// The most former surnames that are tried with each name.
 const SURNAMES_MAX: usize = 10;
@@ -110,7 +113,18 @@ impl Example {
             .into_iter()
             .for_each(|it| it.1 = Weight::Name);
         let row = |party| CustomerRow { parties: vec![party], unread: unread.clone(), ..CustomerRow::default() };
-        Ok(parties.into_iter().map(|(party, weight)| (row(party), weight)).collect())
+        let mut rows = Vec::from_iter(parties.into_iter().map(|(party, weight)| (row(party), weight)));
+        if let Some((first, _)) = rows.first_mut() {
+            first.cells = self.addresses();
+        }
+        Ok(rows)
+    }
+
+    /// They are searched like the further cells of a file.
+    fn addresses(&self) -> Vec<FurtherCell> {
+        let column = Arc::new(ColumnName { column: String::new(), header: ADDRESS.to_owned() });
+        let cell = |text| FurtherCell { text, column: Arc::clone(&column), reading: Reading::Text };
+        self.texts([ADDRESS]).into_iter().map(cell).collect()
     }
 
     /// The properties that are not compared, or not wholly.

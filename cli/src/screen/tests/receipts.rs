@@ -207,3 +207,37 @@ async fn an_older_matchers_receipt_is_verified_if_its_customers_and_hits_are_the
         assert!(exit == expected && (said.out() + &said.err()).contains(words), "{words}: {}", said.err());
     }
 }
+
+/// Version 0.6.0 wrote these receipts and decisions. It took `Our reference` for an id, and `shipName` for no name.
+#[tokio::test]
+async fn receipts_from_before_references_are_verified_and_a_printed_map_keeps_their_decisions() {
+    const TESTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/screen/tests");
+    let home = tempfile::tempdir().unwrap();
+    fs::write(home.path().join("key"), comity_screen::ReceiptKey::file_text([7; 32])).unwrap();
+    let options =
+        |file: &str| format!("--customers {TESTS}/matcher-3/{file}.csv --list ftm:{TESTS}/matcher-1/list.json");
+    for file in ["customers", "orders"] {
+        let (exit, said) =
+            comity(&home, &format!("verify {TESTS}/matcher-3/{file}.jsonl --key ~/key {}", options(file))).await;
+        assert_eq!(exit, Exit::Ok, "{}", said.err());
+    }
+
+    fs::create_dir(home.path().join("receipts")).unwrap();
+    for file in ["dismissals.jsonl", "confirmations.jsonl"] {
+        fs::copy(format!("{TESTS}/matcher-3/{file}"), home.path().join("receipts").join(file)).unwrap();
+    }
+    let daily = format!("{} {RECEIPTS} --since {TESTS}/matcher-3/customers.jsonl", options("customers"));
+    let (exit, said) = comity(&home, &daily).await;
+    let said = said.out();
+    assert_eq!(exit, Exit::Hit);
+    assert!(said.contains("4 customers: 3 possible, 1 NOT CHECKED.\nLAPSED: 4 earlier decisions"), "{said}");
+    let after_advice = said.split_once("never for payments:\n").unwrap().1;
+    let map = Vec::from_iter(after_advice.lines().take_while(|line| line.starts_with('"'))).join("\n");
+    fs::write(home.path().join("map.toml"), map).unwrap();
+
+    let (exit, said) = comity(&home, &format!("{daily} --map ~/map.toml")).await;
+    let said = said.out();
+    assert_eq!(exit, Exit::Ok, "{said}");
+    assert!(said.contains("4 customers: 1 possible, 3 dismissed.\nConfirmed as true: 1 hit."), "{said}");
+    assert!(!said.contains("LAPSED"), "{said}");
+}

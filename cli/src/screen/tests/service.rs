@@ -46,6 +46,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
         let parts =
             json!({"firstName": ["Ada", "Oskar"], "lastName": "Dravenne", "birthDate": ["1961-03-04T00:00:00"]});
         let with_former = json!({"firstName": "Oskar", "lastName": "Tern", "previousName": "Dravenne"});
+        let with_address = json!({"name": "Ada Tern", "address": ["4 Quay Street", "c/o Oskar Dravenne, Homs"]});
         let with_mother = json!({"firstName": "Oscar", "lastName": "Dravene", "motherName": "Ada Maria Tern"});
         for (route, body, expected) in [
             ("default", query("Person", parts), json!(["certain", true, true])),
@@ -57,6 +58,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             ("default?threshold=1&cutoff=0.5", named("Oscar Dravene"), json!(["possible", false, true])),
             ("sanctions", named("Ivo Halden"), json!(["possible", true, false])),
             ("default", query("Person", with_mother), json!(["possible", true, true])),
+            ("default", query("Person", with_address), json!(["possible", true, true])),
             ("default", query("Person", with_former), json!(["possible", true, true])),
             ("default", query("Thing", json!({"text": "Rent to Oskar Dravenne"})), json!(["possible", true, true])),
             ("default?changed_since=2026-03-14T09", named("Ivo Halden"), json!(["possible", true, false])),
@@ -74,6 +76,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
         let many: Value = (0..101).map(|n| (n.to_string(), json!({"schema": "Person", "properties": {}}))).collect();
         for (route, body, expected, words) in [
             ("default", query("Person", json!({"name": "O??ar Tern", "alias": "Abu Tern"})), 400, "NOT CHECKED: q"),
+            ("default", query("Person", json!({"address": "4 Quay Street"})), 400, "NOT CHECKED: q"),
             ("default", named("Ada"), 400, "NOT CHECKED: q"),
             ("default?changed_since=yesterday", named("Ada Tern"), 422, "changed_since"),
             ("default", query("Address", json!({})), 400, "schema"),

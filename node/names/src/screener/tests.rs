@@ -158,7 +158,6 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("PAID BY ORDER OF DENIS GUSEV REF 5429", "DENIS GUSEV"),
         ("Facture 2816 pour Yusuf Abbas merci", "Yusuf Abbas"),
         ("Sea freight for Alvenna in May", "Alvenna"),
-        ("Inversiones del Alvenna S.A. for May", ""),
         ("Tea shipped via Hong Kong in May", ""),
         ("SILVER TERN EX HORIZON", "HORIZON"),
         ("SVWZ+RE4471OSKAR DRAVENNE", "OSKAR DRAVENNE"),
@@ -184,7 +183,8 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("Miete Yusuf Abbas", "Miete Yusuf Abbas"),
         ("Tolan Verikadze Trust", "Tolan Verikadze"),
         ("Write to oskar.dravenne@example.org today", "oskar dravenne"),
-        ("Horizon project of a general trading company", ""),
+        ("Invoice 4711 steel pipes for HORIZON", ""),
+        ("Horizon project of a general trading firm", ""),
         ("Rent for Ibrahim Yusuf Abbas in May", ""),
         ("Rent from Oskar Brandt to Helga Dravenne", ""),
         ("Rent for Ivo Halden in May", ""),
@@ -216,15 +216,101 @@ fn a_number_in_a_text_is_a_possible_hit_and_a_status_is_no_ship() {
 }
 
 #[test]
-fn a_misspelt_name_of_one_word_is_found_in_a_text_if_it_is_long_or_marked() {
-    for (name, written, hits) in [
-        ("Qorvex", "FOR QORVIX", 1),
-        ("Qorvex", "QORVIX LTD", 1),
-        ("Qorvex", "Qorvix", 0),
-        ("Khimvolnazavod", "Payment Khimvolnaoavod", 1),
+fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
+    use SubjectKind::{Organization, Vessel};
+    // Whether it is found as a name, as all of a text, and within a text.
+    for (kind, name, written, expected) in [
+        (Organization, "Qorvex", "QORVEX", "name text within"),
+        (Organization, "Qorvex S.A.", "Qorvex", "name text"),
+        (Organization, "Khimvolna S.A.", "Khimvolna", "name text within"),
+        (Organization, "Qorvex", "Qorvix", "name"),
+        (Organization, "Qorvex Ltd", "QORVIX LTD", "name text within"),
+        (Organization, "Khimvolnazavod", "Payment Khimvolnaoavod", "name text within"),
+        (Organization, "Capital S.A.L.", "Capital", "name"),
+        (Organization, "Capital S.A.L.", "Capital SAL", "name text within"),
+        (Organization, "Capital S.A.L.", "Capital Ltd", "name"),
+        (Organization, "Vanguard", "Vanguard", "name text"),
+        (Organization, "Taliban", "Taliban", "name text within"),
+        (Organization, "Arizona S.A.", "Arizona", "name"),
+        (Organization, "Buenos Aires Servicios S.A.", "Buenos Aires", "name"),
+        (Organization, "Saving Bank", "Savings Bank", "name"),
+        (Organization, "Shining Path", "Shining Path", "name text within"),
+        (Organization, "SC", "SC", "name"),
+        (Organization, "QVX", "QVX", "name text"),
+        (Organization, "Matsa Company", "Mace Ltd", ""),
+        (Organization, "Jaraco S.A.", "Arco Ltd", ""),
+        (Organization, "Al Qarida", "Al Kareda", "name"),
+        (Vessel, "Phoenix", "Phoenix", "name"),
+        (Vessel, "Phoenix", "M/V Phoenix", "name text within"),
+        (Vessel, "Alvenna", "Alvenna", "name text within"),
+        (Vessel, "Lantana", "Santa Ana", ""),
     ] {
-        let text = Customer { name: written.to_owned(), is_text: true, ..Customer::default() };
-        assert_eq!(screen(listed(SubjectKind::Organization, &[name]), &text).hits.len(), hits, "{written}");
+        let within = format!("Invoice 4711 of May: {written}, second instalment");
+        let settings = [("name", written, false), ("text", written, true), ("within", &within, true)];
+        let found = settings.into_iter().filter(|(_, text, is_text)| {
+            let customer = Customer { name: (*text).to_owned(), is_text: *is_text, ..Customer::default() };
+            !screen(listed(kind, &[name]), &customer).hits.is_empty()
+        });
+        assert_eq!(Vec::from_iter(found.map(|(setting, ..)| setting)).join(" "), expected, "{written} for {name}");
+    }
+}
+
+#[test]
+fn a_whole_name_is_found_whatever_is_glued_to_it() {
+    let screener = Screener::new(vec![
+        (oskar("1961-03-04"), false),
+        (listed(SubjectKind::Person, &["Tolan Emir al-Verikadze", "IVANOV, Nikolay", "TERN, Ada"]), false),
+        (listed(SubjectKind::Person, &["بهور أحمد القصريلي", "~Bram Quillon Orlante"]), false),
+        (listed(SubjectKind::Organization, &["Zarvand Solvents FZE", "Global Energy Ltd"]), false),
+    ]);
+    for (text, expected) in [
+        ("SVWZ+Miete fuer Oskar DravenneABWA+Helga Brandt", "Oskar DravenneABWA"),
+        ("/NAME/xxDRAVENNEOSKARyy/REMI/", "xxDRAVENNEOSKARyy"),
+        ("PAYPAL *TOLANALVERIKADZE", "TOLANALVERIKADZE"),
+        ("1/OSKAR DRAV\n1/ENNE\n2/HIGH STREET 4", "OSKAR DRAV 1 ENNE"),
+        ("GOODS OFZARVAND SOLVENTSINV 12", "OFZARVAND SOLVENTSINV"),
+        ("SVWZ+وبهور القصريليABWA", "وبهور القصريلي"),
+        ("PAYPAL *NIKOLAYIVANOVX", "NIKOLAYIVANOVX"),
+        ("Rent of Nikolay Ivanovich Brandt", ""),
+        ("PAYPAL *XXADATERNXX", ""),
+        ("PAYPAL *XXBRAMQUILLONORLANTEXX", ""),
+        ("PAYPAL *XXGLOBALENERGYXX", ""),
+    ] {
+        for is_text in [false, true] {
+            let hits = screener.screen(&Customer { is_text, ..customer(text, "", "") }, DEFAULT_MIN_SCORE).hits;
+            assert_eq!(hits.iter().map(|hit| hit.holder().unwrap_or(text)).collect::<String>(), expected, "{text}");
+        }
+    }
+    let born = |day| screener.screen(&customer("PAYPAL *XXOSKARDRAVENNEXX", day, ""), DEFAULT_MIN_SCORE);
+    assert_eq!(born("1961-03-04").verdict(), Verdict::Possible);
+    assert_eq!((born("1994").verdict(), born("1994").namesakes.len()), (Verdict::None, 1));
+}
+
+#[test]
+fn another_country_orders_hits_and_lowers_no_score() {
+    let local = Subject { nationalities: vec!["MT".parse().unwrap()], ..oskar("1961") };
+    let screener = Screener::new(vec![(oskar("1961"), false), (local, false)]);
+    let hits = screener.screen(&customer("O. Dravene", "", ""), DEFAULT_MIN_SCORE).hits;
+    assert_eq!(Vec::from_iter(hits.iter().map(|hit| hit.subject)), [1, 0]);
+    assert_eq!(hits[0].score, hits[1].score);
+    assert!(matches!(hits[1].reasons.last(), Some(Reason::OtherCountry { .. })));
+}
+
+#[test]
+fn one_english_word_is_checked_unless_a_listed_person_has_it() {
+    let people = listed(SubjectKind::Person, &["WAGEZ, Oskar", "BAKER, Ivo"]);
+    for (name, kind, not_checked) in [
+        ("Wages", None, None),
+        ("Wages", Some(SubjectKind::Person), Some(NotChecked::OneWord)),
+        ("Wagez", None, Some(NotChecked::OneWord)),
+        ("Waggez", None, Some(NotChecked::OneWord)),
+        ("Wagex", None, Some(NotChecked::OneWord)),
+        ("Mr Wagez", None, Some(NotChecked::OneWord)),
+        ("Vugoz", None, None),
+        ("Baker", None, Some(NotChecked::OneWord)),
+    ] {
+        let found = screen(people.clone(), &Customer { kind, ..customer(name, "", "") });
+        assert_eq!(found.not_checked, not_checked, "{name}");
     }
 }
 
@@ -366,6 +452,20 @@ proptest! {
         prop_assert_eq!(result(&changed, &name).0, Some(100));
         prop_assert_eq!(result(&changed, &other), result(&name, &other));
         prop_assert_eq!(result(&other, &changed), result(&other, &name));
+    }
+
+    #[test]
+    fn a_long_name_is_found_between_any_letters_and_with_any_gaps(
+        (given, surname) in ("[a-z]{5,9}", "[a-z]{7,12}"),
+        (before, after) in ("[A-Z]{0,6}q", "q[A-Z]{0,6}"),
+        gap in "[ 1/+*\n]{0,3}",
+        at in 0..12usize,
+    ) {
+        let mut letters = format!("{given}{surname}");
+        letters.insert_str(at, &gap);
+        let text = Customer { name: format!("zzq{before}{letters}{after}qzz"), is_text: true, ..Customer::default() };
+        let subject = listed(SubjectKind::Person, &[&format!("{surname}, {given}")]);
+        prop_assert_eq!(screen(subject, &text).verdict(), Verdict::Possible);
     }
 
     #[test]

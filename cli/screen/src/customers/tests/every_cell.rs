@@ -89,7 +89,7 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
     for (file, expected) in [
         ("id,name,Reference\n1,Helga Brandt,Oskar Dravenne", &["p C"][..]),
         ("Type,Company\ncompany,M/V Silver Tern", &["v -"]),
-        ("Company,Type\nDONATION FOR QORVEX,12", &["o A"]),
+        ("Company,Type\nDONATION FOR QORVEX,12", &["o -"]),
         ("Name,Type,Company\nHelga Brandt,person,DONATION FOR QORVEX", &["o C"]),
         ("Type,Account Holder 2,Type,Company Name\ncompany,Zarvand Solvent,person,Tern Air", &["c -"]),
         ("id,name\n9074729,Helga Brandt", &["v A"]),
@@ -114,6 +114,13 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
         ("name,DOB,Guarantor,Guarantor born\nOskar Dravenne,1994,Oskar Dravenne,3.4.1955", &["p C"]),
         ("First Name,Last Name,Surname at Birth\nOskar,Brandt,Meier; née Dravenne", &["p -"]),
         ("Consignee,Vessel,Status\nTern Ltd,Success,Success", &["s B"]),
+        ("Consignee,Carrier Name,Result\nTern Ltd,Success,Success", &["s B"]),
+        ("name,Memo,Purpose\nTern Ltd,PP*OSKARDRAVENNEXX,fuer Oskar DravenneABWA+", &["p B"]),
+        ("name,Memo,Purpose\nTern Ltd,PP*XXOSKARDRAVENNEXX,rent for Oscar Dravene", &["p C"]),
+        ("name,text\nOskar Dravenne,PP*XXOSKARDRAVENNEXX", &["p -"]),
+        ("name,DOB,Mail\nOskar Dravenne,1994,droskardravennexx@example.org", &[]),
+        ("name,Memo\nKar Ven,PP*XXOSKARDRAVENNEXX", &["p B"]),
+        ("orderID,shipName,shipCity\n1,Zarvand Solvent,Lyon", &["c -"]),
         ("Customer Oskar Dravenne\nid,name\n1,Helga Brandt", &["p A"]),
         ("id,name,Oskar Dravenne\n1,Helga Brandt,", &["p C"]),
     ] {
@@ -149,7 +156,7 @@ fn a_further_cell_changes_only_the_codes_of_its_own_hits() {
     let codes = |further: &str| {
         let file = format!("id,name,Maiden Name,Remark,Balance\n1,Oskar Dravenne,{further}");
         let answer = answers(file.as_bytes(), &[]).remove(0);
-        let customer = key.customer(&answer);
+        let customer = key.customer(answer.own_id.as_deref(), &answer);
         (customer, Vec::from_iter(key.alerts(customer, &answer)))
     };
     let (row, plain) = codes(",,");
@@ -165,7 +172,7 @@ fn a_row_that_is_no_customer_keeps_its_code_while_all_its_cells_stay() {
     let code = |rows: &str| {
         let answer = answers(format!("{rows}\nid,name\n1,Helga Brandt").as_bytes(), &[]).remove(0);
         assert!(answer.is_identified());
-        key.alerts(key.customer(&answer), &answer).next().unwrap()
+        key.alerts(key.customer(answer.own_id.as_deref(), &answer), &answer).next().unwrap()
     };
     assert_eq!(code("B1,Homs\nB2,Oskar Dravenne"), code("B2,Oskar Dravenne"));
     assert_ne!(code("B3,Oskar Dravenne"), code("B2,Oskar Dravenne"));
@@ -182,7 +189,7 @@ fn every_party_that_is_not_checked_is_named() {
 fn a_number_in_a_text_leaves_the_holder_the_code_that_it_had_without_that_hit() {
     let key: ReceiptKey = ReceiptKey::file_text([7; 32]).parse().unwrap();
     let mut answer = answers(b"id,name,text\n1,Kalmar Bank,BIC KLMRSYDA", &[]).remove(0);
-    let customer = key.customer(&answer);
+    let customer = key.customer(answer.own_id.as_deref(), &answer);
     let both = Vec::from_iter(key.alerts(customer, &answer));
     answer.hits.truncate(1);
     assert_eq!((both.len(), both[0]), (2, key.alerts(customer, &answer).next().unwrap()));

@@ -1,0 +1,126 @@
+//! Decides whether two names have their one or two common words by chance.
+
+use super::{Comparison, Pair};
+use crate::dictionary;
+use crate::distance::one_edit;
+use crate::letters::Script;
+use crate::minor_words::is_connective;
+use crate::name::{Class, Name, Places};
+use crate::word::Likeness;
+
+/// So many shorter words are alike that only their letters count.
+const MISSPELT_LETTERS: usize = 5;
+/// Within a text, a shorter word needs the legal form of the listed name.
+const WITHOUT_FORM_LETTERS: usize = 7;
+/// A word of this length may differ by more than a spelling or a typing error.
+const LONG_LETTERS: usize = 8;
+/// In a text, a shorter word that is only similar needs a mark.
+const UNMARKED_LETTERS: usize = 10;
+
+/// What the asked words are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Setting {
+    /// They are given as a name.
+    Name,
+    /// They are all of a text.
+    Text,
+    /// They are a part of a text, or of a longer name. Its other words may mark them as the name of a ship.
+    Within { is_ship: bool },
+}
+
+impl Comparison<'_> {
+    /// Whether it is no hit, whatever its score.
+    pub(crate) fn is_by_chance(&self, setting: Setting) -> bool {
+        let mut pairs = self.main_pairs();
+        match (pairs.next(), pairs.next(), pairs.next()) {
+            _ if self.is_other_romanisation() => false,
+            (Some(only), None, _) if only.likeness == Likeness::Equal => !self.is_equal_word_meant(only, setting),
+            (Some(only), None, _) => !self.is_similar_word_meant(only, setting),
+            (Some(_), Some(_), None) => {
+                !self.is_given_as_name(setting) && self.has_only_ordinary_words() && !self.is_whole()
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether a customer's only word may be a part of this person's name. An English word is no misspelt one.
+    pub(crate) fn may_be_part_of_name(&self) -> bool {
+        let letters = self.asked.letters(self.asked.needed);
+        let is_english =
+            is_in_latin(self.asked) && dictionary::is_english(&letters) && !dictionary::is_of_people(&letters);
+        self.main_pairs().any(|pair| match pair.likeness {
+            Likeness::Equal => true,
+            _ if is_english => false,
+            Likeness::Spelling => true,
+            Likeness::Similar => self.is_similar_word_meant(pair, Setting::Name),
+            Likeness::Shortened => false,
+        })
+    }
+
+    fn is_equal_word_meant(&self, only: &Pair, setting: Setting) -> bool {
+        // Many firms end in an ordinary word and some legal form, so that must be the listed one.
+        let lacks_form = self.asked.class == Class::Organization && self.missing != 0;
+        match setting {
+            Setting::Name => true,
+            _ if self.has_only_ordinary_words() => self.is_marked(setting) && !lacks_form,
+            Setting::Text => true,
+            Setting::Within { .. } => {
+                !lacks_form || self.is_marked(setting) || self.asked.letters(only.asked).len() >= WITHOUT_FORM_LETTERS
+            }
+        }
+    }
+
+    /// Unlike `Zamora` for `CAMORRA`, or `Mace` for `MATSA`.
+    fn is_similar_word_meant(&self, only: &Pair, setting: Setting) -> bool {
+        let asked = self.asked.letters(only.asked);
+        let listed = self.listed.letters(only.listed);
+        let shorter = asked.len().min(listed.len());
+        let mut words = self.asked.words(only.asked).chain(self.listed.words(only.listed));
+        let is_typing_error = asked.len().max(listed.len()) >= MISSPELT_LETTERS && one_edit(&asked, &listed).is_some();
+        let letters_min = if only.likeness == Likeness::Spelling { MISSPELT_LETTERS } else { LONG_LETTERS };
+        // The letters of Arabic words, and those of syllables, cannot be compared with others one by one.
+        let sounds_alike = shorter >= letters_min || words.any(|term| term.word.script != Script::Latin);
+        let is_ordinary = self.has_only_ordinary_words();
+        let is_near = is_typing_error || (sounds_alike && !is_ordinary);
+        if !is_near || self.is_given_as_name(setting) {
+            return is_near;
+        }
+        let is_long = asked.len() >= UNMARKED_LETTERS && !is_all_ordinary(self.listed, only.listed);
+        let stands_out = match setting {
+            Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
+            Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
+        };
+        !is_ordinary && (is_long || stands_out)
+    }
+
+    fn is_given_as_name(&self, setting: Setting) -> bool {
+        setting == Setting::Name || (setting == Setting::Text && self.is_marked(setting))
+    }
+
+    /// Whether a legal form or a word of shipping says that the asked words are a name.
+    fn is_marked(&self, setting: Setting) -> bool {
+        let mut minor_words = self.asked.words(!self.asked.main);
+        setting == Setting::Within { is_ship: true } || minor_words.any(|term| !is_connective(&term.word.letters))
+    }
+
+    /// Of the asked words that the listed name has.
+    fn has_only_ordinary_words(&self) -> bool {
+        is_all_ordinary(self.asked, self.asked.main & !self.extra)
+    }
+
+    /// Whether it has all main words of the listed name, in their spelling and order.
+    fn is_whole(&self) -> bool {
+        self.missing & self.listed.core() == 0
+            && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
+            && self.order_cost() == 0.0
+    }
+}
+
+fn is_all_ordinary(name: &Name, places: Places) -> bool {
+    name.words(places).all(|term| dictionary::is_ordinary(&term.word.letters, name.class))
+}
+
+/// Whether it is written in Latin letters, and not only transliterated into them.
+fn is_in_latin(name: &Name) -> bool {
+    name.written.iter().all(|word| word.chars().all(|c| c < '\u{370}'))
+}
