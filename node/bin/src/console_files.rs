@@ -11,6 +11,7 @@ use comity_identity::shared::Shared;
 use comity_system::now;
 
 use crate::config::{Config, Console};
+use crate::console_port::refused_cards::RefusedCards;
 
 /// Clones share the certificate and the cards, which can be reloaded.
 #[derive(Debug, Clone)]
@@ -20,6 +21,7 @@ pub(crate) struct ConsoleFiles {
     pub(crate) emblem: Emblem,
     /// `None` if people have no smart cards.
     pub(crate) cards: Option<SharedCards>,
+    pub(crate) refused_cards: RefusedCards,
 }
 
 /// A wrong file disables the cards, and nothing else.
@@ -41,6 +43,7 @@ impl ConsoleFiles {
             certificate: Shared::new(certificate(&settings)?),
             emblem: read_emblem(settings.emblem.as_deref()).map_err(ConsoleFileError::Emblem)?,
             cards: (!settings.card_roots.is_empty()).then(|| Shared::new(current_cards(&settings, config))),
+            refused_cards: RefusedCards::default(),
             settings,
         }))
     }
@@ -69,6 +72,7 @@ impl ConsoleFiles {
         }
         // A revocation must not wait for the disk.
         in_force.replace(new);
+        self.refused_cards.forget();
         if let Ok(new) = &*in_force.load() {
             numbers.remember(new)?;
         }

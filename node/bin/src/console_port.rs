@@ -1,6 +1,7 @@
 //! The console's port: HTTPS for browsers, whose certificates say who the people are.
 
 mod admission;
+pub(crate) mod refused_cards;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -68,6 +69,7 @@ pub(crate) fn serve(
         in_process,
         reporter: reporter.clone(),
         cards: files.cards.clone(),
+        refused_cards: files.refused_cards.clone(),
     };
     let port = Arc::new(Port {
         admitter: Arc::new(admitter),

@@ -36,6 +36,9 @@ pub(crate) struct LocalStatus {
     /// A running node of an earlier version does not send it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     disks: Vec<DiskUsage>,
+    /// Why smart cards were refused since their files were read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) refused_cards: Vec<String>,
 }
 
 comity_core::words! {

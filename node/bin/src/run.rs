@@ -111,7 +111,8 @@ pub(crate) async fn run(
     // The roster may name other roots than the genesis by now.
     trust_roster(&node, &listeners.trust);
     let (asked_here, asked_written) = listeners.count_status_queries();
-    phase.send_replace(Phase::Node(Arc::clone(&node), listeners.credentials.clone(), asked_here));
+    let refused_cards = console_files.as_ref().map(|files| files.refused_cards.clone()).unwrap_or_default();
+    phase.send_replace(Phase::Node(Arc::clone(&node), listeners.credentials.clone(), asked_here, refused_cards));
     let ordering = consensus.service().map_or_else(Routes::default, |service| Routes::new(service.into_server()));
     let peers = listeners.serve_peers(peer_port, limits(&config.peer), ordering)?;
     let (reporter, health_service) = tonic_health::server::health_reporter();

@@ -1,8 +1,12 @@
 //! Says who is behind a browser's certificate, on the console's port only.
 
 mod address;
+mod card_fault;
 mod card_files;
+mod card_link;
 mod card_numbers;
+#[cfg(test)]
+mod card_tests;
 mod card_trust;
 mod fault;
 mod tls;
@@ -16,9 +20,11 @@ use rustls_pki_types::CertificateDer;
 use webpki::KeyUsage;
 
 pub use self::address::{ConsoleAddress, InvalidConsoleAddress};
+pub use self::card_fault::CardFault;
 pub use self::card_files::{CardFileError, CardFiles};
+pub use self::card_link::CardAuthority;
 pub use self::card_numbers::CardListNumbers;
-pub use self::card_trust::{CardAuthority, CardTrust};
+pub use self::card_trust::{CardRevocations, CardTrust};
 pub use self::fault::CertificateFault;
 pub use self::tls::{PortCertificate, PortCertificateError, port_config};
 pub use self::verdict::{BrowserPeer, Card, RefusedBrowser};

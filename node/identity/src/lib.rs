@@ -39,6 +39,7 @@ pub mod signing_key;
 pub mod tls;
 pub mod token;
 pub mod verifier;
+mod x500_name;
 
 #[cfg(test)]
 mod fixtures;

@@ -50,9 +50,9 @@ pub fn ensure_usable(der: &[u8]) -> Result<(), UnusableKey> {
     }
 }
 
-/// Whether a key has signed a message, with any algorithm that TLS accepts for its kind.
-pub(crate) fn has_signed(key: &SubjectPublicKeyInfo<'_>, message: &[u8], signature: &[u8]) -> bool {
-    let key = SubjectPublicKeyInfoDer::from(key.raw);
+/// Whether a SubjectPublicKeyInfo in DER has signed a message, with any algorithm that TLS accepts for its kind.
+pub(crate) fn has_signed(key: &[u8], message: &[u8], signature: &[u8]) -> bool {
+    let key = SubjectPublicKeyInfoDer::from(key);
     let Ok(key) = RawPublicKeyEntity::try_from(&key) else { return false };
     let algorithms = crypto_provider().signature_verification_algorithms.all;
     algorithms.iter().any(|algorithm| key.verify_signature(*algorithm, message, signature).is_ok())

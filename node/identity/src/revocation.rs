@@ -4,6 +4,7 @@
 //! member can lock out another.
 
 pub(crate) mod chain;
+pub(crate) mod coverage;
 pub(crate) mod error;
 pub(crate) mod file;
 pub mod folder;

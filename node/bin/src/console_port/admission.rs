@@ -17,6 +17,7 @@ use comity_identity::{Peer, SharedTrust};
 use tonic::codegen::Service;
 use tonic::transport::Channel;
 
+use super::refused_cards::RefusedCards;
 use crate::console_files::SharedCards;
 
 /// On an open connection, beside the check of each request.
@@ -28,6 +29,7 @@ pub(super) struct Admitter {
     pub(super) in_process: InProcess,
     pub(super) reporter: RefusalReporter,
     pub(super) cards: Option<SharedCards>,
+    pub(super) refused_cards: RefusedCards,
 }
 
 /// A person of this member.
@@ -94,6 +96,9 @@ impl IdentifiedPages {
         let all = match self.admitter.identify(&self.chain) {
             Ok(identified) => identified.roles,
             Err(refused) => {
+                if let RefusedBrowser::CardFault { fault, presented } = &refused {
+                    self.admitter.refused_cards.note(fault, presented.is_some());
+                }
                 self.admitter.reporter.report_presented(self.remote, refused.reason(), refused.presented());
                 return Admission::refused(not_admitted(refused, self.admitter.cards.is_some()));
             }
@@ -142,6 +147,7 @@ fn not_admitted(refused: RefusedBrowser, takes_cards: bool) -> NotAdmitted {
     match refused {
         RefusedBrowser::NoCertificate if takes_cards => NotAdmitted::NoCard,
         RefusedBrowser::Untrusted if takes_cards => NotAdmitted::UntrustedCard,
+        RefusedBrowser::CardFault { .. } => NotAdmitted::UntrustedCard,
         RefusedBrowser::CardsDisabled => NotAdmitted::CardsDisabled,
         RefusedBrowser::CardNotPinned { card, is_pinning_on } => {
             NotAdmitted::CardNotPinned { subject: card.subject, key: card.logged.key, is_pinning_on }

@@ -3,7 +3,7 @@
 use comity_app::PinsFile;
 use comity_core::counted;
 use comity_core::warning::Warning;
-use comity_identity::browser::{CardAuthority, CardTrust};
+use comity_identity::browser::{CardAuthority, CardRevocations, CardTrust};
 
 use super::finding::Finding;
 use super::installation::Installation;
@@ -24,20 +24,37 @@ pub(super) fn check(installation: &Installation<'_>, files: &ConsoleFiles) -> Ve
         findings.push(Finding::warning(CHECK, message, "comity policy pins --document"));
     }
     if let Ok(cards) = &*cards.load() {
-        findings.extend(cards.authorities().map(|authority| of_authority(installation, cards, authority)));
+        findings.extend(cards.unreadable().iter().map(|it| Finding::warning(CHECK, it.to_string(), replace)));
+        findings.extend(cards.authorities().iter().map(|authority| of_authority(installation, cards, authority)));
     }
     findings
 }
 
+pub(super) fn of_refusal(installation: &Installation<'_>, cause: &str) -> Finding {
+    Finding::warning(CHECK, format!("a smart card was refused: {cause}"), installation.edit())
+}
+
 fn of_authority(installation: &Installation<'_>, cards: &CardTrust, authority: &CardAuthority) -> Finding {
     let CardAuthority { subject, not_after, .. } = authority;
-    let problem = match cards.revoked_by(authority) {
-        _ if *not_after < comity_system::now() => format!("{subject:?} expired at {not_after}: replace or remove it"),
-        None => format!("card_revocation_lists has no list of {subject:?}, so what it has revoked is still accepted"),
-        Some(revoked) => {
-            let revoked = counted(revoked, "certificate");
-            return Finding::ok(CHECK, format!("{subject:?}, until {not_after}, has revoked {revoked}"));
+    let problem = match (cards.ensure_vouches(authority, comity_system::now()), cards.revocations_of(authority)) {
+        (Err(fault), _) => format!("no card signs in through {subject:?}: {fault}"),
+        (Ok(()), None) => {
+            format!("card_revocation_lists has no list of {subject:?}, so what it has revoked is still accepted")
+        }
+        (Ok(()), Some(revocations)) => {
+            return Finding::ok(CHECK, format!("{subject:?}, until {not_after}, {}", in_words(revocations)));
         }
     };
     Finding::warning(CHECK, problem, installation.edit())
+}
+
+fn in_words(revocations: CardRevocations) -> String {
+    let mut text = format!("has revoked {}", counted(revocations.count, "certificate"));
+    if !revocations.cover_all_cards {
+        text.push_str("\nits lists are partitions: a card whose partition is missing is refused, and then named here");
+    }
+    if !revocations.has_own_list {
+        text.push_str("\nits lists are signed with another of its keys: if this key has a list, too, add that");
+    }
+    text
 }

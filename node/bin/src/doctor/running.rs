@@ -44,6 +44,7 @@ pub(super) fn check(installation: &Installation<'_>, status: &Result<LocalStatus
         Err(error) => return vec![Finding::failed(CHECK, error.to_string(), READ_LOG)],
     };
     let mut findings = vec![state(status)];
+    findings.extend(status.refused_cards.iter().map(|cause| super::cards::of_refusal(installation, cause)));
     if status.version != env!("CARGO_PKG_VERSION") {
         let message = format!("it runs version {}, but {} is installed", status.version, env!("CARGO_PKG_VERSION"));
         findings.push(Finding::warning(CHECK, message, "systemctl restart comity-node"));

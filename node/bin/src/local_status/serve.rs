@@ -14,6 +14,7 @@ use tokio::sync::watch;
 
 use super::{LocalStatus, Standing, address, own_user};
 use crate::config::Config;
+use crate::console_port::refused_cards::RefusedCards;
 
 /// How long a client may take to read an answer.
 const READ_WITHIN: Duration = Duration::from_secs(5);
@@ -24,7 +25,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 pub(crate) enum Phase {
     /// The node is not open yet, and waits for this.
     Starting(String),
-    Node(Arc<Node>, SharedCredentials, StatusQueries),
+    Node(Arc<Node>, SharedCredentials, StatusQueries, RefusedCards),
     Stopping,
 }
 
@@ -57,10 +58,12 @@ pub(crate) async fn serve(config: Arc<Config>, phase: watch::Receiver<Phase>) {
                 waits_for: waits_for.clone(),
                 ..LocalStatus::of(config.member.as_str(), Standing::Starting)
             },
-            Phase::Node(node, credentials, asked) => {
+            Phase::Node(node, credentials, asked, refused_cards) => {
                 asked.count(user);
                 let chain_expires = node.upkeep.expiries().get(&comity_app::Ends::Certificate).copied();
-                LocalStatus::of_node(node, chain_expires.unwrap_or_else(|| credentials.load().not_after()))
+                let status =
+                    LocalStatus::of_node(node, chain_expires.unwrap_or_else(|| credentials.load().not_after()));
+                LocalStatus { refused_cards: refused_cards.to_be_mended(), ..status }
             }
             Phase::Stopping => LocalStatus::of(config.member.as_str(), Standing::Stopping),
         };

@@ -1,6 +1,5 @@
 //! Reads the roots, intermediates and revocation lists of the cards.
 
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
@@ -8,10 +7,14 @@ use std::path::{Path, PathBuf};
 use comity_core::MemberId;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
+use x509_parser::asn1_rs::FromDer as _;
+use x509_parser::revocation_list::CertificateRevocationList;
 
-use crate::browser::card_trust::{CardAuthority, CardTrust};
-use crate::certificate;
-use crate::revocation::{CrlFile, InvalidCrl, IssuerId, RevocationList};
+use crate::browser::card_fault::{CardFault, Cause};
+use crate::browser::card_link::{self, CardAuthority};
+use crate::browser::card_trust::{CardList, CardTrust};
+use crate::revocation::{CrlFile, InvalidCrl, RevocationList};
+use crate::x500_name::X500Name;
 
 /// A list of about 700,000 cards in DER.
 const FILE_MAX_MIB: u64 = 32;
@@ -39,10 +42,12 @@ pub(super) enum Problem {
     TooLarge,
     #[error("expected certificates in PEM, or one in DER: convert a .p7b file with `openssl pkcs7 -print_certs`")]
     NoCertificates,
-    #[error("{0:?} is no authority: expected the certificates of those who issue the cards")]
-    NoAuthority(String),
     #[error("no authority under card_roots has signed this list: add its signer to card_intermediates")]
     UnknownSigner,
+    #[error("the signer of this list cannot be used: {0}")]
+    UnusableSigner(Box<CardFault>),
+    #[error(transparent)]
+    Signature(Cause),
     #[error(transparent)]
     List(#[from] InvalidCrl),
     #[error(
@@ -58,23 +63,19 @@ pub(super) enum Problem {
 }
 
 impl CardFiles<'_> {
-    /// INVARIANT: all files count or none. Without one of the lists, a revoked card would sign in.
+    /// INVARIANT: all files count or none. Without one of the lists, a revoked card would sign in. A certificate that
+    /// is left out only keeps cards out.
     ///
     /// # Errors
     /// The first file that cannot be used.
     pub fn load(self, member: MemberId) -> Result<CardTrust, CardFileError> {
-        let mut trust = CardTrust {
-            roots: authorities(self.roots)?,
-            intermediates: authorities(self.intermediates)?,
-            revoked: BTreeMap::new(),
-            lists: BTreeMap::new(),
-            next_due: None,
-        };
+        let mut trust = CardTrust { authorities: Vec::new(), unreadable: Vec::new(), lists: Vec::new() };
+        for (paths, is_root) in [(self.roots, true), (self.intermediates, false)] {
+            paths.iter().try_for_each(|path| add_authorities(&mut trust, path, is_root).map_err(at(path)))?;
+        }
+        card_link::link(&mut trust.authorities);
         for path in self.revocation_lists {
-            let mut list = revocation_list(path, &trust, member).map_err(at(path))?;
-            trust.revoked.entry(list.issuer).or_default().append(&mut list.serials);
-            trust.next_due = trust.next_due.into_iter().chain(list.next_due).min();
-            trust.lists.insert(list.id(), (list.number, path.clone()));
+            trust.lists.push(revocation_list(path, &trust.authorities, member).map_err(at(path))?);
         }
         Ok(trust)
     }
@@ -91,40 +92,49 @@ fn read(path: &Path) -> Result<Vec<u8>, Problem> {
     if file.limit() == 0 { Err(Problem::TooLarge) } else { Ok(bytes) }
 }
 
-fn authorities(paths: &[PathBuf]) -> Result<Vec<CardAuthority>, CardFileError> {
-    let mut all = Vec::new();
-    for path in paths {
-        all.extend(authorities_in(path).map_err(at(path))?);
-    }
-    Ok(all)
-}
-
-fn authorities_in(path: &Path) -> Result<Vec<CardAuthority>, Problem> {
+fn add_authorities(trust: &mut CardTrust, path: &Path, is_root: bool) -> Result<(), Problem> {
     let mut bytes = read(path)?;
     crate::pem_text::make_plain(&mut bytes);
-    let in_pem: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&bytes).collect();
-    let in_pem = in_pem.map_err(|_| Problem::NoCertificates)?;
-    let found = if in_pem.is_empty() { vec![CertificateDer::from(bytes)] } else { in_pem };
-    found.into_iter().map(authority).collect()
+    let mut found = Vec::from_iter(CertificateDer::pem_slice_iter(&bytes).map(|der| der.ok().map(|der| der.to_vec())));
+    if found.is_empty() {
+        found.push(Some(bytes));
+    }
+    let before = trust.authorities.len();
+    for (der, number) in found.into_iter().zip(1..) {
+        match der.and_then(|der| CardAuthority::read(der, path, is_root)) {
+            Some(authority) => trust.authorities.push(authority),
+            None => trust.unreadable.push(card_link::unreadable(path, number)),
+        }
+    }
+    if trust.authorities.len() == before { Err(Problem::NoCertificates) } else { Ok(()) }
 }
 
-fn authority(der: CertificateDer<'static>) -> Result<CardAuthority, Problem> {
-    let parsed = certificate::parse(&der).map_err(|_| Problem::NoCertificates)?;
-    let subject = parsed.subject().to_string();
-    if !parsed.is_ca() {
-        return Err(Problem::NoAuthority(subject));
-    }
-    let (not_before, not_after) = certificate::validity(&parsed).map_err(|_| Problem::NoCertificates)?;
-    let id = IssuerId::of_certificate(&der).ok_or(Problem::NoCertificates)?;
-    Ok(CardAuthority { subject, not_after, not_before, id, der })
+fn revocation_list(path: &Path, authorities: &[CardAuthority], member: MemberId) -> Result<CardList, Problem> {
+    let file = CrlFile::of_any_size(&read(path)?)?;
+    let under_roots = Vec::from_iter(authorities.iter().filter(|it| !it.roots.is_empty()).map(|it| it.der.clone()));
+    let list = match RevocationList::verify(&file, member, &under_roots) {
+        Err(InvalidCrl::UnknownIssuer) => return Err(why_unsigned(&file, authorities)),
+        verified => verified?,
+    };
+    let signers = authorities.iter().filter(|it| it.id == list.root);
+    Ok(CardList {
+        file: path.to_owned(),
+        id: list.id(),
+        roots: signers.flat_map(|signer| signer.roots.iter().cloned()).collect(),
+        number: list.number,
+        next_due: list.next_due,
+        coverage: list.coverage,
+        serials: list.serials,
+    })
 }
 
-fn revocation_list(path: &Path, trust: &CardTrust, member: MemberId) -> Result<RevocationList, Problem> {
-    let in_der = |all: &[CardAuthority]| all.iter().map(|it| it.der.to_vec()).collect::<Vec<_>>();
-    let mut file = CrlFile::of_any_size(&read(path)?)?;
-    file.certificates.extend(in_der(&trust.intermediates));
-    match RevocationList::verify(&file, member, &in_der(&trust.roots)) {
-        Err(InvalidCrl::UnknownIssuer) => Err(Problem::UnknownSigner),
-        verified => Ok(verified?),
-    }
+fn why_unsigned(file: &CrlFile, authorities: &[CardAuthority]) -> Problem {
+    let Ok((_, list)) = CertificateRevocationList::from_der(&file.der) else { return InvalidCrl::Malformed.into() };
+    let name = X500Name::of(list.issuer());
+    let of_namesake = authorities.iter().filter(|it| it.name == name).find_map(CardAuthority::why_no_signer);
+    let of_algorithm = || card_link::weak_signature(&list.signature_algorithm).map(Problem::Signature);
+    of_namesake
+        .map(|fault| Problem::UnusableSigner(Box::new(fault)))
+        .or_else(of_algorithm)
+        .unwrap_or(Problem::UnknownSigner)
 }

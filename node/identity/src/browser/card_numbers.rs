@@ -7,7 +7,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::browser::card_files::{CardFileError, Problem, at};
-use crate::browser::card_trust::CardTrust;
+use crate::browser::card_trust::{CardList, CardTrust};
 use crate::revocation::{CrlNumber, ListId};
 
 const FILE_NAME: &str = "card-lists";
@@ -27,9 +27,9 @@ impl CardListNumbers {
     /// One of the lists is older than one that was remembered.
     pub fn check(&self, trust: &CardTrust) -> Result<(), CardFileError> {
         let highest = self.read()?;
-        for (id, (number, path)) in &trust.lists {
-            if highest.get(&name_of(id)).is_some_and(|known| number < known) {
-                return Err(at(path)(Problem::Older { numbers: self.path.clone() }));
+        for list in newest_of_each(trust).values() {
+            if highest.get(&name_of(&list.id)).is_some_and(|known| list.number < *known) {
+                return Err(at(&list.file)(Problem::Older { numbers: self.path.clone() }));
             }
         }
         Ok(())
@@ -42,7 +42,7 @@ impl CardListNumbers {
     pub fn remember(&self, trust: &CardTrust) -> Result<(), CardFileError> {
         let before = self.read()?;
         let mut highest = before.clone();
-        highest.extend(trust.lists.iter().map(|(id, (number, _))| (name_of(id), number.clone())));
+        highest.extend(newest_of_each(trust).iter().map(|(id, list)| (name_of(id), list.number.clone())));
         if highest == before {
             return Ok(());
         }
@@ -59,6 +59,13 @@ impl CardListNumbers {
         let numbers: Option<_> = text.lines().map(parse_line).collect();
         numbers.ok_or(Problem::NoNumbers).map_err(at(&self.path))
     }
+}
+
+/// Two files may have the same list, one of them an older issue.
+fn newest_of_each(trust: &CardTrust) -> BTreeMap<ListId, &CardList> {
+    let mut lists = Vec::from_iter(&trust.lists);
+    lists.sort_by_key(|list| &list.number);
+    lists.into_iter().map(|list| (list.id, list)).collect()
 }
 
 fn parse_line(line: &str) -> Option<(String, CrlNumber)> {

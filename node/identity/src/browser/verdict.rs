@@ -5,6 +5,7 @@ use std::sync::Arc;
 use comity_core::access::certificate::LoggedCertificate;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 
+use crate::browser::card_fault::CardFault;
 use crate::peer::Peer;
 use crate::refusal::{Presented, RefusedCertificate};
 use crate::revocation::CertificateId;
@@ -30,6 +31,11 @@ pub enum RefusedBrowser {
     NotYetValid,
     Revoked(Box<Presented>),
     CardExpired(Box<Presented>),
+    /// `presented` is `None` unless an authority under the cards' roots has issued it.
+    CardFault {
+        fault: Box<CardFault>,
+        presented: Option<Box<Presented>>,
+    },
     /// Its key is not pinned, or pinning is off.
     CardNotPinned {
         card: Box<Card>,
@@ -63,6 +69,7 @@ impl RefusedBrowser {
             Self::Expired | Self::CardExpired(_) => "certificate_expired",
             Self::NotYetValid => "certificate_not_yet_valid",
             Self::Revoked(_) => "certificate_revoked",
+            Self::CardFault { fault, .. } => fault.reason(),
             Self::CardNotPinned { .. } => "card_not_pinned",
             Self::CardsDisabled => "cards_disabled",
         }
@@ -72,6 +79,7 @@ impl RefusedBrowser {
     pub fn presented(&self) -> Option<Box<Presented>> {
         match self {
             Self::Revoked(presented) | Self::CardExpired(presented) => Some(presented.clone()),
+            Self::CardFault { presented, .. } => presented.clone(),
             Self::CardNotPinned { card, .. } => Some(card.presented()),
             _ => None,
         }

@@ -75,7 +75,7 @@ impl ReceivedRequest {
         let info = &request.certification_request_info;
         ensure_usable(info.subject_pki.raw)?;
         // The second also takes SHA-1, the default of Windows. The signature only shows who has the key.
-        if !has_signed(&info.subject_pki, info.raw, &request.signature_value.data)
+        if !has_signed(info.subject_pki.raw, info.raw, &request.signature_value.data)
             && request.verify_signature().is_err()
         {
             return Err(PkiError::RequestSignature);

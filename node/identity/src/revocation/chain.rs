@@ -8,6 +8,7 @@ use x509_parser::revocation_list::CertificateRevocationList;
 use crate::certificate;
 use crate::public_key::has_signed;
 use crate::revocation::error::InvalidCrl;
+use crate::x500_name::X500Name;
 
 /// With the root, as many as a file may have. TLS accepts fewer.
 const INTERMEDIATES_MAX: usize = 7;
@@ -54,8 +55,9 @@ fn ensure_key_usages(chain: Vec<Signer<'_>>) -> Result<Vec<Signer<'_>>, InvalidC
     if chain.first().is_some_and(may_sign_lists) { Ok(chain) } else { Err(InvalidCrl::NotAListSigner) }
 }
 
-struct Signed<'a> {
-    issuer: &'a [u8],
+/// A list or a certificate, with its signature.
+pub(crate) struct Signed<'a> {
+    issuer: X500Name,
     message: &'a [u8],
     signature: &'a [u8],
 }
@@ -63,21 +65,26 @@ struct Signed<'a> {
 impl<'a> Signed<'a> {
     fn list(list: &'a CertificateRevocationList<'_>) -> Self {
         Self {
-            issuer: list.issuer().as_raw(),
+            issuer: X500Name::of(list.issuer()),
             message: list.tbs_cert_list.as_ref(),
             signature: &list.signature_value.data,
         }
     }
 
-    fn certificate(certificate: &'a X509Certificate<'_>) -> Self {
+    pub(crate) fn certificate(certificate: &'a X509Certificate<'_>) -> Self {
         Self {
-            issuer: certificate.issuer().as_raw(),
+            issuer: X500Name::of(certificate.issuer()),
             message: certificate.tbs_certificate.as_ref(),
             signature: &certificate.signature_value.data,
         }
     }
 
     fn is_by(&self, authority: &X509Certificate<'_>) -> bool {
-        authority.subject().as_raw() == self.issuer && has_signed(authority.public_key(), self.message, self.signature)
+        self.is_by_key(&X500Name::of(authority.subject()), authority.public_key().raw)
+    }
+
+    /// `key` is a SubjectPublicKeyInfo in DER.
+    pub(crate) fn is_by_key(&self, name: &X500Name, key: &[u8]) -> bool {
+        *name == self.issuer && has_signed(key, self.message, self.signature)
     }
 }

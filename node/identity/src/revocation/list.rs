@@ -12,6 +12,7 @@ use x509_parser::revocation_list::CertificateRevocationList;
 use x509_parser::time::ASN1Time;
 
 use crate::revocation::chain::{self, Signer};
+use crate::revocation::coverage::Coverage;
 use crate::revocation::error::InvalidCrl;
 use crate::revocation::file::CrlFile;
 use crate::revocation::ids::{CertificateId, CrlNumber, IssuerId, ListId, Scope, Serial};
@@ -33,6 +34,7 @@ pub struct RevocationList {
     pub serials: BTreeSet<Serial>,
     /// The list, and the certificates from its signer to the root.
     pub pem: String,
+    pub(crate) coverage: Coverage,
     pub(crate) intermediates: Vec<CertificateId>,
     /// When the first of the intermediates expires.
     pub(crate) intermediates_expire: Timestamp,
@@ -72,6 +74,7 @@ impl RevocationList {
             next_due: list.next_update().and_then(instant),
             serials: list.iter_revoked_certificates().map(|entry| Serial::new(entry.raw_serial())).collect(),
             pem: CrlFile { der: file.der.clone(), certificates }.to_pem(),
+            coverage: Coverage::of(&list),
             intermediates: issued.collect::<Result<_, InvalidCrl>>()?,
             intermediates_expire: expiries.min().unwrap_or(Timestamp::MAX),
         })

@@ -132,10 +132,10 @@ fn only_a_current_certificate_for_authentication_under_the_roots_is_a_card() {
     assert_eq!(with(|_| {}), "valid");
     assert_eq!(with(|it| it.not_after = date_time_ymd(PAST, 1, 1)), "certificate_expired");
     assert_eq!(with(|it| it.not_before = date_time_ymd(FUTURE - 1, 1, 1)), "certificate_not_yet_valid");
-    let untrusted = "certificate_wrong_issuer";
-    assert_eq!(with(|it| it.key_usages = vec![KeyUsagePurpose::ContentCommitment]), untrusted);
-    assert_eq!(with(|it| it.extended_key_usages = vec![ExtendedKeyUsagePurpose::EmailProtection]), untrusted);
-    assert_eq!(own.verdict(&with_the_same_names.card(7)), untrusted);
+    let for_signatures = "certificate_wrong_purpose";
+    assert_eq!(with(|it| it.key_usages = vec![KeyUsagePurpose::ContentCommitment]), for_signatures);
+    assert_eq!(with(|it| it.extended_key_usages = vec![ExtendedKeyUsagePurpose::EmailProtection]), for_signatures);
+    assert_eq!(own.verdict(&with_the_same_names.card(7)), "certificate_wrong_issuer");
 
     let only_roots = own.load(&[], &[]).unwrap();
     let sent = [own.card(7).der(), own.issuing.der().clone()];
@@ -180,11 +180,9 @@ fn an_older_list_is_refused_after_a_restart_and_after_a_time_without_that_list()
 fn a_wrong_file_is_named_with_its_cause() {
     let folder = tempfile::tempdir().unwrap();
     let own = CardAuthority::new(folder.path());
-    own.card(7);
     for (intermediate, list, words) in [
         ("issuing.cer", "gone.crl", "gone.crl: cannot be read"),
         ("root.pem", "issuing.crl", "add its signer to card_intermediates"),
-        ("card-7.pem", "root.crl", "is no authority"),
         ("root.crl", "root.crl", "root.crl: expected certificates"),
         ("issuing.cer", "root.pem", "root.pem: not a certificate revocation list"),
     ] {

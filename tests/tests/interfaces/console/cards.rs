@@ -12,7 +12,7 @@ use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 use comity_tests::federation::dial;
 use comity_tests::node_console::{ConsoleClient, enable};
-use rcgen::{SanType, date_time_ymd};
+use rcgen::{CertificateParams, CustomExtension, SanType, date_time_ymd};
 use serde_json::{Value, json};
 use tokio::io::AsyncReadExt as _;
 
@@ -22,6 +22,8 @@ use crate::console::pins::{PEOPLE, key_of};
 use crate::console::served::{assert_refused, start_page};
 use crate::console::visitor::keys;
 use crate::support::{PATIENCE, Setup, is_console_at_nodes, program};
+
+const POLICIES: [u64; 4] = [2, 5, 29, 32];
 
 async fn with_cards() -> (Setup, Host, CardAuthority) {
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
@@ -71,6 +73,13 @@ async fn until_page_says(client: &ConsoleClient, words: &str) {
     wait_until(words, async || client.get("/").await.is_ok_and(|(_, text)| text.contains(words))).await;
 }
 
+/// Its content is a list of one policy.
+fn add_critical(card: &mut CertificateParams, oid: &[u64]) {
+    let mut extension = CustomExtension::from_oid_content(oid, vec![0x30, 6, 0x30, 4, 6, 2, 0x88, 0x37]);
+    extension.set_criticality(true);
+    card.custom_extensions.push(extension);
+}
+
 async fn until_warned(setup: &Setup, code: &str) {
     wait_until(code, async || setup.ok("FR", Admin, &["node", "status"]).await.to_string().contains(code)).await;
 }
@@ -79,7 +88,8 @@ async fn until_warned(setup: &Setup, code: &str) {
 #[ignore = "slow"]
 async fn a_card_is_a_person_only_while_it_is_valid_and_pinned() {
     let (setup, fr, authority) = with_cards().await;
-    let [stays, revoked, removed] = [11, 12, 13].map(|serial| authority.card(serial));
+    let stays = authority.card_with(11, |it| add_critical(it, &POLICIES));
+    let [revoked, removed] = [12, 13].map(|serial| authority.card(serial));
     let expired = authority.card_with(14, |it| it.not_after = date_time_ymd(PAST, 1, 1));
     let name = SanType::URI("spiffe://fr.comity.example/operator/anne".try_into().unwrap());
     let named = authority.card_with(15, |it| it.subject_alt_names = vec![name]);
@@ -87,6 +97,8 @@ async fn a_card_is_a_person_only_while_it_is_valid_and_pinned() {
     let page = browser(&stays).get("/").await.unwrap().1;
     assert!(page.contains(&stays.key) && page.contains("Anne Roy") && !page.contains("<b>"), "{page}");
     Box::pin(no_other_port_takes(&setup, &fr, &named)).await;
+    assert_refused(&fr, Some(&authority.card_with(16, |it| add_critical(it, &[2, 999, 1])).path), "not accepted").await;
+    assert!(shell(&setup, "comity-node doctor --config fr/node.toml || true").contains("critical extension 2.999.1"));
 
     let cards = [
         ("anne", Operator, &stays),
