@@ -16,6 +16,7 @@ use comity_store::records::StoredRecord;
 use crate::ballots::Ballots;
 use crate::ballots::proposals::{motion_of, proposal_of};
 use crate::error::{AppError, InternalError};
+use crate::members::decision_key::NotSigned;
 use crate::plan::changed;
 
 /// A command that is ready to be signed.
@@ -233,8 +234,10 @@ impl Ballots {
         let key = self.members.keys().decision.clone();
         let payload_type = command.payload_type().to_owned();
         let payload = command.to_payload();
-        let sig =
-            key.sign(pre_authentication_encoding(&payload_type, &payload)).await.map_err(|why| token_is_gone(&why))?;
+        let sig = key.sign(pre_authentication_encoding(&payload_type, &payload)).await.map_err(|why| match why {
+            NotSigned::Gone(why) => token_is_gone(&why),
+            NotSigned::TooLong { bytes, answer } => too_long_for_token(command, bytes, &answer),
+        })?;
         let signatures = vec![EnvelopeSignature { keyid: KeyId::of(&key.verifying_key()), sig }];
         Ok(Envelope { payload_type, payload, signatures })
     }
@@ -243,6 +246,26 @@ impl Ballots {
 fn token_is_gone(why: &str) -> AppError {
     let problem = format!("the decision key cannot sign, and a request that needs it stays open; {why}");
     AppError::Precondition { reason: Reason::KeyNotHere, problem }
+}
+
+/// Waiting does not help, so the request fails, and its author can make a shorter one.
+fn too_long_for_token(command: &Command, bytes: usize, answer: &str) -> AppError {
+    let (field, next) = match command {
+        Command::Vote(_) | Command::Hold(_) | Command::Object(_) => ("reason", "shorten the reason"),
+        Command::AttachMeasure(_) => ("measure", "shorten the measure's texts"),
+        Command::ChangeContact(_) => ("contact", "shorten the contact's texts"),
+        Command::RotateKeys(_)
+        | Command::ReplaceNode(_)
+        | Command::Table(Table { motion: Motion::Admit { .. } | Motion::ReplaceKeys { .. }, .. }) => {
+            ("roots_pem", "name fewer or shorter root certificates, such as P-256 instead of RSA")
+        }
+        _ => ("command", "nothing in it can be shortened, so ask your administrator to check the token"),
+    };
+    let problem = format!(
+        "the request has {bytes} bytes, which is probably too long for the token with the decision key: {next}, and \
+         request it again. That token signs shorter ones, but not this ({answer})"
+    );
+    Violations::one(field, FieldProblem::invalid(problem)).into()
 }
 
 /// Parses a command that was prepared outside the node. It must serialize to exactly the bytes that were signed.
