@@ -75,7 +75,7 @@ class Machine:
         (self.root / "etc/hosts").write_text(f"127.0.0.1 localhost {self.name}\n{names}")
         (self.root / "etc/hostname").write_text(self.name)
         (self.root / "etc/machine-id").write_text(os.urandom(16).hex() + "\n")
-        (self.root / "etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
+        (self.root / "etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\nAPT::Install-Recommends "false";\n')
 
         # In one cgroup, the machines' systemds would stop each other's units.
         name = f"comity-{self.name}-{os.urandom(4).hex()}"

@@ -92,9 +92,10 @@ fn examine_as_node(path: &Path, config: &Config, keys: Option<&Path>) -> std::io
         return Ok(vec![Finding::failed("permissions", message, format!("sudo {}", installation.command("doctor")))]);
     }
     let lists = FolderLists::read(&installation, keys);
+    let sealing = key_places::of_sealing(&installation);
     let (mut findings, is_serving) = user.run(|| -> std::io::Result<_> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let examined = examine(&installation, lists.as_ref(), &runtime);
+        let examined = examine(&installation, lists.as_ref(), sealing, &runtime);
         // A lookup of a name may still be waiting.
         runtime.shutdown_background();
         Ok(examined)
@@ -107,10 +108,12 @@ fn examine_as_node(path: &Path, config: &Config, keys: Option<&Path>) -> std::io
 fn examine(
     installation: &Installation<'_>,
     lists: Option<&FolderLists>,
+    sealing: Option<Finding>,
     runtime: &tokio::runtime::Runtime,
 ) -> (Vec<Finding>, bool) {
     let mut findings = permissions::check(installation);
     let has_access = findings.iter().all(|finding| finding.verdict != Verdict::Failed);
+    findings.extend(sealing);
     let (materials, of_files) = credentials::check(installation, has_access);
     findings.extend(of_files);
     findings.extend(lists.zip(materials.as_ref()).map(|(lists, materials)| lists.check(installation, materials)));

@@ -9,6 +9,7 @@ mod cards;
 mod database;
 mod error;
 mod invitation;
+mod lost_key;
 mod new_machine;
 mod newer_files;
 mod report;

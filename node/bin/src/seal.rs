@@ -18,7 +18,7 @@ use crate::config::{Config, ConfigError};
 use crate::config_file::DEFAULT_PATH;
 use crate::local_status::Standing;
 use crate::node_user::NodeUser;
-use crate::sealed_keys::{CREDENTIAL_ID, OF_SERVICE, credential_name, name_of};
+use crate::sealed_keys::{CREDENTIAL_ID, HOST_KEY_RISK, OF_SERVICE, TPM_LIBRARIES, credential_name, has_tpm, name_of};
 use crate::setup::{SetupError, service};
 use crate::signing_key_files::{plain_file, plain_secrets};
 
@@ -73,30 +73,40 @@ pub(crate) fn run(args: &Args) -> Result<(), SealError> {
     // Root would follow the links of the node's user.
     let user = NodeUser::nearest_owner(&config.data_dir);
     let done = if args.undo {
-        undo(&config, user).map(|()| "the keys are files again".to_owned())
+        undo(&config, user).map(|()| "the keys are files again".to_owned())?
     } else if args.new_store_key {
-        replace_store_key(&config).map(|()| "the store has a new key; make a backup now".to_owned())
+        let why_no_tpm = replace_store_key(&config)?;
+        format!("the store has a new key; make a backup now\n{}", strength(&config, why_no_tpm))
     } else {
-        seal(&config, user, &args.files)
-            .map(|()| format!("sealed: {}\n{}", config.sealed.names().join(", "), strength()))
+        let why_no_tpm = seal(&config, user, &args.files)?;
+        format!("sealed: {}\n{}", config.sealed.names().join(", "), strength(&config, why_no_tpm))
     };
     // A closed output is not an error.
-    let _ = writeln!(io::stdout(), "{}", done?);
+    let _ = writeln!(io::stdout(), "{done}");
     Ok(())
 }
 
-fn strength() -> &'static str {
-    match Command::new("systemd-creds").args(["has-tpm2", "--quiet"]).output() {
-        Ok(output) if output.status.success() => "systemd finds a TPM on this machine, and seals with it",
-        _ => {
-            "warning: systemd finds no TPM, and its host key lies on this disk: whoever has the whole disk has the keys"
-        }
-    }
+fn strength(config: &Config, why_no_tpm: Option<io::Error>) -> String {
+    let weak = config.sealed.with_host_key_alone().join(", ");
+    let next = match why_no_tpm {
+        _ if weak.is_empty() => return "they are sealed with this machine's TPM".to_owned(),
+        _ if !has_tpm() => "This machine has no TPM".to_owned(),
+        Some(error) => format!(
+            "The TPM cannot be used ({error}). On Debian, run `apt install {TPM_LIBRARIES}`, and then `comity-node seal`"
+        ),
+        None => "To seal them with the TPM, run `comity-node seal`".to_owned(),
+    };
+    format!("warning: these are sealed without a TPM: {weak}. {HOST_KEY_RISK}. {next}")
 }
 
-fn seal(config: &Config, user: NodeUser, further: &[PathBuf]) -> Result<(), SealError> {
+/// Returns why the TPM was not used, if it was not.
+fn seal(config: &Config, user: NodeUser, further: &[PathBuf]) -> Result<Option<io::Error>, SealError> {
     let plain = plain_secrets(config);
     let mut secrets = BTreeMap::new();
+    // The TPM may have become usable since these were sealed.
+    for name in config.sealed.with_host_key_alone() {
+        secrets.insert(name.clone(), config.sealed.open(&name)?);
+    }
     for path in &plain {
         secrets.insert(name_of(path), user.run(|| read_private(path))??);
     }
@@ -107,8 +117,9 @@ fn seal(config: &Config, user: NodeUser, further: &[PathBuf]) -> Result<(), Seal
     }
     ensure_one_store_key(config, user)?;
     create_folder(&config.sealed.folder)?;
+    let mut why_no_tpm = None;
     for (name, secret) in &secrets {
-        config.sealed.seal(name, secret)?;
+        why_no_tpm = config.sealed.seal(name, secret)?.or(why_no_tpm);
     }
     let setting = format!("LoadCredentialEncrypted={CREDENTIAL_ID}:{}", config.sealed.folder.display());
     for path in UNITS.map(drop_in) {
@@ -122,7 +133,7 @@ fn seal(config: &Config, user: NodeUser, further: &[PathBuf]) -> Result<(), Seal
         user.run(|| plain.iter().try_for_each(|path| destroy(path)))??;
         service::restart()?;
     }
-    Ok(())
+    Ok(why_no_tpm)
 }
 
 /// Either may be the only one that opens the store.
@@ -143,7 +154,8 @@ fn ensure_loaded(name: &str, secret: &[u8]) -> Result<(), SealError> {
     }
 }
 
-fn replace_store_key(config: &Config) -> Result<(), SealError> {
+/// Returns why the TPM was not used, if it was not.
+fn replace_store_key(config: &Config) -> Result<Option<io::Error>, SealError> {
     let name = name_of(&config.store.key_file);
     if config.store_key() == config.store.key_file {
         return Err(SealError::NotSealed);
@@ -153,9 +165,9 @@ fn replace_store_key(config: &Config) -> Result<(), SealError> {
     write_private(keys.path(), &config.sealed.open(&name)?, false)?;
     let start_with_keys = || {
         let secret = read_private(keys.path())?;
-        config.sealed.seal(&name, &secret)?;
+        let why_no_tpm = config.sealed.seal(&name, &secret)?;
         service::restart()?;
-        ensure_loaded(&name, &secret)
+        ensure_loaded(&name, &secret).map(|()| why_no_tpm)
     };
     keys.begin_change()?;
     start_with_keys()?;

@@ -6,6 +6,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use base64::Engine as _;
 use comity_system::credential::FOLDER_VARIABLE;
 use zeroize::Zeroizing;
 
@@ -14,6 +15,30 @@ pub(crate) const CREDENTIAL_ID: &str = "key";
 /// While the node runs, its user can read its credentials here.
 pub(crate) const OF_SERVICE: &str = "/run/credentials/comity-node.service";
 const ENDING: &str = ".cred";
+
+/// A credential begins with the id of its kind of key. These two need no TPM: systemd's `CRED_AES256_GCM_BY_HOST` and
+/// `CRED_AES256_GCM_BY_NULL`. Newer versions have added further kinds with a TPM.
+const WITHOUT_TPM: [u128; 2] = [0x5a1c_6a86_df9d_4096_b1d5_a65e_0862_f19a, 0x0584_69da_f6f5_4324_8005_49da_0f8e_a2fb];
+/// What the disk's thief gains if a key needs no TPM.
+pub(crate) const HOST_KEY_RISK: &str = "Their host key lies on this disk, so whoever has the whole disk has them";
+/// Debian's systemd only suggests these.
+pub(crate) const TPM_LIBRARIES: &str = "libtss2-esys-3.0.2-0 libtss2-mu0 libtss2-rc0";
+
+/// What is needed to open a credential.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Protection {
+    Tpm,
+    HostKey,
+}
+
+impl Protection {
+    /// `None` if it is no credential.
+    fn of(credential: &[u8]) -> Option<Self> {
+        let head = base64::engine::general_purpose::STANDARD.decode(credential.get(..24)?).ok()?;
+        let kind = u128::from_be_bytes(*head.first_chunk()?);
+        Some(if WITHOUT_TPM.contains(&kind) { Self::HostKey } else { Self::Tpm })
+    }
+}
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct SealedKeys {
@@ -43,18 +68,53 @@ impl SealedKeys {
         self.folder.join(format!("{name}{ENDING}"))
     }
 
-    pub(crate) fn open(&self, name: &str) -> io::Result<Zeroizing<Vec<u8>>> {
-        systemd_creds("decrypt", name, &std::fs::read(self.file(name))?)
+    /// Read from the credential itself, which only root can do. `None` if there is none.
+    pub(crate) fn protection(&self, name: &str) -> Option<Protection> {
+        Protection::of(&std::fs::read(self.file(name)).ok()?)
     }
 
-    /// With the TPM and the host key, or with the one of them that the machine has.
-    pub(crate) fn seal(&self, name: &str, secret: &[u8]) -> io::Result<()> {
-        let sealed = systemd_creds("encrypt", name, secret)?;
-        if *systemd_creds("decrypt", name, &sealed)? != secret {
-            return Err(io::Error::other(format!("systemd-creds does not give {name} back as it was")));
-        }
-        comity_system::file::write(&self.file(name), &sealed, comity_system::file::PRIVATE)
+    /// Those that open without a TPM.
+    pub(crate) fn with_host_key_alone(&self) -> Vec<String> {
+        self.names().into_iter().filter(|name| self.protection(name) == Some(Protection::HostKey)).collect()
     }
+
+    pub(crate) fn open(&self, name: &str) -> io::Result<Zeroizing<Vec<u8>>> {
+        systemd_creds(&["decrypt"], name, &std::fs::read(self.file(name))?)
+    }
+
+    /// With the TPM and the host key, or else with the host key alone. Returns why the TPM was not used, if it was not.
+    pub(crate) fn seal(&self, name: &str, secret: &[u8]) -> io::Result<Option<io::Error>> {
+        self.seal_with(name, |key| encrypt(key, name, secret))
+    }
+
+    /// INVARIANT: a credential that needs the TPM is never replaced by one that does not.
+    fn seal_with(&self, name: &str, encrypt: impl Fn(&str) -> io::Result<Vec<u8>>) -> io::Result<Option<io::Error>> {
+        // Unless it is told to use the TPM, systemd-creds silently goes on without one that it cannot use.
+        let (sealed, why_not) = match encrypt("host+tpm2") {
+            Ok(sealed) => (sealed, None),
+            Err(error) if self.protection(name) == Some(Protection::Tpm) => {
+                return Err(io::Error::other(format!(
+                    "{name} is sealed with the TPM, which cannot be used now, and was not replaced ({error}): see \
+                     docs/sealed-keys.md"
+                )));
+            }
+            Err(error) => (encrypt("host")?, Some(error)),
+        };
+        comity_system::file::write(&self.file(name), &sealed, comity_system::file::PRIVATE).map(|()| why_not)
+    }
+}
+
+fn encrypt(key: &str, name: &str, secret: &[u8]) -> io::Result<Vec<u8>> {
+    let sealed = systemd_creds(&["encrypt", "--with-key", key], name, secret)?;
+    if *systemd_creds(&["decrypt"], name, &sealed)? != secret {
+        return Err(io::Error::other(format!("systemd-creds does not give {name} back as it was")));
+    }
+    Ok(sealed.to_vec())
+}
+
+/// Whether the kernel has found a TPM 2.0. systemd may be unable to use it all the same.
+pub(crate) fn has_tpm() -> bool {
+    !names_in(Path::new("/sys/class/tpmrm")).is_empty()
 }
 
 pub(crate) fn credential_name(name: &str) -> String {
@@ -73,10 +133,10 @@ pub(crate) fn names_in(folder: &Path) -> Vec<String> {
     names
 }
 
-fn systemd_creds(verb: &str, name: &str, input: &[u8]) -> io::Result<Zeroizing<Vec<u8>>> {
+fn systemd_creds(words: &[&str], name: &str, input: &[u8]) -> io::Result<Zeroizing<Vec<u8>>> {
     let failed = |why: &dyn std::fmt::Display| io::Error::other(format!("systemd-creds, for {name}: {why}"));
     let mut command = Command::new("systemd-creds");
-    command.args([verb, "--name", &credential_name(name), "-", "-"]);
+    command.args(words).args(["--name", &credential_name(name), "-", "-"]);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().map_err(|error| failed(&format!("{error}: it comes with systemd 251")))?;
     let written = child.stdin.take().map_or(Ok(()), |mut stdin| stdin.write_all(input));
@@ -102,5 +162,26 @@ mod tests {
         assert_eq!(name_of(&sealed.readable(&plain)), "key_store.key.cred");
         std::fs::write(&plain, "").unwrap();
         assert_eq!(sealed.readable(&plain), plain);
+    }
+
+    #[test]
+    fn the_host_key_stands_in_for_the_tpm_unless_the_credential_has_needed_that() {
+        // How systemd 252 begins each kind.
+        const BY_HOST: &str = "Whxqht+dQJax1aZeCGLxmiAAAAABAAAADAAAABAAAAA=";
+        const BY_BOTH: &str = "k6iUCUh0RJCQyvL8k8q1UyAAAAABAAAADAAAABAAAAA=";
+        let folder = tempfile::tempdir().unwrap();
+        let sealed = SealedKeys { folder: folder.path().to_owned() };
+        let seal = |tpm_works: bool| {
+            let done = sealed.seal_with("store.key", |key| match key {
+                "host" => Ok(BY_HOST.into()),
+                _ if tpm_works => Ok(BY_BOTH.into()),
+                _ => Err(io::Error::other("TPM2 support not installed")),
+            });
+            (done.ok().map(|why_not| why_not.is_some()), sealed.protection("store.key").unwrap())
+        };
+        assert_eq!(seal(false), (Some(true), Protection::HostKey));
+        assert_eq!(sealed.with_host_key_alone(), ["store.key"]);
+        assert_eq!(seal(true), (Some(false), Protection::Tpm));
+        assert_eq!(seal(false), (None, Protection::Tpm));
     }
 }

@@ -4,7 +4,9 @@ use std::path::Path;
 
 use comity_core::genesis::Genesis;
 use comity_identity::with_causes;
-use comity_store::{Contents, KeyFile, OpenError, RESTORED_FILE, StoreLocation, contents, first_damage, inspect};
+use comity_store::{
+    Contents, KeyFile, KeyFileError, OpenError, RESTORED_FILE, StoreLocation, contents, first_damage, inspect,
+};
 use tokio::runtime::Runtime;
 
 use super::finding::Finding;
@@ -95,13 +97,8 @@ fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (
         Err(error) => {
             let fix = match &error {
                 OpenError::NewerSchema { .. } => "apt install ./comity_NEWER_VERSION.deb".to_owned(),
-                OpenError::Key(_) => {
-                    format!(
-                        "install --backup=numbered -m 600 -o {} COPY_OF_THE_KEY {}",
-                        installation.user,
-                        quoted(key_file.path())
-                    )
-                }
+                OpenError::Key(KeyFileError::Readable { path, .. }) => format!("chmod 600 {}", quoted(path)),
+                OpenError::Key(_) => installation.restore_key(),
                 OpenError::OtherMember { .. } | OpenError::OtherFederation { .. } => installation.edit(),
                 _ if is_server => format!("{}   # or start the server", installation.edit()),
                 _ => RESTORE.to_owned(),

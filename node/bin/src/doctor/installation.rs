@@ -20,6 +20,11 @@ impl Installation<'_> {
         format!("comity-node {words}{}", self.option("--config"))
     }
 
+    pub(super) fn restore_key(&self) -> String {
+        let restore = self.command("restore BACKUP --keys KEYS_FOLDER --store-only");
+        format!("{restore}   # backups have the store's key, and the store stays")
+    }
+
     pub(super) fn edit(&self) -> String {
         format!("editor {}", quoted(self.path))
     }

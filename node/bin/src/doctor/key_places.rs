@@ -1,25 +1,45 @@
-//! Keys that lie on the disk although the node has sealed its keys, or has a token.
+//! How well the sealed keys are sealed, and keys that lie on the disk although the node has sealed ones, or a token.
 
 use std::path::PathBuf;
 
 use comity_identity::SigningKeyFile;
 
 use super::finding::Finding;
-use super::installation::quoted;
+use super::installation::{Installation, quoted};
 use crate::config::Config;
-use crate::sealed_keys::name_of;
+use crate::sealed_keys::{HOST_KEY_RISK, TPM_LIBRARIES, has_tpm, name_of};
 use crate::signing_key_files::{plain_file, plain_secrets, token_key};
+
+/// Only root can look into the credentials, so this is called before the rights of the node's user are taken.
+pub(super) fn of_sealing(installation: &Installation<'_>) -> Option<Finding> {
+    let sealed = &installation.config.sealed;
+    let names = sealed.names();
+    let all = format!("sealed as systemd credentials: {}", names.join(", "));
+    if sealed.protection(names.first()?).is_none() && !rustix::process::geteuid().is_root() {
+        return Some(Finding::ok("keys", format!("{all}. Only root can see whether they need a TPM")));
+    }
+    if let Some(error) = names.iter().find_map(|name| sealed.open(name).err()) {
+        let message = format!("a sealed key does not open ({error}). If the TPM refuses, see docs/sealed-keys.md");
+        return Some(Finding::failed("keys", message, installation.restore_key()));
+    }
+    let weak = sealed.with_host_key_alone().join(", ");
+    Some(if weak.is_empty() {
+        Finding::ok("keys", format!("{all}. They need this machine's TPM"))
+    } else if has_tpm() {
+        let message = format!("this machine has a TPM, but these are sealed without it: {weak}. {HOST_KEY_RISK}");
+        let fix = format!("apt install {TPM_LIBRARIES} && comity-node seal && comity-node seal --new-store-key");
+        Finding::warning("keys", message, fix)
+    } else {
+        Finding::ok("keys", format!("{all}. This machine has no TPM. {HOST_KEY_RISK}"))
+    })
+}
 
 pub(super) fn check(config: &Config) -> Vec<Finding> {
     let sealed = config.sealed.names();
     let plain = plain_secrets(config);
-    let mut findings = Vec::new();
-    if !sealed.is_empty() {
-        findings.push(match plain.first() {
-            Some(path) => Finding::warning("keys", format!("{} is not sealed", path.display()), "comity-node seal"),
-            None => Finding::ok("keys", format!("sealed as systemd credentials: {}", sealed.join(", "))),
-        });
-    }
+    let left_out = plain.first().filter(|_| !sealed.is_empty());
+    let not_sealed = |path: &PathBuf| format!("{} is not sealed", path.display());
+    let mut findings = Vec::from_iter(left_out.map(|it| Finding::warning("keys", not_sealed(it), "comity-node seal")));
     if token_key(config).is_some() {
         let all = plain.into_iter().chain(sealed.iter().filter_map(|name| plain_file(config, name)));
         findings.extend(all.filter_map(|path| second_decision_key(config, path)));

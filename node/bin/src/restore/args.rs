@@ -23,7 +23,8 @@ pub(crate) struct Args {
     /// The members have adopted the keys in the keys folder for your next node, so the recovery key signs nothing
     #[arg(long, conflicts_with_all = ["stolen", "recovery_key"])]
     pub(super) by_ballot: bool,
-    /// The node is installed here and stopped: restore only its national store
+    /// The node is installed here and stopped: restore only its national store, or only the store's key if just that
+    /// is lost
     #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "token", "root", "console", "days"])]
     pub(super) store_only: bool,
     /// A copy of the lost data folder's file `erasures`, which names what was destroyed, withdrawn or erased since the

@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::revocation::{RevocationList, folder};
+use zeroize::Zeroizing;
 
 use super::error::{RestoreError, at};
 use crate::backup::key::PrivateKeys;
-use crate::backup::manifest::{CONFIG, DUMP, Manifest, REVOCATIONS, TOKEN_KEY};
+use crate::backup::manifest::{CONFIG, DUMP, Manifest, REVOCATIONS, STORE_KEY, TOKEN_KEY};
 use crate::backup::reader;
 
 /// A backup that is complete and matches its signature. [`Manifest::ensure_of`] must still say whose it is.
@@ -36,6 +37,11 @@ impl BackupFile {
     /// The node's decision key, if that was in a token.
     pub(super) fn token_key(&self) -> Result<Option<DecisionKey>, RestoreError> {
         Ok(self.small_files(TOKEN_KEY)?.pop().and_then(|(_, bytes)| DecisionKey::in_token(&bytes).ok()))
+    }
+
+    /// The file of the store's key.
+    pub(super) fn store_key(&self) -> Result<Zeroizing<Vec<u8>>, RestoreError> {
+        Ok(Zeroizing::new(self.small_files(STORE_KEY)?.pop().unwrap_or_default().1))
     }
 
     /// The `node.toml` in it.

@@ -69,6 +69,15 @@ pub(crate) enum RestoreError {
     )]
     StoreExists { path: PathBuf },
     #[error(
+        "the store's key is missing or wrong, and this backup has another one, so nothing was changed: take a backup \
+         from after the key was last replaced. Only if none has it, the store is lost: see docs/recovery/national-db.md"
+    )]
+    OtherStoreKey,
+    #[error(
+        "{0}. The backup has the right key, but no key is overwritten: move that file away, and repeat this command"
+    )]
+    KeyInTheWay(KeyFileError),
+    #[error(
         "{path}: another node is set up here, and nothing was changed. If its store is lost, stop it and use --store-only instead of \
          --invitation"
     )]
@@ -96,6 +105,8 @@ pub(crate) enum RestoreError {
     Foreign(#[from] ForeignBackup),
     #[error(transparent)]
     StoreKey(#[from] KeyFileError),
+    #[error(transparent)]
+    KeyFile(#[from] comity_identity::key_file::KeyFileError),
     #[error(transparent)]
     Ask(#[from] AskError),
     #[error(transparent)]

@@ -8,6 +8,7 @@ use comity_store::Contents;
 use super::newer_files::NewerFiles;
 use super::unpacked::Kept;
 use crate::backup::manifest::Manifest;
+use crate::config::Config;
 
 pub(super) fn verified(manifest: &Manifest) {
     say(&format!("the backup of {} from {} is verified", manifest.member, manifest.created_at));
@@ -39,6 +40,16 @@ pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: Kept
     if !kept.has_newer_erasures {
         say("No erasures are known from after the backup. If you withdrew, recalled or erased a record since, do \
              that again");
+    }
+}
+
+pub(super) fn key_put_back(config: &Config) {
+    say(&format!("put back {}, which opens the store", config.store.key_file.display()));
+    say("Nothing else was changed, and there is no loss to declare");
+    if config.sealed.names().is_empty() {
+        say("next:  systemctl start comity-node");
+    } else {
+        say("next:  systemd starts no node whose sealed keys it cannot open: go on as docs/sealed-keys.md says");
     }
 }
 

@@ -5,7 +5,7 @@ use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
 use super::unpacked::Unpacked;
-use super::{database, report};
+use super::{database, lost_key, report};
 use crate::backup::signers;
 use crate::config::Config;
 use crate::folder_revocations::adopt_revocations;
@@ -22,6 +22,10 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
     user.run(|| ensure_fits(args, &config, backup)).map_err(RestoreError::User)??;
     if let Some(path) = &args.dump_to {
         return backup.extract_dump(path).map(|()| report::dump_written(path));
+    }
+    if !args.database_restored && user.run(|| lost_key::put_back(&config, backup)).map_err(RestoreError::User)?? {
+        report::key_put_back(&config);
+        return Ok(());
     }
     database::ensure_in_place(args, &backup.manifest)?;
     let work = || -> Result<_, RestoreError> {

@@ -111,6 +111,31 @@ fn a_restored_store_has_every_erasure_and_its_archives_and_must_declare_a_loss()
 }
 
 #[test]
+fn a_lost_key_comes_back_alone_if_it_opens_the_store_and_no_file_is_in_its_way() {
+    let node = BackedUp::new();
+    let key = node.at("store.key");
+    let right = fs::read(&key).unwrap();
+    let restore = || node.restore(&node.backup, &[]);
+
+    let wrong = format!("comity-store-key/1\n{}\n", "ab".repeat(32));
+    fs::write(&key, &wrong).unwrap();
+    assert!(matches!(restore(), Err(RestoreError::KeyInTheWay(_))));
+    assert_eq!(fs::read_to_string(&key).unwrap(), wrong);
+
+    fs::remove_file(&key).unwrap();
+    restore().unwrap();
+    assert_eq!(fs::read(&key).unwrap(), right);
+    assert_eq!(losses_at_start(&node.config), 0);
+    assert!(matches!(restore(), Err(RestoreError::StoreExists { .. })));
+
+    KeyFile::at(&key).begin_change().unwrap();
+    assert_eq!(losses_at_start(&node.config), 0);
+    fs::remove_file(&key).unwrap();
+    assert!(matches!(restore(), Err(RestoreError::OtherStoreKey)));
+    assert!(!key.exists() && node.at("data/national.db").exists());
+}
+
+#[test]
 fn the_newest_pins_of_the_backup_the_data_folder_and_other_copies_stay() {
     let node = BackedUp::new();
     let file = |name: &str| comity_app::PinsFile::at(node.at(name));

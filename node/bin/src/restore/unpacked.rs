@@ -142,7 +142,7 @@ pub(super) fn write(path: &Path, mut content: impl Read) -> Result<(), RestoreEr
     io::copy(&mut content, &mut file).and_then(|_| file.keep(path)).map_err(at(path))
 }
 
-fn create_folder(path: &Path) -> Result<(), RestoreError> {
+pub(super) fn create_folder(path: &Path) -> Result<(), RestoreError> {
     DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(at(path))
 }
 
