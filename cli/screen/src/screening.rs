@@ -111,6 +111,7 @@ impl Screening {
             }));
             hits.extend(finding.hits.into_iter().map(|hit| (party(hit.holder()), hit)));
         }
+        drop_repeated_glued(&mut hits);
         let in_cell = |at: usize, cell: &FurtherCell, name: Option<&str>| PartyName {
             role: Role::Text,
             name: name.unwrap_or(&cell.text).to_owned(),
@@ -121,7 +122,6 @@ impl Screening {
             let Some(cell) = cells.get(at) else { continue };
             hits.push((in_cell(at, cell, hit.holder()), hit));
         }
-        drop_repeated_glued(&mut hits);
         let mut hits = Vec::from_iter(hits.into_iter().filter_map(|(party, hit)| self.list_hit(party, hit)));
         for (at, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.reading == Reading::UnreadableName) {
             unchecked.push((NotChecked::UnknownLetters, in_cell(at, cell, None)));
@@ -221,7 +221,8 @@ impl Screening {
     }
 }
 
-/// INVARIANT: a glued name is a hit only if the row has no other on its entry, whose code it would change.
+/// INVARIANT: a party's glued name is a hit only if no party has another on its entry, whose code it would change. A
+/// further cell keeps its hit, so that no dismissal of another one covers it.
 fn drop_repeated_glued(hits: &mut Vec<(PartyName, Hit)>) {
     let mut known = BTreeSet::from_iter(hits.iter().filter(|(_, hit)| !hit.is_glued).map(|(_, hit)| hit.subject));
     hits.retain(|(_, hit)| !hit.is_glued || known.insert(hit.subject));

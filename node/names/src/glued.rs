@@ -109,7 +109,9 @@ fn forms_of(words: Vec<Token>, class: Class) -> Vec<Vec<u8>> {
 /// All given names, and only the first, each before and after the surname.
 fn forms_of_person(words: &[Token]) -> Vec<Vec<u8>> {
     let (given, surname) = given_names_and_surname(words);
-    let Some(first) = given.iter().find(|word| !minor_words::is_title(word)) else { return Vec::new() };
+    // A title can be all that a list has as the given name.
+    let first = given.iter().find(|word| !minor_words::is_title(word)).or(given.first());
+    let Some(first) = first else { return Vec::new() };
     let surname = letters_of(surname);
     let in_both_orders = |given: Vec<u8>| [[&*given, &*surname].concat(), [&*surname, &*given].concat()];
     [letters_of(given), letters_of([first])].into_iter().flat_map(in_both_orders).collect()

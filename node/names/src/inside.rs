@@ -142,7 +142,8 @@ impl Piece<'_> {
         // A legal form or a particle beside the run belongs to it, if the listed name has it, too.
         let is_listed = |at: &usize| {
             let letters = self.words.get(*at).filter(|_| self.name.main & (1 << at) == 0).map(|word| &word.letters);
-            listed.words(listed.all()).any(|term| Some(&term.word.letters) == letters)
+            let is_same = |own: &[u8]| letters.is_some_and(|it| **it == *own || minor_words::are_same_form(it, own));
+            listed.words(listed.all()).any(|term| is_same(&term.word.letters))
         };
         let first = (0..first).rev().take_while(is_listed).last().unwrap_or(first);
         let last = (last + 1..self.words.len()).take_while(is_listed).last().unwrap_or(last);

@@ -25,6 +25,14 @@ const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, lt
     sociedad de responsabilidad limitada, société anonyme, société à responsabilité limitée, società per azioni, anonim şirketi, \
     şirketi, sti, fze, fzc, fzco, fz, fzllc, free zone establishment, dmcc, wll, est, establishment, sdn, bhd, berhad, شركة, شرکت, 有限公司";
 
+/// Each has the spellings and translations of one legal form.
+const SAME_FORMS: [&str; 4] = [
+    "co, company, cia, cie, compania, compagnie",
+    "corp, corporation, inc, incorporated",
+    "ltd, limited, ltda, limitada, llc, ooo, too, tov",
+    "jsc, ojsc, cjsc, pjsc, pjs, ao, oao, zao, pao, stock",
+];
+
 const CONNECTIVES: &str = "the, of, and, for, in, de, del, des, du, la, las, le, les, los, el, al, ul, ol, bin, ibn, et, y, \
     e, und, für";
 
@@ -49,6 +57,12 @@ pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[S
 pub(crate) fn is_connective(letters: &[u8]) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CONNECTIVES, "my, no"]));
     WORDS.0.contains_key(letters)
+}
+
+/// As `Ltd` and `Limited`.
+pub(crate) fn are_same_form(one: &[u8], other: &[u8]) -> bool {
+    static FORMS: LazyLock<[Phrases; 4]> = LazyLock::new(|| SAME_FORMS.map(|words| Phrases::of(&[words])));
+    FORMS.iter().any(|form| form.0.contains_key(one) && form.0.contains_key(other))
 }
 
 /// Whether a word is a title or an article. Other particles can be names: `Ben`, `Di`.

@@ -4,7 +4,7 @@ use super::{Comparison, Pair};
 use crate::dictionary;
 use crate::distance::one_edit;
 use crate::letters::Script;
-use crate::minor_words::is_connective;
+use crate::minor_words::{are_same_form, is_connective};
 use crate::name::{Class, Name, Places};
 use crate::word::Likeness;
 
@@ -58,12 +58,12 @@ impl Comparison<'_> {
     }
 
     fn is_equal_word_meant(&self, only: &Pair, setting: Setting) -> bool {
-        // Many firms end in an ordinary word and some legal form, so that must be the listed one.
-        let lacks_form = self.asked.class == Class::Organization && self.missing != 0;
+        // Many firms end in an ordinary word and some legal form, so within a text that must be the listed one.
+        let lacks_form = self.asked.class == Class::Organization && self.missing != 0 && !self.has_same_form();
         match setting {
-            Setting::Name => true,
+            _ if self.is_given_as_name(setting) => true,
             _ if self.has_only_ordinary_words() => self.is_marked(setting) && !lacks_form,
-            Setting::Text => true,
+            Setting::Name | Setting::Text => true,
             Setting::Within { .. } => {
                 !lacks_form || self.is_marked(setting) || self.asked.letters(only.asked).len() >= WITHOUT_FORM_LETTERS
             }
@@ -91,6 +91,12 @@ impl Comparison<'_> {
             Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
         };
         !is_ordinary && (is_long || stands_out)
+    }
+
+    /// Whether it has the listed legal form in another spelling.
+    fn has_same_form(&self) -> bool {
+        let is_listed = |own: &[u8]| self.listed.words(self.missing).any(|it| are_same_form(own, &it.word.letters));
+        self.asked.words(self.extra).any(|term| is_listed(&term.word.letters))
     }
 
     fn is_given_as_name(&self, setting: Setting) -> bool {
