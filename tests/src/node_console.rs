@@ -10,6 +10,7 @@ use comity_identity::pki::days;
 use comity_identity::tls::crypto_provider;
 use comity_node::config::Config;
 use comity_testkit::PATIENCE;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -68,7 +69,10 @@ impl ConsoleClient {
         let tls = match certificate {
             Some(path) => {
                 let chain = CertificateDer::pem_file_iter(path.with_extension("pem"))?.collect::<Result<_, _>>()?;
-                tls.with_client_auth_cert(chain, PrivateKeyDer::from_pem_file(path.with_extension("key"))?)?
+                let key = PrivateKeyDer::from_pem_file(path.with_extension("key"))?;
+                // Unlike a browser, `with_client_auth_cert` refuses a certificate with critical policies.
+                let shown = CertifiedKey::new(chain, crypto_provider().key_provider.load_private_key(key)?);
+                tls.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(shown)))
             }
             None => tls.with_no_client_auth(),
         };

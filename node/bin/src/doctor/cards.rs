@@ -37,10 +37,17 @@ pub(super) fn of_refusal(installation: &Installation<'_>, cause: &str) -> Findin
 fn of_authority(installation: &Installation<'_>, cards: &CardTrust, authority: &CardAuthority) -> Finding {
     let CardAuthority { subject, not_after, .. } = authority;
     let problem = match (cards.ensure_vouches(authority, comity_system::now()), cards.revocations_of(authority)) {
-        (Err(fault), _) => format!("no card signs in through {subject:?}: {fault}"),
+        (Err(fault), _) => {
+            format!("no card signs in through {subject:?}: {fault}\nIf you remove an authority, remove its list, too")
+        }
         (Ok(()), None) => {
             format!("card_revocation_lists has no list of {subject:?}, so what it has revoked is still accepted")
         }
+        // Microsoft's authority keeps a list for each key, and nothing in a list says so.
+        (Ok(()), Some(revocations)) if !revocations.has_own_list => format!(
+            "the lists of {subject:?} are signed with another key than that of its certificate until {not_after}. If \
+             it has a list for each key, add that to card_revocation_lists, or what it revokes is still accepted"
+        ),
         (Ok(()), Some(revocations)) => {
             return Finding::ok(CHECK, format!("{subject:?}, until {not_after}, {}", in_words(revocations)));
         }
@@ -52,9 +59,6 @@ fn in_words(revocations: CardRevocations) -> String {
     let mut text = format!("has revoked {}", counted(revocations.count, "certificate"));
     if !revocations.cover_all_cards {
         text.push_str("\nits lists are partitions: a card whose partition is missing is refused, and then named here");
-    }
-    if !revocations.has_own_list {
-        text.push_str("\nits lists are signed with another of its keys: if this key has a list, too, add that");
     }
     text
 }

@@ -19,8 +19,7 @@ pub(super) fn of_sealing(installation: &Installation<'_>) -> Option<Finding> {
         return Some(Finding::ok("keys", format!("{all}. Only root can see whether they need a TPM")));
     }
     if let Some(error) = names.iter().find_map(|name| sealed.open(name).err()) {
-        let message = format!("a sealed key does not open ({error}). If the TPM refuses, see docs/sealed-keys.md");
-        return Some(Finding::failed("keys", message, installation.restore_key()));
+        return Some(of_refusal(installation, &error));
     }
     let weak = sealed.with_host_key_alone().join(", ");
     Some(if weak.is_empty() {
@@ -32,6 +31,23 @@ pub(super) fn of_sealing(installation: &Installation<'_>) -> Option<Finding> {
     } else {
         Finding::ok("keys", format!("{all}. This machine has no TPM. {HOST_KEY_RISK}"))
     })
+}
+
+fn of_refusal(installation: &Installation<'_>, error: &std::io::Error) -> Finding {
+    let refusal = format!("a sealed key does not open ({error})");
+    if installation.config.store.key_file.exists() {
+        let folder = quoted(&installation.config.sealed.folder);
+        let fix = format!(
+            "mv {folder} {folder}.refused && rm /etc/systemd/system/comity-*.service.d/sealed-keys.conf && systemctl \
+             daemon-reload"
+        );
+        return Finding::failed("keys", format!("{refusal}. The store's key is back, so go on without sealing"), fix);
+    }
+    let message = format!(
+        "{refusal}. First try to make the TPM work again: `apt install {TPM_LIBRARIES}`, or undo a change of the \
+         firmware or of Secure Boot"
+    );
+    Finding::failed("keys", message, installation.restore_key())
 }
 
 pub(super) fn check(config: &Config) -> Vec<Finding> {

@@ -64,13 +64,15 @@ pub(crate) enum RestoreError {
     )]
     OtherDatabase { config: PathBuf, backup: &'static str, node: &'static str },
     #[error(
-        "{path} exists and may be newer than the backup, so it was not replaced. If it is damaged, move it away and repeat this command. \
+        "{path} exists and may be newer than the backup, so it was not replaced. Only if `comity-node doctor` calls it damaged, move it away and \
+         repeat this command. \
          If only the list is lost, it needs no backup: use `comity-node setup --replace INVITE --same-machine`"
     )]
     StoreExists { path: PathBuf },
     #[error(
-        "the store's key is missing or wrong, and this backup has another one, so nothing was changed: take a backup \
-         from after the key was last replaced. Only if none has it, the store is lost: see docs/recovery/national-db.md"
+        "the store's key is missing or wrong, and this backup has another one, so nothing was changed. Keep the \
+         database and any sealed keys. Take a backup from after the key was last replaced or, if it is sealed, make the \
+         TPM work again as docs/sealed-keys.md says. Only if neither is possible, the store is lost"
     )]
     OtherStoreKey,
     #[error(

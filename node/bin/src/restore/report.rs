@@ -49,7 +49,7 @@ pub(super) fn key_put_back(config: &Config) {
     if config.sealed.names().is_empty() {
         say("next:  systemctl start comity-node");
     } else {
-        say("next:  systemd starts no node whose sealed keys it cannot open: go on as docs/sealed-keys.md says");
+        say("next:  systemd starts no node whose sealed keys it cannot open: `comity-node doctor` says how to go on");
     }
 }
 

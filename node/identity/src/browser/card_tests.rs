@@ -11,6 +11,7 @@ use rcgen::{
 
 use super::{CardFiles, CardTrust, RefusedBrowser};
 use crate::fixtures::now;
+use crate::revocation::IssuerId;
 
 type Authority = CertifiedIssuer<'static, KeyPair>;
 type Change = fn(&mut CertificateParams);
@@ -225,4 +226,12 @@ fn a_damaged_certificate_is_left_out_but_a_list_without_a_signer_disables_all() 
     let no_authority = under(&root, "Lists", 3, |it| it.is_ca = IsCa::ExplicitNoCa);
     let error = load_bundle(&[&root], &no_authority.pem(), &[list(&no_authority, &[], None)]).unwrap_err();
     assert!(error.contains("1.crl: the signer of this list") && error.contains("it is no authority"), "{error}");
+}
+
+/// `card-lists` and the partners' nodes have stored such ids.
+#[test]
+fn an_authority_has_the_id_that_its_trust_anchor_has() {
+    let root = root("Root");
+    let anchor = webpki::anchor_from_trusted_cert(root.der()).unwrap();
+    assert_eq!(IssuerId::of_certificate(root.der()), Some(IssuerId::of_anchor(&anchor)));
 }

@@ -4,8 +4,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use comity_core::{MemberId, sha256};
-use rustls_pki_types::{CertificateDer, TrustAnchor};
+use rustls_pki_types::TrustAnchor;
 use webpki::VerifiedPath;
+use x509_parser::asn1_rs::{Any, FromDer as _};
+use x509_parser::certificate::X509Certificate;
 use x509_parser::num_bigint::BigUint;
 
 /// RFC 5280 allows this many bytes for a serial number and for the number of a list.
@@ -38,13 +40,18 @@ pub struct IssuerId(pub [u8; 32]);
 impl IssuerId {
     /// `None` if it is no certificate.
     pub fn of_certificate(der: &[u8]) -> Option<Self> {
-        let der = CertificateDer::from(der);
-        let anchor = webpki::anchor_from_trusted_cert(&der).ok()?;
-        Some(Self::of_anchor(&anchor))
+        // webpki cannot read a certificate with unique identifiers, which RFC 5280 allows.
+        let (_, certificate) = X509Certificate::from_der(der).ok()?;
+        let content = |der| Any::from_der(der).ok().map(|(_, sequence)| sequence.data);
+        Some(Self::of(content(certificate.subject().as_raw())?, content(certificate.public_key().raw)?))
     }
 
     pub(crate) fn of_anchor(anchor: &TrustAnchor<'_>) -> Self {
-        Self(sha256(&[sha256(&anchor.subject), sha256(&anchor.subject_public_key_info)].concat()))
+        Self::of(&anchor.subject, &anchor.subject_public_key_info)
+    }
+
+    fn of(name: &[u8], key: &[u8]) -> Self {
+        Self(sha256(&[sha256(name), sha256(key)].concat()))
     }
 
     /// `None` unless it has 32 bytes.
