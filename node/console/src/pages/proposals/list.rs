@@ -6,12 +6,13 @@ use comity_core::{RecordKind, Role};
 
 use super::record::names;
 use super::status::status_cell;
+use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
+use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -22,7 +23,11 @@ texts! { struct Words {
     several: "Table several proposals", "Déposer plusieurs propositions";
     search: "Search all proposals", "Rechercher dans toutes les propositions";
     search_hint: "Enter all or part of the title.", "Saisissez tout ou partie du titre.";
-    more: "Only {} proposals are shown. Search by title to find the others.", "Seules {} propositions sont affichées. Recherchez les autres par leur titre.";
+    more: "This list has only a part of the proposals: your ministry’s come first, then those of partners. Its filter \
+        and its order apply to this part. The search covers all.",
+        "Cette liste ne contient qu’une partie des propositions : d’abord celles de votre ministère, puis celles des \
+        partenaires. Le filtre et le tri portent sur cette partie, et la recherche sur l’ensemble.";
+    further: "Further proposals", "Propositions suivantes";
     all: "Your ministry’s proposals and those shared by partners", "Propositions de votre ministère et propositions partagées par des partenaires";
     what: "Proposal", "Proposition";
     status: "Status", "Statut";
@@ -33,8 +38,10 @@ texts! { struct Words {
     changed: "Last updated", "Dernière mise à jour";
 } }
 
-/// How many proposals are read: those of two full sets.
-const PROPOSALS_MAX: usize = 2_000;
+/// How many the list reads at once. It sorts and filters those.
+const PAGE_SIZE: usize = 400;
+/// The name after `?` of the position where the list begins.
+const FROM: &str = "from";
 
 pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
@@ -45,8 +52,9 @@ pub(super) fn title(language: Language) -> &'static str {
 struct List {
     new: Option<&'static str>,
     others: Vec<Cell>,
-    more: String,
     /// Only if the list does not have all proposals.
+    more: Option<&'static str>,
+    further: Option<Cell>,
     search: Option<Search>,
     listing: Listing,
 }
@@ -55,7 +63,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let title = visit.asked(Search::NAME).to_owned();
     let filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Proposal) };
-    let (records, has_more) = Record::list(visit.node(), &filter, PROPOSALS_MAX).await?;
+    let (records, next) = Record::page(visit.node(), &filter, PAGE_SIZE, visit.asked(FROM)).await?;
+    let is_part = !next.is_empty() || !visit.asked(FROM).is_empty();
+    let further = address("/proposals", [(Search::NAME, filter.title.as_str()), (FROM, next.as_str())]);
     let statuses = ProposalStatus::of_all(visit.node(), &records).await?;
     let rows = records.iter().zip(&statuses).map(|(record, status)| {
         let title = Some(language.record_title(record)).filter(|title| !title.is_empty());
@@ -80,8 +90,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         new: is_operator.then_some(words.new),
         // Recipients have no list.
         others: others.filter(|_| visit.node().row().voting).map(|(text, to)| Cell::link(text, to)).collect(),
-        more: if has_more { fill(words.more, &[&records.len().to_string()]) } else { String::new() },
-        search: (has_more || !filter.title.is_empty()).then(|| visit.search(words.search, words.search_hint)),
+        more: is_part.then_some(words.more),
+        further: (!next.is_empty()).then(|| Cell::link(words.further, further)),
+        search: (is_part || !filter.title.is_empty()).then(|| visit.search(words.search, words.search_hint)),
         listing: visit.listing(Table::new(language, words.all, &columns, rows.collect())),
     };
     PageContent::new(words.title, HighestMarking::of(records.iter().map(|record| record.banner.as_str())), &page)
