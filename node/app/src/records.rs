@@ -49,6 +49,7 @@ use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, Spiffe
 use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
 use comity_store::records::{NewRecord, RecordError, RecordState, StoredRecord};
+use comity_store::titles::Search;
 
 use crate::action::Asked;
 use crate::agreed_list::AgreedList;
@@ -59,7 +60,7 @@ use crate::fresh;
 use crate::members::Members;
 use crate::plan::changed;
 use crate::policies::Policies;
-use crate::records::view::{ReceivedCopy, RecordView};
+use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
 use crate::room::room;
 
 /// How many rows are read from the store in one step for a page.
@@ -197,20 +198,28 @@ impl Records {
     async fn rows_from(
         &self,
         person: &SpiffeId,
-        kind: Option<RecordKind>,
+        filter: &RecordFilter,
         place: Position,
     ) -> Result<Vec<(u64, RecordView)>, AppError> {
+        let kind = filter.kind.map(RecordKind::base);
+        let may_want = |id, title: &str| filter.wants_name(id, title);
+        let search = Search { kind, below: place.below, limit: ROWS_PER_PAGE };
         if place.received {
-            let copies =
-                self.store.copies().list(kind, place.below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
+            let copies = match filter.has_name() {
+                true => self.store.titles().received(search, &may_want).await,
+                false => self.store.copies().list(kind, place.below, ROWS_PER_PAGE).await,
+            };
             let read = |copy: StoredCopy| {
                 let position = copy.position;
                 Ok((position, RecordView::Received(Box::new(ReceivedCopy::read(copy)?))))
             };
-            return copies.into_iter().map(read).collect();
+            return copies.map_err(InternalError::Store)?.into_iter().map(read).collect();
         }
-        let rows = self.store.records().list(kind, place.below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
-        let own = self.own_all(person, rows).await?;
+        let rows = match filter.has_name() {
+            true => self.store.titles().own(search, &may_want).await,
+            false => self.store.records().list(kind, place.below, ROWS_PER_PAGE).await,
+        };
+        let own = self.own_all(person, rows.map_err(InternalError::Store)?).await?;
         Ok(own.into_iter().map(|own| (own.row.position, RecordView::Own(Box::new(own)))).collect())
     }
 

@@ -125,7 +125,8 @@ async fn erase(
     ] {
         query(sql).bind(id.to_string()).execute(connection).await?;
     }
-    let update = query("UPDATE record SET state = 'withdrawn', seal_key = $2, updated_at = $3 WHERE id = $1");
+    let update =
+        query("UPDATE record SET state = 'withdrawn', seal_key = $2, title = NULL, updated_at = $3 WHERE id = $1");
     update.bind(id.to_string()).bind(Vec::new()).bind(at.as_micros()).execute(connection).await?;
     recalls::erase_reasons_of_parties(connection, id).await?;
     sealer.damaged.send_if_modified(|damaged| damaged.remove(&id.to_string()));

@@ -29,6 +29,7 @@ pub mod recalls;
 pub mod records;
 pub mod request_id;
 pub mod ticks;
+pub mod titles;
 pub mod used_keys;
 pub mod witness;
 

@@ -39,6 +39,7 @@ use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
 use crate::ticks::Ticks;
+use crate::titles::Titles;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
 use crate::{approvals, identity, incremental_vacuum, marking_backfill, rotation, schema, taken_back};
@@ -265,6 +266,16 @@ impl NationalStore {
     /// The markings of own records and of copies.
     pub fn markings(&self) -> Markings {
         Markings::new(self.inner.database.clone())
+    }
+
+    /// Searches own records and copies without reading their documents.
+    pub fn titles(&self) -> Titles {
+        Titles::new(
+            self.inner.database.clone(),
+            self.inner.sealer.clone(),
+            self.records().clone(),
+            self.copies().clone(),
+        )
     }
 
     pub fn space(&self) -> Space {

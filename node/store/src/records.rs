@@ -203,15 +203,6 @@ impl Records {
         Ok(page.found)
     }
 
-    /// The ids of the own proposals that are neither tabled, withdrawn nor recalled.
-    #[boxed]
-    pub async fn untabled_proposals(&self) -> Result<Vec<RecordId>, StoreError> {
-        let select = "SELECT id FROM record WHERE kind = $1 AND state IN ('draft', 'shared') AND recalled_at IS NULL";
-        let rows =
-            query(select).bind(RecordKind::Proposal.as_str()).fetch_all(&mut self.database.read().await?).await?;
-        rows.iter().map(|row| columns::parsed(row, "id")).collect()
-    }
-
     /// The ids of the own records whose present versions link to one of these.
     #[boxed]
     pub async fn linking_to(&self, targets: &[LinkTarget]) -> Result<BTreeSet<RecordId>, StoreError> {

@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 23;
+pub const SCHEMA_VERSION: i64 = 24;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -45,6 +45,7 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(21, "feed steps", include_str!("../migrations/0021_feed_steps.sql")),
         step(22, "lost versions", include_str!("../migrations/0022_lost_versions.sql")),
         step(23, "later decisions", include_str!("../migrations/0023_later_decisions.sql")),
+        step(24, "titles", include_str!("../migrations/0024_titles.sql")),
     ]
 }
 

@@ -82,6 +82,10 @@ pub enum Bench {
     ///
     /// A case is `real`, or `large` with generated records up to 150,000. An operation is a whole command.
     Search(Options),
+    /// What a person waits for in a ministry with many drafts, and what a follower of its feed costs
+    ///
+    /// A case is the number of drafts: 400, 4000, 40000. While the feed is measured, a draft is written every second.
+    Records(Options),
     /// A list of 100,000 entries as a folder for the public, and the cost of a change, compared with writing the same
     /// bytes
     ///

@@ -16,6 +16,7 @@ mod list_commit;
 mod list_grow;
 mod policy;
 mod publish;
+mod records;
 mod reference;
 mod screen;
 mod search;
@@ -96,6 +97,10 @@ fn measure(arguments: Vec<OsString>) -> ExitCode {
         }
         Bench::Search(options) => {
             let measured = runtime.block_on(search::run(&options));
+            (options, measured)
+        }
+        Bench::Records(options) => {
+            let measured = runtime.block_on(records::run(&options));
             (options, measured)
         }
         Bench::Publish(publish) => {

@@ -6,7 +6,6 @@ use comity_core::release::{Action as View, RecordHeader};
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
 use comity_store::markings::{HiddenMarkings, MarkedVersion};
-use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -59,16 +58,13 @@ impl Policies {
 
     /// Whether a person may know that one of this member's records exists, by the marking of one version.
     pub(crate) fn may_discover_version(&self, person: &SpiffeId, record: RecordId, version: &MarkedVersion) -> bool {
-        let tier = self.equivalences.tier(record.originator(), &version.marking, version.since);
-        let header = RecordHeader { tier, ..RecordHeader::new(record, version.marking.clone()) };
-        self.may_see(person, View::Discover, &header, None)
+        self.may_see(person, View::Discover, &self.header_of_version(record, &version.marking, version.since), None)
     }
 
-    /// The input of access decisions for one of this member's records.
-    pub(crate) fn header_of(&self, row: &StoredRecord) -> RecordHeader {
-        let header = RecordHeader::new(row.id, row.document.marking().clone());
-        let tier = self.equivalences.tier(row.id.originator(), &header.marking, row.written);
-        RecordHeader { tier, about: row.document.about(), ..header }
+    /// The input of access decisions for a version of one of this member's records.
+    pub(crate) fn header_of_version(&self, record: RecordId, marking: &Marking, since: Timestamp) -> RecordHeader {
+        let tier = self.equivalences.tier(record.originator(), marking, since);
+        RecordHeader { tier, ..RecordHeader::new(record, marking.clone()) }
     }
 
     /// What a person's counts of records leave out. `None` if they get no counts, because they are not cleared for this

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::release::{Action as View, RecordHeader};
-use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId};
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_policy::Held;
 use comity_store::markings::MarkedVersion;
 use comity_store::recalls::ReceivedRecall;
@@ -29,7 +29,17 @@ impl Records {
     }
 
     pub(crate) fn may_see_own(&self, person: &SpiffeId, row: &StoredRecord) -> bool {
-        self.policies.may_see(person, View::ReadSources, &self.policies.header_of(row), None)
+        self.may_see_own_version(person, row.id, row.document.marking(), row.written)
+    }
+
+    pub(crate) fn may_see_own_version(
+        &self,
+        person: &SpiffeId,
+        id: RecordId,
+        marking: &Marking,
+        since: Timestamp,
+    ) -> bool {
+        self.policies.may_see(person, View::ReadSources, &self.policies.header_of_version(id, marking, since), None)
     }
 
     pub(crate) fn may_see_view(&self, person: &SpiffeId, record: &RecordView) -> bool {

@@ -12,7 +12,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::mirror::{Changes, Mirror, Told};
 use crate::records::shown::ShownRecord;
-use crate::records::view::{RecordStanding, RecordView};
+use crate::records::view::{RecordFilter, RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 use crate::watchers::{Readers, WatchPermit};
 
@@ -22,8 +22,8 @@ const BATCH_FULL_BYTES: usize = 1024 * 1024;
 const GATHER_FOR: Duration = Duration::from_secs(1);
 /// For what changes without a transaction, such as the end of a partner's policy.
 const COMPARE_EVERY: Duration = Duration::from_secs(300);
-/// After a comparison, a follower pauses this many times as long as that took.
-const PAUSE_FACTOR: u32 = 4;
+/// After a comparison, a follower pauses this many times as long as that took. So it needs less than a tenth of a core.
+const PAUSE_FACTOR: u32 = 10;
 
 /// The bytes in which a record reaches the follower. It has changed if they have.
 pub type Encode = fn(ShownRecord) -> Vec<u8>;
@@ -181,7 +181,7 @@ impl RecordFeed {
         let mut newest_first = Vec::new();
         for mut place in [Position::RECEIVED, Position::OWN] {
             loop {
-                let rows = self.records.rows_from(&self.person, None, place).await?;
+                let rows = self.records.rows_from(&self.person, &RecordFilter::default(), place).await?;
                 let Some((last, _)) = rows.last() else { break };
                 place.below = Some(*last);
                 for (_, record) in rows {

@@ -60,7 +60,7 @@ impl Records {
         };
         let mut records = Vec::new();
         loop {
-            let rows = self.rows_from(person, kind.map(RecordKind::base), place).await?;
+            let rows = self.rows_from(person, filter, place).await?;
             let is_last_step = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
                 if filter.wants(&record)

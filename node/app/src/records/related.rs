@@ -7,7 +7,7 @@ use comity_core::list::{Case, CaseId};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
-use crate::records::view::RecordView;
+use crate::records::view::{RecordFilter, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 /// INVARIANT: nothing belongs through a record that the person may not know of.
@@ -81,7 +81,7 @@ impl Records {
     ) -> Result<Vec<RecordView>, AppError> {
         let mut found = Vec::new();
         loop {
-            let rows = self.rows_from(person, Some(kind), place).await?;
+            let rows = self.rows_from(person, &RecordFilter::of_kind(kind), place).await?;
             place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
             found.extend(
                 rows.into_iter()

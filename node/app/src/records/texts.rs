@@ -10,7 +10,7 @@ use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
 use crate::holdings::reading::{Candidate, Candidates, EARLIER_VERSION, Holding};
-use crate::records::view::{RecordStanding, RecordView};
+use crate::records::view::{RecordFilter, RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 impl Records {
@@ -25,7 +25,7 @@ impl Records {
     ) -> Result<u64, AppError> {
         let mut count = 0;
         loop {
-            let rows = self.rows_from(person, None, position).await?;
+            let rows = self.rows_from(person, &RecordFilter::default(), position).await?;
             position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
             for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
                 let mut candidate = Candidate::new(holding(view));
@@ -57,7 +57,7 @@ impl Records {
     ) -> Result<Vec<(Holding, Option<Subject>)>, AppError> {
         let mut all = Vec::new();
         loop {
-            let rows = self.rows_from(person, Some(kind), position).await?;
+            let rows = self.rows_from(person, &RecordFilter::of_kind(kind), position).await?;
             position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
             for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
                 let subject = if let Some(ReadBody::Proposal(body)) = view.body() { Some(body.subject) } else { None };

@@ -107,16 +107,30 @@ pub struct RecordFilter {
 }
 
 impl RecordFilter {
+    pub(super) fn of_kind(kind: RecordKind) -> Self {
+        Self { kind: Some(kind), ..Self::default() }
+    }
+
     /// By all but `about`.
     pub(super) fn wants(&self, record: &RecordView) -> bool {
-        let id = record.id().to_string();
-        let begins = |text: &str| text.starts_with(&self.id_begins);
-        let has_text = |title: String| title.to_lowercase().contains(&self.title.to_lowercase());
-        let title = || has_text(record.title()) || record.title_code().is_some_and(|title| has_text(title.to_string()));
+        let by_title = |title: String| self.wants_name(record.id(), &title);
         self.kind.is_none_or(|kind| kind == record.id().kind() || kind == record.upgraded_kind())
-            && (begins(&id) || id.rsplit_once('-').is_some_and(|(_, digits)| begins(digits)))
-            && (self.title.is_empty() || title())
             && self.standing.is_none_or(|standing| record.standing() == standing)
+            && (!self.has_name()
+                || by_title(record.title())
+                || record.title_code().is_some_and(|it| by_title(it.to_string())))
+    }
+
+    /// Whether it asks for an id or a title.
+    pub(super) fn has_name(&self) -> bool {
+        !self.id_begins.is_empty() || !self.title.is_empty()
+    }
+
+    pub(super) fn wants_name(&self, id: RecordId, title: &str) -> bool {
+        let id = id.to_string();
+        let begins = |text: &str| text.starts_with(&self.id_begins);
+        (begins(&id) || id.rsplit_once('-').is_some_and(|(_, digits)| begins(digits)))
+            && title.to_lowercase().contains(&self.title.to_lowercase())
     }
 }
 

@@ -105,9 +105,9 @@ impl Rooms {
         let is_wanted = |id: &RecordId| {
             !of.pending.sent.contains(id) && (of.about.is_empty() || of.about.contains(&id.to_string()))
         };
-        let items = self.records.draft_proposals(of.person, &is_wanted).await?.into_iter().map(|row| {
-            let item = Item::new(TaskKind::FinishDraft { proposal: row.id, author: row.author }, row.id);
-            let item = item.named(Name::Title(row.id, row.document.title())).marked(row.document.marking());
+        let items = self.records.draft_proposals(of.person, &is_wanted).await?.into_iter().map(|draft| {
+            let item = Item::new(TaskKind::FinishDraft { proposal: draft.id, author: draft.author }, draft.id);
+            let item = item.named(Name::Title(draft.id, draft.title)).marked(&draft.marking);
             item.grouped("", DRAFTS_SEPARATE_MAX)
         });
         Ok(items.collect())

@@ -196,7 +196,8 @@ pub(super) async fn apply(
              version, marking, arrived_at)",
         " ON CONFLICT (record) DO UPDATE SET page = excluded.page, number = excluded.number,
              version = excluded.version, marking = excluded.marking, arrived_at = excluded.arrived_at,
-             leaf_index = excluded.leaf_index, path = excluded.path, seal_key = excluded.seal_key, item = excluded.item, retained = 0",
+             leaf_index = excluded.leaf_index, path = excluded.path, seal_key = excluded.seal_key, item = excluded.item, retained = 0,
+             title = NULL",
         upserts,
     )
     .await?;
