@@ -1,10 +1,9 @@
 //! Compares two names. Each difference has a cost, and the rarer their common words are, the more cost is allowed.
 
-mod chance;
+pub(crate) mod chance;
 
 use smallvec::SmallVec;
 
-pub(crate) use self::chance::Setting;
 use crate::distance;
 use crate::letters::Script;
 use crate::name::{Class, Name, Places, Term};

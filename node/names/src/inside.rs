@@ -6,7 +6,8 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::comparison::{Comparison, Lacks, Setting};
+use crate::comparison::chance::Setting;
+use crate::comparison::{Comparison, Lacks};
 use crate::dictionary;
 use crate::index::Index;
 use crate::letters::{Script, Token};

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use comity_core::subject::{self, Subject};
 
-use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE, Setting};
+use crate::comparison::chance::Setting;
+use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
 use crate::garbled::{is_garbled, is_unreadable};

@@ -62,6 +62,7 @@ mod restored;
 mod rotation;
 mod schema;
 mod seal;
+mod sealed_title;
 mod server;
 mod sessions;
 mod snapshot;

@@ -4,21 +4,20 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::document::{Document, Title};
 use comity_core::view::{Change, ReadView, ViewName};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::{Copies, StoredCopy};
-use crate::database::{Connection, Database};
+use crate::database::Database;
 use crate::error::StoreError;
 use crate::markings::{self, MarkedVersion};
 use crate::records::{Records, StoredRecord};
-use crate::seal::{RecordKey, Sealer};
+use crate::seal::Sealer;
+use crate::sealed_title::{TITLE, searched};
 use crate::sql::{Row, query};
 
-const TITLE: &str = "title";
 /// How many titles one statement reads.
 const STEP_ROWS: usize = 1_000;
 
@@ -224,25 +223,6 @@ impl Titled for StoredCopy {
         let view: ReadView = columns::document(read.text.as_bytes(), TITLE).ok()?;
         Some(searched(view.body.title(), &view.body.title_code()))
     }
-}
-
-/// Only an opinion in its oldest form has two titles.
-fn searched(title: String, newest: &Title) -> String {
-    let newest = newest.to_string();
-    if newest == title { title } else { format!("{title}\n{newest}") }
-}
-
-/// INVARIANT: every transaction that stores a version of an own record calls this. A copy gets its title from the
-/// first search, because the exchange does not read its text.
-pub(crate) async fn keep_own(
-    connection: &mut Connection,
-    key: &RecordKey,
-    id: RecordId,
-    document: &Document,
-) -> Result<(), StoreError> {
-    let sealed = key.seal(TITLE, searched(document.title(), &document.title_code()).as_bytes())?;
-    let update = query("UPDATE record SET title = $2 WHERE id = $1");
-    update.bind(id.to_string()).bind(sealed).execute(connection).await.map(drop)
 }
 
 #[cfg(test)]

@@ -42,7 +42,9 @@ pub(super) enum Problem {
     TooLarge,
     #[error("expected certificates in PEM, or one in DER: convert a .p7b file with `openssl pkcs7 -print_certs`")]
     NoCertificates,
-    #[error("no authority under card_roots has signed this list: add its signer to card_intermediates")]
+    #[error(
+        "no authority under card_roots has signed this list: add its signer to card_intermediates, or remove the list"
+    )]
     UnknownSigner,
     #[error("the signer of this list cannot be used: {0}")]
     UnusableSigner(Box<CardFault>),

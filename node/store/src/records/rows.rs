@@ -17,8 +17,8 @@ use crate::error::StoreError;
 use crate::outbox::{lost_copies, withheld};
 use crate::request_id::{RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
+use crate::sealed_title;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
-use crate::titles;
 
 const DOCUMENT: &str = "document";
 pub(crate) const VIEWS: &str = "views";
@@ -79,7 +79,7 @@ pub(crate) async fn insert_version(
     .bind(revision.document.kind().as_str())
     .execute(&mut *connection)
     .await?;
-    titles::keep_own(connection, key, id, &revision.document).await?;
+    sealed_title::keep_own(connection, key, id, &revision.document).await?;
     query("DELETE FROM record_link WHERE record = $1").bind(id.to_string()).execute(&mut *connection).await?;
     let mut links: Vec<String> = revision.document.links().iter().map(ToString::to_string).collect();
     links.sort();
