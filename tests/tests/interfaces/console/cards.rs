@@ -97,8 +97,7 @@ async fn a_card_is_a_person_only_while_it_is_valid_and_pinned() {
     let page = browser(&stays).get("/").await.unwrap().1;
     assert!(page.contains(&stays.key) && page.contains("Anne Roy") && !page.contains("<b>"), "{page}");
     Box::pin(no_other_port_takes(&setup, &fr, &named)).await;
-    assert_refused(&fr, Some(&authority.card_with(16, |it| add_critical(it, &[2, 999, 1])).path), "not accepted").await;
-    assert!(shell(&setup, "comity-node doctor --config fr/node.toml || true").contains("critical extension 2.999.1"));
+    Box::pin(the_doctor_names_the_cause(&setup, &fr, &authority)).await;
 
     let cards = [
         ("anne", Operator, &stays),
@@ -142,6 +141,16 @@ async fn a_card_is_a_person_only_while_it_is_valid_and_pinned() {
     assert!(shell(&setup, "comity-node unpin --config fr/node.toml").contains("Smart cards"));
     until_page_says(&browser(&stays), "only while key pinning is on").await;
     assert!(shell(&setup, "comity-node doctor --config fr/node.toml || true").contains("key pinning is off"));
+}
+
+async fn the_doctor_names_the_cause(setup: &Setup, fr: &Host, authority: &CardAuthority) {
+    let card = authority.card_with(16, |it| add_critical(it, &[1, 2, 3, 4]));
+    // The node forgets the causes when it reads the files again, as it does soon after its start.
+    wait_until("the cause", async || {
+        assert_refused(fr, Some(&card.path), "not accepted").await;
+        shell(setup, "comity-node doctor --config fr/node.toml || true").contains("critical extension 1.2.3.4")
+    })
+    .await;
 }
 
 async fn no_other_port_takes(setup: &Setup, fr: &Host, card: &Card) {
