@@ -22,7 +22,8 @@ const BATCH_FULL_BYTES: usize = 1024 * 1024;
 const GATHER_FOR: Duration = Duration::from_secs(1);
 /// For what changes without a transaction, such as the end of a partner's policy.
 const COMPARE_EVERY: Duration = Duration::from_secs(300);
-/// After a comparison, a follower pauses this many times as long as that took. So it needs less than a tenth of a core.
+/// After a comparison, a follower pauses this many times as long as that took. So it compares for less than a tenth
+/// of the time.
 const PAUSE_FACTOR: u32 = 10;
 
 /// The bytes in which a record reaches the follower. It has changed if they have.
