@@ -183,7 +183,8 @@ impl NameIndex {
         let letters = TextLetters::of(&words);
         for names in self.classes() {
             for (at, run) in names.glued().find(&letters) {
-                let (Some((subject, position)), Some(run)) = (names.place(at), words.get(run)) else { continue };
+                let Some((subject, position)) = names.place(at) else { continue };
+                let Some(run) = words.get(run) else { continue };
                 let has_other_party = words.len() > run.len() + 1;
                 let run = Vec::from_iter(run.iter().map(|word| word.written.as_str())).join(" ");
                 let reasons = vec![Reason::OtherSpelling { customer: run.clone(), listed: names.written(at).into() }];

@@ -62,7 +62,8 @@ impl Confirmation {
     #[boxed]
     pub async fn head_to_offer_again(&self) -> Result<SignedCheckpoint, AppError> {
         let last = self.access_log.stored.latest_checkpoint().await.map_err(InternalError::from)?;
-        let (origin, key) = (self.access_log.access_log_origin(), self.members.keys().node.verifying_key());
+        let origin = self.access_log.access_log_origin();
+        let key = self.members.keys().node.verifying_key();
         match last.filter(|note| note.verify(&origin, &key).is_ok()) {
             Some(note) => self.mark_as_offered(note).await,
             None => self.head_to_offer().await,
