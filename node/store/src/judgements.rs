@@ -129,6 +129,9 @@ impl Judgements {
     /// The last decision about each of these matters.
     #[boxed]
     pub async fn last_of(&self, kind: &'static str, matters: &[String]) -> Result<Vec<Judgement>, StoreError> {
+        if matters.is_empty() {
+            return Ok(Vec::new());
+        }
         last_of(&mut self.database.read().await?, &self.sealer, kind, matters).await
     }
 

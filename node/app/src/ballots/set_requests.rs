@@ -20,6 +20,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::plan::changed;
+use crate::records::notes::Amends;
 
 /// A requested set.
 #[derive(Debug, Clone)]
@@ -103,12 +104,14 @@ impl Ballots {
             let rows = self.records.visible_rows(author, &ids).await?;
             let visible: Vec<RecordId> = rows.keys().copied().collect();
             let mut views = self.store.outbox().views(&visible).await.map_err(InternalError::Store)?;
+            let keys: Vec<String> = visible.iter().map(RecordId::to_string).collect();
+            let mut drafted_for = self.records.note_of_each::<Amends>(&keys).await?;
             for ProposalToTable { id, expected, amends } in step.iter().cloned() {
                 let Some(row) = rows.get(&id) else {
                     left.push(left_out(&id.to_string(), String::new(), AppError::NotFound(id.kind().as_str()))?);
                     continue;
                 };
-                let amends = self.entry_to_amend(id, amends).await?;
+                let amends = amends.or_else(|| Some(drafted_for.remove(&id.to_string())?.entry));
                 let checked = self
                     .tabling_item(author, row, views.remove(&id), expected, amends.clone())
                     .await

@@ -71,11 +71,7 @@ impl Ballots {
     }
 
     /// The entry that the request names, or else the one that the proposal was drafted to amend.
-    pub(super) async fn entry_to_amend(
-        &self,
-        id: RecordId,
-        named: Option<EntryId>,
-    ) -> Result<Option<EntryId>, AppError> {
+    async fn entry_to_amend(&self, id: RecordId, named: Option<EntryId>) -> Result<Option<EntryId>, AppError> {
         if named.is_some() { Ok(named) } else { self.records.amended(id).await }
     }
 

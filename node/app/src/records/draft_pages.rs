@@ -90,10 +90,12 @@ impl Records {
     #[boxed]
     pub async fn note_left_out(&self, person: &SpiffeId, ids: &[RecordId]) -> Result<(), AppError> {
         let mut notes = Vec::new();
-        for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
+        let rows = self.store.records().get_many(ids).await.map_err(InternalError::Store)?;
+        let noted = self.left_out_among(&rows).await?;
+        for row in rows {
             if let Document::Proposal(proposal) = &row.document
                 && self.may_see_own(person, &row)
-                && !self.was_left_out(row.id, &proposal.marking).await?
+                && !noted.contains(&row.id)
             {
                 notes.push((row.id, LeftOut { marking: proposal.marking.clone() }));
             }

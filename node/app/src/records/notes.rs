@@ -1,11 +1,11 @@
 //! What this node remembers about its drafts beside their documents. No partner gets it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
-use comity_core::{Marking, RecordId, SpiffeId, VersionId, canonical};
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
 use comity_store::judgements::Judgement;
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
@@ -154,19 +154,29 @@ impl Records {
         notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
     }
 
-    /// Whether a filter has left a proposal out, and nobody has lowered its marking since.
-    pub(crate) async fn was_left_out(&self, proposal: RecordId, marking: &Marking) -> Result<bool, AppError> {
-        Ok(self.note::<LeftOut>(proposal).await?.is_some_and(|note| note.holds_for(marking)))
+    /// Those of these drafts that a filter has left out, and whose marking nobody has lowered since.
+    pub(crate) async fn left_out_among(&self, rows: &[StoredRecord]) -> Result<BTreeSet<RecordId>, AppError> {
+        let notes = self.notes_on_proposals::<LeftOut>(rows).await?.into_iter();
+        Ok(notes.filter(|(row, note)| note.holds_for(row.document.marking())).map(|(row, _)| row.id).collect())
     }
 
-    /// The set from which an approver struck a draft as it is now.
-    pub(crate) async fn struck_from(&self, row: &StoredRecord) -> Result<Option<String>, AppError> {
-        let is_proposal = row.document.kind() == comity_core::RecordKind::Proposal;
-        if !is_proposal || !matches!(row.state, RecordState::Draft | RecordState::Shared) {
-            return Ok(None);
-        }
-        let struck = self.note::<Struck>(row.id).await?;
-        Ok(struck.filter(|struck| struck.version == row.version).map(|struck| struck.approval))
+    /// The sets from which approvers struck these drafts as they are now.
+    pub(crate) async fn struck_among(&self, rows: &[StoredRecord]) -> Result<BTreeMap<RecordId, String>, AppError> {
+        let mut notes = self.notes_on_proposals::<Struck>(rows).await?;
+        notes.retain(|(row, note)| {
+            note.version == row.version && matches!(row.state, RecordState::Draft | RecordState::Shared)
+        });
+        Ok(notes.into_iter().map(|(row, note)| (row.id, note.approval)).collect())
+    }
+
+    async fn notes_on_proposals<'a, T: Note>(
+        &self,
+        rows: &'a [StoredRecord],
+    ) -> Result<Vec<(&'a StoredRecord, T)>, AppError> {
+        let proposals: Vec<_> = rows.iter().filter(|row| row.document.kind() == RecordKind::Proposal).collect();
+        let keys: Vec<String> = proposals.iter().map(|row| row.id.to_string()).collect();
+        let mut notes = self.note_of_each(&keys).await?;
+        Ok(proposals.into_iter().zip(&keys).filter_map(|(row, key)| Some((row, notes.remove(key)?))).collect())
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::document::Document;
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, SpiffeId};
@@ -30,20 +29,19 @@ impl Records {
         for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
             holders.entry(held.record).or_default().push(held.holder);
         }
+        let mut struck = self.struck_among(&rows).await?;
+        let left_out = self.left_out_among(&rows).await?;
         let mut own = Vec::with_capacity(rows.len());
         let mut sets = VisibleSets::new();
         for row in rows {
             let of = row.id;
             let blind = causes.remove(&of).unwrap_or_default();
-            let (is_struck, struck_from) = match self.struck_from(&row).await? {
+            let (is_struck, struck_from) = match struck.remove(&of) {
                 Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),
             };
             let ballot = self.ballot_of(of);
-            let was_left_out = match &row.document {
-                Document::Proposal(proposal) if ballot.is_none() => self.was_left_out(of, &proposal.marking).await?,
-                _ => false,
-            };
+            let was_left_out = ballot.is_none() && left_out.contains(&of);
             let holders = holders.remove(&of).unwrap_or_default();
             own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, row });
         }

@@ -246,12 +246,13 @@ pub(super) async fn load_all(
         "",
     )
     .await?;
+    let mut share_rows = share_rows(connection, &keys).await?;
     let mut found = BTreeMap::new();
     for row in &rows {
         let id: RecordId = columns::parsed(row, "id")?;
         let record = async {
             let key = sealer.key(&id.to_string(), &columns::bytes(row, "seal_key")?)?;
-            let shares = shares(connection, &key, id).await?;
+            let shares = shares(&share_rows.remove(&id).unwrap_or_default(), &key)?;
             read(row, id, &key, shares, lost_version(connection, row, id).await?)
         };
         found.extend(sealer.unless_damaged(id, record.await)?.map(|record| (id, record)));
@@ -314,15 +315,16 @@ fn document_of(row: &Row, id: RecordId, key: &RecordKey) -> Result<Document, Sto
     Document::from_json(kind, &document).map_err(|_| StoreError::Corrupt { column: DOCUMENT })
 }
 
-async fn shares(
-    connection: &mut Connection,
-    key: &RecordKey,
-    id: RecordId,
-) -> Result<BTreeMap<MemberId, StoredShare>, StoreError> {
-    let rows = query("SELECT party, ends_at, onward, purpose FROM record_share WHERE record = $1")
-        .bind(id.to_string())
-        .fetch_all(connection)
-        .await?;
+async fn share_rows(connection: &mut Connection, ids: &[String]) -> Result<BTreeMap<RecordId, Vec<Row>>, StoreError> {
+    let select = "SELECT record, party, ends_at, onward, purpose FROM record_share WHERE record IN ";
+    let mut by_record = BTreeMap::<RecordId, Vec<Row>>::new();
+    for row in select_in(connection, select, None, ids, "").await? {
+        by_record.entry(columns::parsed(&row, "record")?).or_default().push(row);
+    }
+    Ok(by_record)
+}
+
+fn shares(rows: &[Row], key: &RecordKey) -> Result<BTreeMap<MemberId, StoredShare>, StoreError> {
     rows.iter().map(|row| Ok((columns::parsed(row, "party")?, share_of(row, || Ok(key))?))).collect()
 }
 
