@@ -120,12 +120,13 @@ impl Tasks {
         let needs_quorum = !filter.is_stale_ok && sources.iter().copied().any(reads_list);
         let is_stale = needs_quorum && self.agreed_list.read_barrier().await.is_err();
         let patience = if filter.waits { COMPARISON_WAIT } else { Duration::ZERO };
-        let asking = Asking { patience, with_ticked: filter.ticked, ..self.asking(person, &filter.about) };
+        let is_grouped = filter.kind.is_none() && !filter.ticked;
+        let asking = Asking { patience, with_ticked: filter.ticked, is_grouped, ..self.asking(person, &filter.about) };
         let Found { mut items, mut incomplete, .. } = self.find(asking, &sources).await;
         incomplete.extend((!held.is_empty()).then_some(Incomplete::NotServing));
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
-        let (tasks, next) = shown::page(items, filter.kind.is_none() && !filter.ticked, after, size);
+        let (tasks, next) = shown::page(items, is_grouped, after, size);
         let tasks = self.views(person, tasks).await?;
         incomplete.extend(self.records.misses_damaged(person).await?.then_some(Incomplete::Damaged));
         Ok(TaskPage { tasks, next, incomplete })
@@ -154,8 +155,16 @@ impl Tasks {
     }
 
     fn asking<'a>(&self, person: &'a SpiffeId, about: &'a BTreeSet<String>) -> Asking<'a> {
-        let (own, now) = (self.members.member(), comity_system::now());
-        Asking { person, own, now, pending: Pending::default(), patience: Duration::ZERO, about, with_ticked: false }
+        Asking {
+            person,
+            own: self.members.member(),
+            now: comity_system::now(),
+            pending: Pending::default(),
+            patience: Duration::ZERO,
+            about,
+            with_ticked: false,
+            is_grouped: false,
+        }
     }
 
     /// The open items, or else those that were ticked off.

@@ -8,6 +8,7 @@ pub(crate) mod rows;
 mod sets;
 mod sharing;
 pub(crate) mod types;
+mod untabled;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,6 +22,7 @@ pub use types::{
     InvalidRecordState, LostVersion, NewRecord, NewShare, Onward, RecordError, RecordState, Revision, StoredRecord,
     StoredShare, VersionInfo,
 };
+pub use untabled::UntabledProposals;
 
 use self::revising::{Change, revise};
 use crate::boxed::boxed;

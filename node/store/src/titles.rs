@@ -5,14 +5,13 @@
 use std::collections::BTreeMap;
 
 use comity_core::view::{Change, ReadView, ViewName};
-use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_core::{RecordId, RecordKind};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::{Copies, StoredCopy};
 use crate::database::Database;
 use crate::error::StoreError;
-use crate::markings::{self, MarkedVersion};
 use crate::records::{Records, StoredRecord};
 use crate::seal::Sealer;
 use crate::sealed_title::{TITLE, searched};
@@ -35,16 +34,6 @@ pub struct Search {
     pub kind: Option<RecordKind>,
     pub below: Option<u64>,
     pub limit: usize,
-}
-
-/// An own proposal that is neither tabled, withdrawn nor recalled.
-#[derive(Debug, Clone)]
-pub struct UntabledProposal {
-    pub id: RecordId,
-    pub author: SpiffeId,
-    pub version: MarkedVersion,
-    /// `None` if it is shared, or its title is not known. Only the whole record says whether that is a draft.
-    pub title_of_draft: Option<String>,
 }
 
 struct Table {
@@ -95,26 +84,6 @@ impl Titles {
         may_want: &(dyn Fn(RecordId, &str) -> bool + Sync),
     ) -> Result<Vec<StoredCopy>, StoreError> {
         self.find(search, may_want).await
-    }
-
-    #[boxed]
-    pub async fn untabled_proposals(&self) -> Result<Vec<UntabledProposal>, StoreError> {
-        let select = query(
-            "SELECT r.id, r.state, r.author, r.version, r.written_at AS since, r.seal_key, r.title, m.text
-             FROM record r JOIN marking m ON m.id = r.marking
-             WHERE r.kind = $1 AND r.state IN ('draft', 'shared') AND r.recalled_at IS NULL",
-        );
-        let rows = select.bind(RecordKind::Proposal.as_str()).fetch_all(&mut self.database.read().await?).await?;
-        let read = |row: &Row| {
-            let is_draft = columns::text(row, "state")? == "draft";
-            Ok(UntabledProposal {
-                id: columns::parsed(row, "id")?,
-                author: columns::parsed(row, "author")?,
-                version: markings::marked_version(row)?,
-                title_of_draft: is_draft.then(|| self.title_in(row)).flatten(),
-            })
-        };
-        rows.iter().map(read).collect()
     }
 
     async fn find<T: Titled>(

@@ -3,19 +3,18 @@
 use std::collections::BTreeMap;
 
 use comity_core::{Marking, RecordId, SpiffeId};
-use comity_store::records::{RecordState, StoredRecord};
-use comity_store::titles::UntabledProposal;
+use comity_store::records::{RecordState, StoredRecord, UntabledProposals};
 
 use crate::error::{AppError, InternalError};
 use crate::records::view::RecordStanding;
 use crate::records::{ROWS_PER_PAGE, Records};
 
-/// What a task says of a draft.
-pub(crate) struct DraftProposal {
-    pub(crate) id: RecordId,
+/// Drafts of proposals that have one author and one marking.
+pub(crate) struct Drafts {
     pub(crate) author: SpiffeId,
-    pub(crate) title: String,
     pub(crate) marking: Marking,
+    /// In ascending order.
+    pub(crate) ids: Vec<RecordId>,
 }
 
 impl Records {
@@ -34,31 +33,31 @@ impl Records {
         &self,
         person: &SpiffeId,
         is_wanted: &(dyn Fn(&RecordId) -> bool + Sync),
-    ) -> Result<Vec<DraftProposal>, AppError> {
+    ) -> Result<Vec<Drafts>, AppError> {
         let mut drafts = Vec::new();
-        let mut to_read = Vec::new();
-        for proposal in self.store.titles().untabled_proposals().await.map_err(InternalError::Store)? {
-            let UntabledProposal { id, author, version, title_of_draft } = proposal;
-            match title_of_draft {
-                _ if !is_wanted(&id) || self.ballot_of(id).is_some() => {}
-                Some(_) if !self.may_see_own_version(person, id, &version.marking, version.since) => {}
-                Some(title) => drafts.push(DraftProposal { id, author, title, marking: version.marking }),
-                None => to_read.push(id),
+        for group in self.store.records().untabled_proposals().await.map_err(InternalError::Store)? {
+            let UntabledProposals { author, marking, state, mut proposals } = group;
+            proposals
+                .retain(|(id, written)| is_wanted(id) && self.may_see_own_version(person, *id, &marking, *written));
+            let mut ids: Vec<RecordId> = proposals.into_iter().map(|(id, _)| id).collect();
+            self.consensus.read(|list| ids.retain(|id| list.ballot_of(*id).is_none()));
+            if state == RecordState::Shared {
+                ids = self.with_no_party(person, &ids).await?;
             }
-        }
-        for ids in to_read.chunks(ROWS_PER_PAGE) {
-            let rows = self.visible_rows(person, ids).await?.into_values();
-            let (unshared, shared): (Vec<_>, Vec<_>) = rows.partition(|row| row.state == RecordState::Draft);
-            let shared = self.own_all(person, shared).await?.into_iter();
-            let unsent = shared.filter(|own| own.standing() == RecordStanding::Draft).map(|own| own.row);
-            drafts.extend(unsent.chain(unshared).map(DraftProposal::from));
+            ids.sort_unstable();
+            drafts.push(Drafts { author, marking, ids });
         }
         Ok(drafts)
     }
-}
 
-impl From<StoredRecord> for DraftProposal {
-    fn from(row: StoredRecord) -> Self {
-        Self { id: row.id, title: row.document.title(), marking: row.document.marking().clone(), author: row.author }
+    /// Those of these shared records that no partner has or gets.
+    async fn with_no_party(&self, person: &SpiffeId, shared: &[RecordId]) -> Result<Vec<RecordId>, AppError> {
+        let mut found = Vec::new();
+        for ids in shared.chunks(ROWS_PER_PAGE) {
+            let rows = self.visible_rows(person, ids).await?.into_values().collect();
+            let own = self.own_all(person, rows).await?;
+            found.extend(own.iter().filter(|own| own.standing() == RecordStanding::Draft).map(|own| own.row.id));
+        }
+        Ok(found)
     }
 }

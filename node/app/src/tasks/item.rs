@@ -46,6 +46,8 @@ pub(super) enum Name {
     Subject(Hex32),
     /// The title of a record. The access log says that it was shown.
     Title(RecordId, String),
+    /// The same, for a title that has yet to be read.
+    Record(RecordId),
     Approval(Box<Undecided>),
 }
 

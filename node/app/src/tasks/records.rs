@@ -105,12 +105,19 @@ impl Rooms {
         let is_wanted = |id: &RecordId| {
             !of.pending.sent.contains(id) && (of.about.is_empty() || of.about.contains(&id.to_string()))
         };
-        let items = self.records.draft_proposals(of.person, &is_wanted).await?.into_iter().map(|draft| {
-            let item = Item::new(TaskKind::FinishDraft { proposal: draft.id, author: draft.author }, draft.id);
-            let item = item.named(Name::Title(draft.id, draft.title)).marked(&draft.marking);
-            item.grouped("", DRAFTS_SEPARATE_MAX)
-        });
-        Ok(items.collect())
+        // More than these are shown as one task, which only counts the others.
+        let items_max = if of.is_grouped { DRAFTS_SEPARATE_MAX + 1 } else { usize::MAX };
+        let mut items = Vec::new();
+        for drafts in self.records.draft_proposals(of.person, &is_wanted).await? {
+            for &proposal in drafts.ids.iter().take(items_max) {
+                let item = Item::new(TaskKind::FinishDraft { proposal, author: drafts.author.clone() }, proposal);
+                items.push(item.named(Name::Record(proposal)).marked(&drafts.marking).grouped("", DRAFTS_SEPARATE_MAX));
+            }
+            if let Some(last) = items.last_mut() {
+                last.count += drafts.ids.len().saturating_sub(items_max);
+            }
+        }
+        Ok(items)
     }
 
     /// The node has deleted its copy of a recalled record. People may have copies of their own.

@@ -80,6 +80,8 @@ pub(super) struct Asking<'a> {
     pub(super) about: &'a BTreeSet<String>,
     /// Whether items that were ticked off are wanted. Otherwise a source may leave them out.
     pub(super) with_ticked: bool,
+    /// Whether like items are joined to one task. A source may then let one item count for many.
+    pub(super) is_grouped: bool,
 }
 
 /// The undecided approvals that the person may see, and what they would settle. A task without a deadline is left out

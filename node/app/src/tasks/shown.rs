@@ -8,7 +8,7 @@ use comity_core::access::Touched;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::task::{Deadline, TaskKind};
-use comity_core::{Marking, SpiffeId, Timestamp};
+use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
 use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
@@ -84,7 +84,8 @@ pub(super) fn page(
 }
 
 impl Rooms {
-    pub(super) async fn views(&self, person: &SpiffeId, tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
+    pub(super) async fn views(&self, person: &SpiffeId, mut tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
+        self.read_titles(person, &mut tasks).await?;
         let named = tasks.iter().flat_map(|items| items.iter().take(NAMED_MAX));
         let digests: Vec<Hex32> =
             named.filter_map(|item| if let Name::Subject(digest) = item.name { Some(digest) } else { None }).collect();
@@ -112,7 +113,7 @@ impl Rooms {
                     view.touched.push(Touched::resource(about));
                 }
                 match name {
-                    Name::None => {}
+                    Name::None | Name::Record(_) => {}
                     Name::Public(name) => view.names.push(name),
                     Name::Subject(digest) => view.names.extend(texts.get(&digest).map(|it| subject_name(&it.bytes))),
                     Name::Title(record, title) => {
@@ -128,6 +129,27 @@ impl Rooms {
             views.push(view);
         }
         Ok(views)
+    }
+
+    /// Gives the items that are named the titles of their records. A damaged record has none.
+    async fn read_titles(&self, person: &SpiffeId, tasks: &mut [Vec<Item>]) -> Result<(), AppError> {
+        let mut unread = HashMap::new();
+        for item in tasks.iter_mut().flat_map(|items| items.iter_mut().take(NAMED_MAX)) {
+            if let Name::Record(id) = item.name {
+                unread.insert(id, item);
+            }
+        }
+        if unread.is_empty() {
+            return Ok(());
+        }
+        let ids: Vec<RecordId> = unread.keys().copied().collect();
+        for title in self.records.titles(person, &ids).await? {
+            if let Some(item) = unread.remove(&title.id) {
+                // The record may have got a higher marking since it was found.
+                *item = item.clone().marked(&title.marking).named(Name::Title(title.id, title.english));
+            }
+        }
+        Ok(())
     }
 }
 

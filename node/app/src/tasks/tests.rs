@@ -103,7 +103,24 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     let drafts = page(&node, &operator(), TaskFilter::default()).await.tasks.remove(1);
     assert_eq!((drafts.names.len(), drafts.touched.len()), (3, 3));
     let each = TaskFilter { kind: Some("finish_draft".into()), ..TaskFilter::default() };
-    assert_eq!(page(&node, &operator(), each).await.tasks.len(), 11);
+    assert_eq!(page(&node, &operator(), each.clone()).await.tasks.len(), 11);
+
+    node.records
+        .create_record(
+            &low,
+            RecordKind::Proposal,
+            proposal("Other").replace("confidential", "restricted").as_bytes(),
+            None,
+        )
+        .await
+        .unwrap();
+    for _ in 0..4 {
+        node.draft().await;
+    }
+    let joined = page(&node, &operator(), TaskFilter::default()).await.tasks.remove(1);
+    let separate = page(&node, &operator(), each).await.tasks;
+    assert_eq!([joined.count, separate.len()], [16, 16]);
+    assert_eq!(joined.touched, separate[..3].iter().flat_map(|task| task.touched.clone()).collect::<Vec<_>>());
 }
 
 #[tokio::test]
