@@ -4,21 +4,19 @@
 //! followed by the subtrees that it completes. [`Frontier`] has what is needed to append and to compute the root. Proofs need the other
 //! hashes, too.
 
-use sha2::{Digest as _, Sha256};
 use tlog_tiles::tlog::{self, Hash, HashReader};
 
 use crate::canonical::Hex32;
+use crate::digest::{sha256, sha256_of};
 
 /// The hash of a leaf: `SHA-256(0x00 || data)`.
 pub fn leaf_hash(data: &[u8]) -> Hex32 {
-    Hex32(tlog::record_hash(data).0)
+    leaf_hash_of(&[data])
 }
 
 /// The hash of a leaf whose data is in several parts. They are not copied together.
 pub fn leaf_hash_of(pieces: &[&[u8]]) -> Hex32 {
-    let mut hash = Sha256::new_with_prefix([0]);
-    pieces.iter().for_each(|piece| hash.update(piece));
-    Hex32(hash.finalize().into())
+    Hex32(sha256_of([[0].as_slice()].into_iter().chain(pieces.iter().copied())))
 }
 
 /// The complete subtrees at the end of a log: enough to append leaves and to compute the root.
@@ -139,8 +137,12 @@ pub fn inclusion_path_len(n: u64, size: u64) -> usize {
     len
 }
 
+/// `SHA-256(0x01 || left || right)`.
 fn node_hash(left: Hex32, right: Hex32) -> Hex32 {
-    Hex32(tlog::node_hash(Hash(left.0), Hash(right.0)).0)
+    let mut bytes = [1; 65];
+    bytes[1..33].copy_from_slice(&left.0);
+    bytes[33..].copy_from_slice(&right.0);
+    Hex32(sha256(&bytes))
 }
 
 /// A log whose stored hashes are in memory. It needs 64 bytes per leaf.
@@ -213,7 +215,7 @@ impl HashReader for MerkleLog {
 pub fn root_of(leaves: impl IntoIterator<Item = Hex32>) -> Hex32 {
     let mut frontier = Frontier::default();
     for leaf in leaves {
-        frontier.append(leaf);
+        frontier.push(leaf);
     }
     frontier.root()
 }

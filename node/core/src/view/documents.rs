@@ -4,9 +4,9 @@
 //! other two. The links of a record are a document of their own, made for one receiver.
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 
 use crate::canonical::{self, Hex32};
+use crate::digest::sha256_of;
 use crate::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use crate::marking::Marking;
 use crate::member::MemberId;
@@ -167,11 +167,7 @@ fn lossless(bytes: &[u8]) -> String {
 
 /// A commitment to bytes that are not shown: `SHA-256("comity-commitment/1" 0x00 salt bytes)`. The salt has 32 random bytes.
 pub fn commitment(salt: Hex32, bytes: &[u8]) -> Hex32 {
-    let mut hasher = Sha256::new();
-    hasher.update(b"comity-commitment/1\0");
-    hasher.update(salt.0);
-    hasher.update(bytes);
-    Hex32(hasher.finalize().into())
+    Hex32(sha256_of([b"comity-commitment/1\0".as_slice(), &salt.0, bytes]))
 }
 
 /// The names of the documents.

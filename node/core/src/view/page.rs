@@ -110,7 +110,7 @@ impl SealedItem {
 
     /// The hash of its leaf in the page's tree.
     pub fn leaf(&self) -> Hex32 {
-        merkle::leaf_hash(&[self.salt.0.as_slice(), &self.bytes].concat())
+        merkle::leaf_hash_of(&[&self.salt.0, &self.bytes])
     }
 }
 

@@ -2,9 +2,9 @@
 //! erased.
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 
 use crate::canonical::{self, Hex32};
+use crate::digest::sha256_of;
 use crate::proposal::{Proposal, PublicPart};
 use crate::subject::check_prose;
 use crate::violation::{FieldProblem, Violations};
@@ -12,11 +12,7 @@ use crate::violation::{FieldProblem, Violations};
 /// The digest by which a command names its text: `SHA-256("comity-public-part/1" 0x00 salt bytes)`. The salt is 32 random bytes, so that
 /// nobody can guess an erased text from its digest.
 pub fn public_part_digest(salt: Hex32, bytes: &[u8]) -> Hex32 {
-    let mut hasher = Sha256::new();
-    hasher.update(b"comity-public-part/1\0");
-    hasher.update(salt.0);
-    hasher.update(bytes);
-    Hex32(hasher.finalize().into())
+    Hex32(sha256_of([b"comity-public-part/1\0".as_slice(), &salt.0, bytes]))
 }
 
 /// The text that comes with a tabling command.
