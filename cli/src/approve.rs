@@ -19,7 +19,7 @@ pub(crate) mod warnings;
 
 use clap::Subcommand;
 use comity_client::Node;
-use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest, ListedAlready};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest};
 use comity_client::signing::{self, ToSign};
 use comity_core::approval::ApprovalId;
 use comity_core::approval::Attention;
@@ -38,7 +38,7 @@ use crate::links;
 use crate::page::{Page, clean};
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{tabled_page, typed, wire};
+use crate::{tabled_page, typed};
 
 /// The verbs of `comity approve`.
 #[derive(Debug, Clone, Subcommand)]
@@ -234,7 +234,6 @@ async fn show(
 ) -> Result<(), Failure> {
     let to_sign = view.to_sign(node)?;
     seen::remember(session, &view);
-    let already: Vec<String> = view.listed_already.iter().map(entry_or_ballot).collect();
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
     let taken_back = take_back::Named::of(node, &view).await?;
@@ -249,10 +248,6 @@ async fn show(
         if let Some(over) = &over {
             page.heading("Cannot be approved any more");
             page.prose(over);
-        }
-        if !already.is_empty() {
-            page.heading("The subject seems to be on the list or on a ballot already");
-            page.fields("see", &already);
         }
         if let Some((request, name)) = refused {
             page.heading("The request that it refuses");
@@ -289,7 +284,8 @@ async fn show(
     })?;
     crate::merger::show_entries(session, node, view.pending_motion()).await?;
     links::show_ends(session, node, &view).await?;
-    view.cautions.retain(|it| !warnings::is_condition(it));
+    // The page has said these.
+    view.cautions.retain(|it| !warnings::is_condition(it) && !it.code.as_ref().is_some_and(Attention::prevents));
     warnings::warn(session, &view);
     if over.is_some() {
         session.output.note(&format!("next:  comity approve no {} --reason TEXT", view.id));
@@ -300,13 +296,6 @@ async fn show(
         session.output.note(&format!("next:  {next}"));
     }
     Ok(())
-}
-
-fn entry_or_ballot(found: &ListedAlready) -> String {
-    match found {
-        ListedAlready::Entry { id, name } => format!("{id} ({name})"),
-        ListedAlready::Ballot { id, name } => format!("ballot {} ({name})", wire::digits(&id.to_string())),
-    }
 }
 
 /// The reason, if the action can no longer be approved.

@@ -3,6 +3,7 @@
 //! A closed pipe (`comity audit log | head`) ends the output quietly. Any other write error is reported, because a
 //! truncated list is worse than none.
 
+use std::collections::BTreeSet;
 use std::io::{self, IsTerminal as _, Write};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -51,6 +52,8 @@ pub struct Output {
     working: Option<Working>,
     /// What the node has said beside its answers.
     pub(crate) freshness: Freshness,
+    /// The heading and the detail of each warning about an action that was printed.
+    pub(crate) warned_of: BTreeSet<(&'static str, String)>,
 }
 
 /// A line on the terminal that shows that long work continues. Dropping it clears the line.
@@ -100,6 +103,7 @@ impl Output {
             repeated: RepeatedOptions::default(),
             working: None,
             freshness: Freshness::default(),
+            warned_of: BTreeSet::new(),
         }
     }
 

@@ -141,7 +141,7 @@ impl World {
             Decision::Amend(id, part) => {
                 next.decisions.push(format!("amend {id} to {:?}", stated(&part.subject)));
                 let amendment = Amendment::new(self.text(&id).unwrap(), *part.clone());
-                shown.extend(amendment.before().lost_in(amendment.after(), &Network::default()));
+                shown.extend(amendment.before().lost_in(amendment.after(), &Network::default()).texts);
                 // A number that the ballot's text marks as forged is not removed: it still hits, with that remark.
                 shown.extend(part.subject.identifiers.iter().filter(|it| it.is_forged()).map(|it| it.value.clone()));
                 next.history.amend_text(france(), id.clone(), canonical::to_vec(&part));

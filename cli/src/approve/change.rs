@@ -63,7 +63,13 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         page.fields("remains", rest.remains.drain(..).map(|it| it.to_string()));
     }
     rest.records.iter_mut().for_each(upgrade);
-    with_dates_in_words(json!(rest))
+    let mut rest = with_dates_in_words(json!(rest));
+    // These random numbers tell a person nothing. JSON has them, and so does the command that is signed.
+    let action = rest.get_mut("action").and_then(Value::as_object_mut).into_iter().flat_map(|kind| kind.values_mut());
+    for fields in action.filter_map(Value::as_object_mut) {
+        fields.retain(|name, _| !["salt", "salts", "command_id"].contains(&name.as_str()));
+    }
+    rest
 }
 
 /// For the declaration of a loss: tells its author or approver who may see what afterwards.

@@ -17,7 +17,7 @@ pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&
     page.field("id", &item.id);
     page.field("title", one_line(&item.title));
     page.field("author", &item.author);
-    page.fields("ATTENTION", attention(item));
+    page.fields("ATTENTION", super::warnings::paragraphs(&item.attention));
     if item.state != ItemState::Waiting {
         page.field("result", result(item));
     }
@@ -82,10 +82,6 @@ fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>,
         (_, Some(part)) => documents::public_part(page, &part),
         (_, None) => page.prose("The text is missing: it was erased, or has not arrived."),
     }
-}
-
-pub(super) fn attention(item: &SetItem) -> impl Iterator<Item = String> {
-    item.attention.iter().map(|it| it.code.as_ref().map_or_else(|| it.english.clone(), ToString::to_string))
 }
 
 /// What became of an item, in one line.

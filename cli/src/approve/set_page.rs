@@ -113,7 +113,7 @@ fn summary(style: &Style, approval: &Approval, items: &[SetItem]) -> String {
     let mut page = Page::new(style);
     status::show(&mut page, approval);
     page.field("marking", &approval.banner);
-    let attention = |item: &SetItem| item_page::attention(item).collect::<Vec<_>>().join("; ");
+    let attention = |item: &SetItem| super::warnings::paragraphs(&item.attention).collect::<Vec<_>>().join(" ");
     let to_note = |item: &SetItem| match item.state {
         ItemState::Waiting => attention(item),
         ItemState::Submitted if !item.attention.is_empty() => attention(item),

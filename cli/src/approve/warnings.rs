@@ -1,18 +1,16 @@
-//! The node's warnings about an action, in words.
+//! Prints the node's warnings about an action, in the console's English words.
 
 use comity_client::Coded;
 use comity_client::answer::Approval;
-use comity_core::approval::{ApprovalWarning, Attention};
-use comity_core::counted;
+use comity_console::{Language, Warnings};
+use comity_core::approval::Attention;
 
-use crate::member_codes;
+use crate::output::Output;
 use crate::page::one_line;
 use crate::session::Session;
 
 pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<Attention>]) {
-    for caution in cautions {
-        session.output.note(&format!("warning: {}", one_line(&caution.english)));
-    }
+    print(session.output, Warnings::of(Language::English, cautions));
 }
 
 /// Whether it is a condition of a provider of evidence.
@@ -25,40 +23,39 @@ pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
     if !approval.cautions.is_empty() && !approval.banner.is_empty() {
         session.output.note(&format!("marking: {}", one_line(&approval.banner)));
     }
-    caution(session, &approval.cautions);
-    for warning in &approval.warnings {
-        session.output.note(&match warning {
-            ApprovalWarning::NamesInLinks { count, first } => format!(
-                "warning: links would publish {} without a number: {}{}. Such a name stays in the proof for ever, even if its \
-                 subject's entry is annulled. The proposer can avoid that by linking to the number of a listed subject",
-                counted(*count, "name"),
-                one_line(&first.join("; ")),
-                if *count > first.len() { "; …" } else { "" }
-            ),
-            ApprovalWarning::StillNamed(entries) => format!(
-                "warning: these entries also name the subject, and the annulment does not change them: {}. The \
-                 proposers of listed entries will get a task to remove the name",
-                Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")
-            ),
-            ApprovalWarning::Superseded => {
-                "note: a text has been changed since: this shows the version that the request was about".to_owned()
-            }
-            ApprovalWarning::Gone(records) => format!(
-                "note: the version that the request was about can no longer be read on this node: {}",
-                Vec::from_iter(records.iter().map(ToString::to_string)).join(", ")
-            ),
-            ApprovalWarning::TypedDate => {
-                "warning: the date of this measure was typed: it is not the date in the official list".to_owned()
-            }
-            ApprovalWarning::UseNotNamed => {
-                "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead \
-                 tells the receiver so"
-                    .to_owned()
-            }
-            ApprovalWarning::ShareShortened(parties) => format!(
-                "warning: this replaces a longer share with {}: the record is withdrawn when the new share expires",
-                member_codes::joined(parties, ", ")
-            ),
-        });
+    print(session.output, Warnings::of_approval(Language::English, approval));
+}
+
+/// For a page or a table.
+pub(super) fn paragraphs(cautions: &[Coded<Attention>]) -> impl Iterator<Item = String> + use<> {
+    let warnings = Warnings::of(Language::English, cautions).for_terminal();
+    warnings.map(|(heading, details)| format!("{heading}. {}", details.join(" ")))
+}
+
+/// A command can get a warning twice, as with a ballot and then with the request to vote on it.
+fn print(output: &mut Output, warnings: Warnings) {
+    for (heading, mut details) in warnings.for_terminal() {
+        details.retain(|detail| output.warned_of.insert((heading, detail.clone())));
+        let lines: Vec<String> = details.iter().map(|detail| one_line(detail).to_string()).collect();
+        match lines.as_slice() {
+            [] => {}
+            [only] => output.note(&format!("warning: {heading}. {only}")),
+            several => output.note(&format!("warning: {heading}.\n  {}", several.join("\n  "))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_prints_each_warning_once() {
+        let (mut output, captured) = Output::captured();
+        let found = [Attention::NamesSubject, Attention::Struck];
+        let found = found.map(|code| Coded { code: Some(code), english: String::new() });
+        print(&mut output, Warnings::of(Language::English, &found[..1]));
+        print(&mut output, Warnings::of(Language::English, &found));
+        assert_eq!(captured.err().lines().count(), 2, "{}", captured.err());
     }
 }

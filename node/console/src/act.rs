@@ -6,7 +6,6 @@ use comity_client::answer::{Approval, Titles};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
 use comity_core::action::{Act, ActKind, SetKind};
-use comity_core::approval::ApprovalWarning;
 use comity_core::document::{GrantDecision, Stance, Title};
 use comity_core::list::{Choice, Command, Measure, Motion};
 use comity_core::{MemberId, RecordId, RecordKind};
@@ -28,10 +27,6 @@ texts! { struct Words {
     answer_inquiry: "Answer a request for assistance from {} by sharing records", "Répondre par des documents à une demande d’assistance émise par {}";
     decline_inquiry: "Decline a request for assistance from {}", "Décliner une demande d’assistance émise par {}";
     custody: "Record a handover of “{}”, whose reference stays shared with {}", "Consigner une remise de la pièce « {} », dont la référence reste partagée avec {}";
-    names_in_links: "Links would publish names without a number ({}): {}. Such a name stays in the proof for ever, even if its subject’s entry is annulled. The proposer can avoid that by linking to the number of a listed subject.", "Des liens publieraient des noms sans numéro ({}) : {}. Un tel nom reste pour toujours dans la preuve, même si son inscription est ensuite annulée. L’État proposant peut l’éviter en indiquant le numéro d’une personne ou d’une entité inscrite.";
-    still_named: "These entries also name the subject, and the annulment does not change them: {}. The proposers of listed entries will get a task to remove the name.", "Ces inscriptions nomment aussi la personne ou l’entité, et l’annulation ne les modifie pas : {}. Pour celles qui sont en vigueur, les États qui les ont proposées seront invités à en retirer le nom.";
-    use_not_named: "The record must never be used in court, and the request does not state its intended use.", "Le document ne peut jamais être utilisé en justice, et la demande n’en précise pas l’usage prévu.";
-    lose_earlier: "The new expiry date would shorten the access that these partners already have: {}.", "La nouvelle date d’expiration abrégerait l’accès dont disposent déjà ces partenaires : {}.";
     table: "Table the proposal to designate {}", "Déposer la proposition de désigner {}";
     amend: "Table an amendment concerning {}, entry {} of the agreed list", "Déposer une modification concernant {}, inscription {} de la liste commune";
     motion: "Table a motion: {}", "Déposer une motion : {}";
@@ -73,11 +68,6 @@ texts! { struct Words {
     set_object: "Object to a batch of delistings ({})", "Faire objection à un lot de radiations ({})";
     set_withdraw: "Withdraw a batch of proposals ({})", "Retirer un lot de propositions ({})";
     set_end_measures: "End a batch of national measures ({})", "Lever un lot de mesures nationales ({})";
-    superseded: "A text has been changed since. You see the version that the request was about.",
-        "Un texte a été modifié depuis. Vous voyez la version sur laquelle portait la demande.";
-    gone: "The version that the request was about can no longer be read on this node: {}.",
-        "La version sur laquelle portait la demande n’est plus consultable sur ce nœud : {}.";
-    typed_date: "The date of this measure was typed. It is not the date in your official list.", "La date de cette mesure a été saisie. Elle ne provient pas de votre liste officielle.";
     set_measures: "Impose a batch of national measures ({})", "Imposer un lot de mesures nationales ({})";
     pins: "Change the pinned keys", "Modifier les clés épinglées";
     people: "Change staff details and rights", "Modifier les fiches et les droits du personnel";
@@ -93,27 +83,6 @@ texts! { struct Words {
 } }
 
 impl Language {
-    /// The node's warnings about an approval.
-    pub(crate) fn warnings(self, approval: &Approval) -> Vec<String> {
-        let words = Words::of(self);
-        let sentence = |warning: &ApprovalWarning| match warning {
-            ApprovalWarning::NamesInLinks { count, first } => {
-                fill(words.names_in_links, &[&count.to_string(), &first.join(" – ")])
-            }
-            ApprovalWarning::StillNamed(entries) => {
-                fill(words.still_named, &[&Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")])
-            }
-            ApprovalWarning::Superseded => words.superseded.to_owned(),
-            ApprovalWarning::Gone(records) => {
-                fill(words.gone, &[&Vec::from_iter(records.iter().map(ToString::to_string)).join(", ")])
-            }
-            ApprovalWarning::TypedDate => words.typed_date.to_owned(),
-            ApprovalWarning::UseNotNamed => words.use_not_named.to_owned(),
-            ApprovalWarning::ShareShortened(parties) => fill(words.lose_earlier, &[&party_names(self, parties)]),
-        };
-        approval.warnings.iter().map(sentence).collect()
-    }
-
     /// Describes what a person signs, from the signed bytes and the text that was checked against them.
     pub(crate) fn signed(self, to_sign: &ToSign) -> String {
         let words = Words::of(self);

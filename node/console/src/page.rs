@@ -7,7 +7,7 @@ use comity_core::rpc::Rpc;
 
 use crate::language::Language;
 use crate::marking::HighestMarking;
-use crate::parts::Cell;
+use crate::parts::{Caution, Cell};
 use crate::problem::Problem;
 use crate::visit::Visit;
 
@@ -51,7 +51,7 @@ pub(crate) struct Heading {
     pub(crate) caption: String,
     pub(crate) status: Option<Cell>,
     /// What the reader should know before they act on the page.
-    pub(crate) cautions: Vec<Cell>,
+    pub(crate) cautions: Vec<Caution>,
 }
 
 /// A file that the browser saves.
@@ -103,7 +103,7 @@ impl PageContent {
     }
 
     #[must_use]
-    pub(crate) fn cautions(mut self, cautions: impl IntoIterator<Item = Cell>) -> Self {
+    pub(crate) fn cautions(mut self, cautions: impl IntoIterator<Item = Caution>) -> Self {
         self.heading.cautions.extend(cautions);
         self
     }

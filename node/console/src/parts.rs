@@ -2,6 +2,7 @@
 //! "parts/field.html" %}`.
 
 mod actions;
+mod caution;
 mod change;
 mod complete_form;
 mod confirm;
@@ -20,6 +21,7 @@ mod timeline;
 mod words;
 
 pub(crate) use self::actions::Actions;
+pub(crate) use self::caution::Caution;
 pub(crate) use self::change::{Change, Row};
 pub(crate) use self::complete_form::{CompleteForm, FormPage};
 pub(crate) use self::confirm::Confirm;

@@ -7,7 +7,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 
 use crate::page::Done;
-use crate::pages::approvals::attention::{in_full, marking};
+use crate::pages::approvals::attention::{marking, of_approval_in_full};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -35,8 +35,7 @@ pub(crate) async fn deferred(
         return Ok(Done::new(to, fill(sentence, &[&what, approval.id.as_str()])).marked(&approval.banner));
     }
     let Some(waiting) = approval.to_sign(visit.node())? else {
-        let cautions = in_full(visit.language, &approval.cautions);
-        let sentences = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval), cautions];
+        let sentences = [vec![fill(words.waits, &[&what])], of_approval_in_full(visit.language, &approval)];
         let message = sentences.concat().join(" ");
         let done = Done::new(to, message).marked(&approval.banner);
         return Ok(Done { marking: done.marking.and(&marking(&approval.cautions)), ..done });

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::event::SubjectEvent;
 pub use self::involvement::Involvement;
+pub use self::lost::Parts;
 pub use self::translation::Translation;
 use crate::document_version::DocumentVersion;
 use crate::edtf::DateRange;

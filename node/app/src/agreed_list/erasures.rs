@@ -5,7 +5,7 @@ use std::time::Duration;
 use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::list::{EntryStatus, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{Parts, PublicPart};
 use comity_core::{FieldProblem, Violations};
 use tokio_util::sync::CancellationToken;
 
@@ -97,9 +97,15 @@ impl AgreedList {
             let ballot = self.consensus.read(|list| Some(list.ballots().find(|it| it.public_part == digest)?.id));
             let part = PublicPart::from_json(&self.public_bytes(digest).await?);
             // A text that has not arrived may say anything.
-            let lost =
-                part.map_or_else(|_| vec!["…".to_owned()], |part| part.lost_by_erasure(kept.as_deref(), &network));
-            found.extend(ballot.map(|ballot| Attention::ErasesText { entry: entry.clone(), number, ballot, lost }));
+            let Parts { texts: lost, fields } =
+                part.map_or_else(|_| Parts::unknown(), |part| part.lost_by_erasure(kept.as_deref(), &network));
+            found.extend(ballot.map(|ballot| Attention::ErasesText {
+                entry: entry.clone(),
+                number,
+                ballot,
+                lost,
+                fields: Some(fields),
+            }));
         }
         Ok(found)
     }

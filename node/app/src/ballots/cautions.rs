@@ -7,7 +7,7 @@ use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{Parts, PublicPart};
 use comity_core::same_subject::Profile;
 use comity_core::whole_text::Amendment;
 
@@ -238,8 +238,12 @@ impl Ballots {
         let mut found = Vec::new();
         found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
         found.extend(after.outdated_translations(std::slice::from_ref(before.voted())));
-        let removed = before.lost_in(after, &network);
-        found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
+        let Parts { texts: removed, fields } = before.lost_in(after, &network);
+        found.extend((!removed.is_empty()).then(|| Attention::Removes {
+            entry: entry.clone(),
+            removed,
+            fields: Some(fields),
+        }));
         found.extend(self.cautions_for_merged(entry, amendment).await?);
         Ok(found)
     }

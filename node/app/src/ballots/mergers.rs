@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::list::{BallotId, EntryId, ListState, Mergers, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{Parts, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::whole_text::{Amendment, WholeText};
 
@@ -61,8 +61,12 @@ impl Ballots {
         let goes = self.agreed_list.whole_text(entry).await?;
         let Some((goes, stays)) = goes.zip(self.agreed_list.whole_text(into).await?) else { return Ok(Vec::new()) };
         let network = self.agreed_list.network().await?;
-        let lost = goes.lost_by_merger(&stays, &network);
-        let mut found = Vec::from_iter((!lost.is_empty()).then(|| Attention::MergerLoses { into: into.clone(), lost }));
+        let Parts { texts: lost, fields } = goes.lost_by_merger(&stays, &network);
+        let mut found = Vec::from_iter((!lost.is_empty()).then(|| Attention::MergerLoses {
+            into: into.clone(),
+            lost,
+            fields: Some(fields),
+        }));
 
         let after = stays.merged_with(entry, &goes);
         let removed_before = self.agreed_list.removed_from(into, &stays, &network).await?;

@@ -2,7 +2,7 @@
 
 use comity_core::approval::Attention;
 use comity_core::list::EntryId;
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{Parts, PublicPart};
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;
@@ -80,9 +80,15 @@ impl Records {
         let (added, removed) = match [text, present].map(|it| PublicPart::from_json(&texts.get(&it)?.bytes).ok()) {
             [Some(base), Some(present)] if base == present => return Ok(None),
             [Some(base), Some(present)] => (present.lost_in(&base, &network), base.lost_in(&present, &network)),
-            _ => (vec!["?".to_owned()], vec!["?".to_owned()]),
+            _ => (Parts::unknown(), Parts::unknown()),
         };
-        Ok(Some(Attention::AmendedSince { entry, added, removed }))
+        Ok(Some(Attention::AmendedSince {
+            entry,
+            added: added.texts,
+            removed: removed.texts,
+            added_fields: Some(added.fields),
+            removed_fields: Some(removed.fields),
+        }))
     }
 
     /// The entry that a proposal was drafted to amend. The caller must check first that the person may know of the

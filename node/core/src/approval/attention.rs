@@ -11,7 +11,8 @@ use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {
-    /// `Display` writes the English text that is sent beside the code.
+    /// `Display` writes the English text that is sent beside the code, for programs and older clients. What people read
+    /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::proposal::Parts`].
     #[derive(thiserror::Error)]
     pub enum Attention {
         #[error("the subject seems to be listed already, as {entry} ({name})")]
@@ -50,7 +51,7 @@ crate::code::codes! {
         DelistedBefore = "DELISTED_BEFORE" { entry: EntryId, ground: Ground },
         /// `removed` are the first parts of the entry's present text that the new one lacks.
         #[error("the amendment removes or changes these parts of {entry}: {}", .removed.join("; "))]
-        Removes = "REMOVES" { entry: EntryId, removed: Vec<String> },
+        Removes = "REMOVES" { entry: EntryId, removed: Vec<String>, fields: Option<Vec<String>> },
         #[error("it brings back what an earlier amendment removed from {entry}: {}", .restored.join("; "))]
         Restores = "RESTORES" { entry: EntryId, restored: Vec<String> },
         #[error("this member's measure on the entry ended on {ended}, and this one would be in force since before that")]
@@ -61,7 +62,13 @@ crate::code::codes! {
             or_none(.added),
             or_none(.removed)
         )]
-        AmendedSince = "AMENDED_SINCE" { entry: EntryId, added: Vec<String>, removed: Vec<String> },
+        AmendedSince = "AMENDED_SINCE" {
+            entry: EntryId,
+            added: Vec<String>,
+            removed: Vec<String>,
+            added_fields: Option<Vec<String>>,
+            removed_fields: Option<Vec<String>>,
+        },
         #[error(
             "ballot {0:.10} of {proposer} is open on the same matter ({motion}), and only one can be. Table this when \
              that is decided, or when {proposer} has withdrawn it; see comity ballot show {0:.10}",
@@ -195,7 +202,13 @@ crate::code::codes! {
             .ballot.to_string(),
             if lost.is_empty() { "nothing that the entry loses".to_owned() } else { lost.join("; ") }
         )]
-        ErasesText = "ERASES_TEXT" { entry: EntryId, number: usize, ballot: BallotId, lost: Vec<String> },
+        ErasesText = "ERASES_TEXT" {
+            entry: EntryId,
+            number: usize,
+            ballot: BallotId,
+            lost: Vec<String>,
+            fields: Option<Vec<String>>,
+        },
         /// A link by name and official record becomes a named stub once no entry has that record.
         #[error(
             "the name stays in these entries, and in the banks' files if they link to it by name: {}",
@@ -219,7 +232,7 @@ crate::code::codes! {
         #[error("this member's own official list has the subject")]
         OnOwnList = "ON_OWN_LIST",
         #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
-        MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String> },
+        MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String>, fields: Option<Vec<String>> },
         #[error("banks go on screening for these, which {entry} has only from a merger: {}", .details.join("; "))]
         ScreeningGoesOn = "SCREENING_GOES_ON" { entry: EntryId, details: Vec<String> },
         #[error(

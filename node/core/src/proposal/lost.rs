@@ -15,15 +15,37 @@ const PART_MAX_CHARS: usize = 60;
 /// A beginning of this length that stays is not quoted as lost.
 const KEPT_MIN_BYTES: usize = 20;
 
+/// Names, numbers, passages and other parts of a text.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Parts {
+    /// The beginning of each. [`Self::MORE`] stands for those that are not named.
+    pub texts: Vec<String>,
+    /// The field of each that is named, such as `names`.
+    pub fields: Vec<String>,
+}
+
+impl Parts {
+    pub const MORE: &str = "…";
+
+    /// Those of a text that cannot be read.
+    pub fn unknown() -> Self {
+        Self { texts: vec![Self::MORE.to_owned()], fields: Vec::new() }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.texts.is_empty()
+    }
+}
+
 impl PublicPart {
     /// The parts that are lost if this text is erased, and the entry keeps that one or none.
-    pub fn lost_by_erasure(&self, kept: Option<&Self>, network: &Network) -> Vec<String> {
+    pub fn lost_by_erasure(&self, kept: Option<&Self>, network: &Network) -> Parts {
         self.lost_in(kept.unwrap_or(&Self::new(Subject::new(self.subject.kind), String::new())), network)
     }
 
     /// The parts that are lost if the entry with this text is merged into another. Its names, dates of birth and
     /// numbers go along.
-    pub fn lost_by_merger(&self, stays: &Self, network: &Network) -> Vec<String> {
+    pub fn lost_by_merger(&self, stays: &Self, network: &Network) -> Parts {
         let mut rest = self.clone();
         rest.subject.names.clear();
         rest.subject.birth_dates.clear();
@@ -33,21 +55,21 @@ impl PublicPart {
 
     /// The first names, numbers, paragraphs and other parts of this text that `new` lacks, then `…` if there are more.
     /// A part to which `new` only adds something is not lost, and nor is a link that only gets its entry's number.
-    pub fn lost_in(&self, new: &Self, network: &Network) -> Vec<String> {
+    pub fn lost_in(&self, new: &Self, network: &Network) -> Parts {
         let mut lost = Vec::new();
         let mut old = self.clone();
         let kept = Vec::from_iter(new.subject.links.iter().map(|link| numbered(link, network)));
         old.subject.links.retain(|link| !kept.contains(&numbered(link, network)));
-        collect(&tree(&old), &tree(new), &mut lost);
+        collect("", &tree(&old), &tree(new), &mut lost);
         let paragraphs = self.statements().flat_map(|text| text.split("\n\n")).map(str::trim);
-        lost.extend(paragraphs.flat_map(|old| lost_passages(old, new)));
+        let passages = paragraphs.flat_map(|old| lost_passages(old, new));
+        lost.extend(passages.map(|passage| ("statement_of_case".to_owned(), passage)));
         let mut named = HashSet::new();
         lost.retain(|part| named.insert(part.clone()));
-        if lost.len() > PARTS_MAX {
-            lost.truncate(PARTS_MAX);
-            lost.push("…".to_owned());
-        }
-        lost
+        let more = (lost.len() > PARTS_MAX).then(|| Parts::MORE.to_owned());
+        let (fields, mut texts): (_, Vec<_>) = lost.into_iter().take(PARTS_MAX).unzip();
+        texts.extend(more);
+        Parts { texts, fields }
     }
 }
 
@@ -88,10 +110,11 @@ fn tree(part: &PublicPart) -> Value {
         .unwrap_or_default()
 }
 
-fn collect(old: &Value, new: &Value, lost: &mut Vec<String>) {
+fn collect(field: &str, old: &Value, new: &Value, lost: &mut Vec<(String, String)>) {
+    let describe = |part| (field.to_owned(), describe(part));
     match old {
         Value::Object(fields) => {
-            fields.iter().for_each(|(name, old)| collect(old, new.get(name).unwrap_or(&Value::Null), lost));
+            fields.iter().for_each(|(name, old)| collect(name, old, new.get(name).unwrap_or(&Value::Null), lost));
         }
         Value::Array(items) => lost.extend(items.iter().filter(|old| !has_item(new, old)).map(describe)),
         _ => lost.extend((old != new).then(|| describe(old))),
@@ -110,11 +133,14 @@ fn is_kept(old: &Value, new: &Value) -> bool {
     }
 }
 
-/// A name or a number by its main field, and anything else by all its values.
+/// A name or a number by its main field, an attack by its place and date, and anything else by all its values.
 fn describe(part: &Value) -> String {
-    let joined = |parts: Vec<&Value>| quoted(&Vec::from_iter(parts.into_iter().map(describe)).join(" "));
+    let joined = |parts: Vec<&Value>| quoted(&Vec::from_iter(parts.into_iter().map(describe)).join(", "));
     match part {
         Value::String(text) => quoted(text),
+        Value::Object(fields) if fields.contains_key("place") => {
+            joined(["place", "date"].into_iter().filter_map(|name| fields.get(name)).collect())
+        }
         Value::Object(fields) => match ["full", "value", "name"].into_iter().find_map(|name| fields.get(name)) {
             Some(main) => describe(main),
             None => joined(fields.values().collect()),
@@ -149,18 +175,31 @@ mod tests {
         let old = part(&["Ali", "Doranek"], &json!([{ "city": "Homs" }]), "First.\n\nSecond.");
         let address = json!([{ "city": "Homs", "country": "SY" }]);
         let longer = part(&["Doranek", "Halvesti", "Ali"], &address, "First. And more.\n\nThird.\n\nSecond.");
-        assert_eq!(old.lost_in(&longer, &none), [""; 0]);
-        let mut lost = old.lost_in(&part(&["Aliyev"], &json!([]), "First."), &none);
+        assert_eq!(old.lost_in(&longer, &none).texts, [""; 0]);
+        let mut lost = old.lost_in(&part(&["Aliyev"], &json!([]), "First."), &none).texts;
         lost.sort();
         assert_eq!(lost, ["Ali", "Doranek", "Homs", "Second."]);
         let kept = "It supplied the centre with valves and pumps";
         let long = part(&[], &json!([]), &format!("{kept} for years. It hid them. It paid Dravenne. It is closed."));
-        let lost_in = |statement: &str| long.lost_in(&part(&[], &json!([]), statement), &none);
+        let lost_in = |statement: &str| long.lost_in(&part(&[], &json!([]), statement), &none).texts;
         assert_eq!(lost_in(&format!("{kept} for years. It is closed.")), ["It hid them. It paid Dravenne."]);
         assert_eq!(lost_in(&format!("{kept}. It hid them. It is closed.")), ["… for years.", "It paid Dravenne."]);
         let aliases = Vec::from_iter((0..=PARTS_MAX).map(|number| number.to_string()));
-        let many = part(&Vec::from_iter(aliases.iter().map(String::as_str)), &json!([]), "First.").lost_in(&old, &none);
+        let many =
+            part(&Vec::from_iter(aliases.iter().map(String::as_str)), &json!([]), "First.").lost_in(&old, &none).texts;
         assert_eq!(many[PARTS_MAX..], ["…"]);
+    }
+
+    #[test]
+    fn each_part_has_its_field_and_an_attack_is_named_by_place_and_date() {
+        let new = part(&[], &json!([]), "First.");
+        let attack = json!([{ "date": "2017-04-04", "place": "Tellban", "country": "SY", "agent": "sarin" }]);
+        let old =
+            PublicPart { incidents: serde_json::from_value(attack).unwrap(), ..part(&["Ali"], &json!([]), "No.") };
+        let Parts { texts, fields } = old.lost_in(&new, &Network::default());
+        let mut lost: Vec<String> = fields.iter().zip(texts).map(|(field, text)| format!("{field}: {text}")).collect();
+        lost.sort();
+        assert_eq!(lost, ["incidents: Tellban, 2017-04-04", "names: Ali", "statement_of_case: No."]);
     }
 
     #[test]
@@ -176,7 +215,7 @@ mod tests {
         let network = Network::new([("CW-2026-0002".parse().unwrap(), Standing::Listed, LinkedText::of(&centre))]);
         let mut numbered = named("1");
         assert!(network.number(&mut numbered.subject.links));
-        assert_eq!(named("1").lost_in(&numbered, &network), [""; 0]);
-        assert_eq!(named("2").lost_in(&numbered, &network), ["Centre"]);
+        assert_eq!(named("1").lost_in(&numbered, &network).texts, [""; 0]);
+        assert_eq!(named("2").lost_in(&numbered, &network).texts, ["Centre"]);
     }
 }

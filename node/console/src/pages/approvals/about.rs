@@ -1,14 +1,13 @@
 //! The facts at the top of an approval: its status, its author, its warnings and its outcome.
 
-use comity_client::answer::{Approval, ApprovalState, ListedAlready};
+use comity_client::answer::{Approval, ApprovalState};
 use comity_core::action::{Action, RecordAction};
 use comity_core::{RecordId, RecordKind};
 
 use super::outcome;
 use super::status::state;
-use crate::language::Language;
 use crate::parts::{Cell, Fact};
-use crate::texts::{fill, texts};
+use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -23,14 +22,9 @@ texts! { struct Words {
         "Votre ministère a donné la réponse contraire depuis la demande de votre collègue.";
     closed_text: "The ballot has closed since your colleague requested this.", "Le scrutin a pris fin depuis la demande de votre collègue.";
     voted_text: "Your state has cast another vote since this request, so this one would not count.", "Votre État a émis un autre vote depuis cette demande : celui-ci ne compterait pas.";
-    warning: "Warning", "Attention";
-    already: "May already be listed", "Figure peut-être déjà sur la liste";
-    open_ballot: "an open ballot on {}", "un scrutin en cours concernant {}";
     failed: "Reason for failure", "Motif de l’échec";
     ballot: "Ballot", "Scrutin";
     see_ballot: "See its deadlines, and each state’s position", "Voir ses échéances, et la position de chaque État";
-    why_two: "Why approval is needed", "Pourquoi une approbation";
-    because: "No one person may decide what other states are told, or who may see what.", "Nul ne décide seul de ce qui est communiqué aux autres États ni des droits d’accès.";
 } }
 
 pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
@@ -44,10 +38,6 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
     if approval.state == ApprovalState::Pending {
         let due = approval.ballot_due_time.into_iter().chain(approval.expire_time).min();
         about.push(Fact::new(words.until, language.end(due)));
-        about.push(Fact::new(words.why_two, words.because));
-        let already = approval.listed_already.iter().map(|found| listed_already(language, found));
-        about.extend(Fact::several(words.already, already));
-        about.extend(Fact::several(words.warning, language.warnings(approval)));
         if let Some(details) = &approval.details {
             let is_request = |id: &String| id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Request);
             let is_answered = matches!(details.action, Action::Record(RecordAction::Grant { .. }))
@@ -60,8 +50,6 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
             ];
             about.extend(Fact::several(words.outdated, reasons.into_iter().flatten()));
         }
-    } else {
-        about.extend(Fact::several(words.warning, language.warnings(approval)));
     }
     if let Some(ballot) = approval.ballot() {
         about.push(Fact::new(words.ballot, Cell::link(words.see_ballot, format!("/ballots/{ballot}"))));
@@ -82,14 +70,4 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
     };
     about.extend(Fact::several(label, outcome::of(language, approval).filter(|text| !text.is_empty())));
     about
-}
-
-/// A link to an entry or a ballot that seems to be about the same subject.
-fn listed_already(language: Language, found: &ListedAlready) -> Cell {
-    match found {
-        ListedAlready::Entry { id, name } => Cell::link(format!("{id} ({name})"), format!("/list/{id}")),
-        ListedAlready::Ballot { id, name } => {
-            Cell::link(fill(Words::of(language).open_ballot, &[name]), format!("/ballots/{id}"))
-        }
-    }
 }

@@ -48,11 +48,11 @@ texts! { pub(crate) struct Words {
     read_assessment: "the text with your assessment, without your sources", "le texte avec votre évaluation, sans vos sources";
     read_all: "the text with your assessment and your sources", "le texte avec votre évaluation et vos sources";
     read_sources: "the text with its sources", "le texte avec ses sources";
-    details: "Full details of the request", "Détail complet de la demande (termes techniques en anglais)";
+    details: "Technical details, for engineers", "Détails techniques, pour les informaticiens (en anglais)";
     other_text: "the text shown differs from the text that you are asked to sign", "le texte affiché diffère de celui qu’il vous est demandé de signer";
     erased: "The text of its ballot or entry is no longer on this node.",
         "Le texte du scrutin ou de l’inscription ne se trouve plus sur ce nœud.";
-    more_records: "Only {} of {} records are shown here, but your approval covers all of them. Their numbers are in the full details below.", "Seuls {} documents sur {} sont affichés, mais votre approbation porte sur la totalité. Leurs numéros figurent dans le détail ci-dessous.";
+    more_records: "Only {} of {} records are shown here, but your approval covers all of them. Their numbers are in the technical details below.", "Seuls {} documents sur {} sont affichés, mais votre approbation porte sur la totalité. Leurs numéros figurent dans les détails techniques ci-dessous.";
     more_reached: "This policy affects more records than are listed here. Not listed: {}.", "Cette politique concerne plus de documents que ceux qui sont affichés ici. Non affichés : {}.";
     unknown_details: "This request has details that this version of the console does not know. They are all shown below, as the node sent them. Read them before you decide, or ask your administrator to upgrade the console.", "Cette demande contient des détails que cette version de la console ne connaît pas. Ils sont tous affichés ci-dessous, tels que le nœud les a envoyés. Lisez-les avant de décider, ou demandez à votre administrateur de mettre la console à jour.";
 } }

@@ -13,7 +13,7 @@ use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Cell, Form, NextPage};
+use crate::parts::{Caution, Cell, Form, NextPage};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -53,7 +53,7 @@ struct ItemText {
     /// The title and the author of its draft. Empty for other items.
     draft: String,
     /// The kind of each, and what else there is to say.
-    attention: Vec<(&'static str, Option<Cell>)>,
+    attention: Vec<Caution>,
     result: Option<Cell>,
     /// What the rules would do with it. Empty unless it is about a delisting.
     effect: String,
@@ -176,11 +176,7 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
         } else {
             fill(Words::of(language).draft, &[&item.title, &visit.colleague(&item.author)])
         },
-        attention: item
-            .attention
-            .iter()
-            .map(|it| (attention::kind(language, it), attention::detail(language, it)))
-            .collect(),
+        attention: attention::cautions(language, &item.attention),
         result: (!is_waiting).then(|| item_words::result(language, item, has_ended(approval))),
         effect: if item.consequences.is_empty() {
             String::new()

@@ -53,7 +53,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let number = visit.asked(NextPage::TOKEN).parse().unwrap_or(1).max(1);
     let approval = Approval::get_page(visit.node(), &visit.parsed_id("id")?, number).await?;
     if approval.set.is_some() {
-        return set::show(visit, &approval).await;
+        return Ok(set::show(visit, &approval).await?.warning_of_approval(language, &approval));
     }
     let (to_sign, title) = (approval.to_sign(visit.node())?, visit.approval(&approval).await);
     let source = Source {
@@ -125,5 +125,5 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let mut content = PageContent::new(title, marking, &page)?;
     // The page of a policy has its status far below what it widens.
     content.heading.status = page.widening.map(|_| super::status::state(language, &approval));
-    Ok(content.warning_of(language, &approval.cautions))
+    Ok(content.warning_of_approval(language, &approval))
 }

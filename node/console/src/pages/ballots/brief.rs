@@ -135,10 +135,14 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     ];
     let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
     let (title, mut cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
-    cautions.iter_mut().for_each(|caution| caution.note = Excerpt::of(&caution.note, WHY_CHARS).text);
+    for (sentences, _) in cautions.iter_mut().flat_map(|caution| &mut caution.details) {
+        *sentences = Excerpt::of(sentences, WHY_CHARS).text;
+    }
     let who = who(language, &tabled, amendment.as_ref(), &texts);
     // The reasons get what the rest leaves of the sheet.
-    let cells = after.iter().flat_map(|fact| &fact.values).chain(&cautions).flat_map(|cell| [&cell.text, &cell.note]);
+    let cells = after.iter().flat_map(|fact| &fact.values).chain(cautions.iter().map(|caution| &caution.heading));
+    let details = cautions.iter().flat_map(|caution| &caution.details).map(|(sentences, _)| sentences);
+    let cells = cells.flat_map(|cell| [&cell.text, &cell.note]).chain(details);
     let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
     let room = SHEET_CHARS.saturating_sub(rest.map(|text| text.chars().count()).sum());
     let why = why(language, &tabled, room.max(WHY_CHARS));

@@ -100,7 +100,7 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry) -> Result<Ca
     };
     let content = PageContent::new(name(entry), HighestMarking::default(), &page)?
         .status(status(language, entry))
-        .cautions(to_amend::warning(language, entry).map(Cell::from));
+        .cautions(to_amend::warning(language, entry).map(Into::into));
     let sections = [
         ("measures-listing", page.measures.table.caption.as_str(), true),
         ("network", ties::Words::of(language).title, page.ties.is_some()),

@@ -93,7 +93,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     warnings.extend(
         Some(blocked.remaining(language, &simulated.changes)).filter(|it| !it.is_empty() && simulated.unnamed == 0),
     );
-    warnings.extend(attention::sentences(language, &simulated.cautions));
+    warnings.extend(attention::in_full(language, &simulated.cautions));
     let (gained, lost): (Vec<_>, Vec<_>) =
         simulated.changes.into_iter().partition(|change| change.after > change.before);
     let listing = |(key, caption, changes): (&'static str, &'static str, Vec<SimulatedChange>)| {

@@ -86,7 +86,7 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
         words: shared,
         both: vec![Fact::new(shared.then, then.in_words(language, None))],
         both_id: visit.field(preview::VERSION, shared.now).id,
-        warnings: warnings.chain(attention::sentences(language, &cautions)).collect(),
+        warnings: warnings.chain(attention::in_full(language, &cautions)).collect(),
         hand_written: None,
         changes: vec![visit.listing(table)],
         more: words.uncounted.to_owned(),

@@ -1,0 +1,116 @@
+//! `docs/warnings.md` has every warning in both languages, with the same invented arguments for all.
+
+use comity_core::approval::ApprovalWarning;
+use comity_core::code::{Code as _, RawCode};
+use comity_core::list::BallotOutcome;
+use serde_json::{Value, json};
+
+use super::*;
+
+const RECORD: &str = "FR-E-7K3M9QXT2V4N6R8W";
+const ENTRY: &str = "CW-2026-0012";
+const OTHER_ENTRY: &str = "CW-2026-0031";
+const TIME: &str = "2026-11-24T09:00:00Z";
+
+/// A code takes the arguments that it knows. `other` replaces some.
+fn example(code: &str, other: &Value) -> Attention {
+    let of_texts = json!({
+        "entry": ENTRY, "into": ENTRY, "entries": [OTHER_ENTRY], "cases": [OTHER_ENTRY], "name": "VERIK, Tolan",
+        "removed": ["Tellban, 2017-04-04", "SY"], "lost": ["Tellban, 2017-04-04", "SY"],
+        "fields": ["incidents", "nationalities"], "removed_fields": ["incidents", "nationalities"],
+        "added": ["DORANEK"], "added_fields": ["names"], "restored": ["DORANEK"], "details": ["DORANEK", "N0412877"],
+        "written": { "date": "2017-04-04", "place": "Tel Ban" }, "known": [{ "date": "2017-04-04", "place": "Tellban" }],
+    });
+    let of_ballots = json!({
+        "ballot": "a6".repeat(32), "proposer": "DE", "members": ["CA", "DE"], "choice": "no", "kinds": [],
+        "motion": Motion::Merge { entry: OTHER_ENTRY.parse().unwrap(), into: ENTRY.parse().unwrap() },
+        "outcome": BallotOutcome::RejectedByVotes, "ground": Ground::CourtAnnulment, "needed": 4, "program": "0.7.0",
+        "legal_act": "Order 2026/14", "measure": "FR-14", "from": "2026-02-03", "listed": "2026-02-05",
+        "ended": "2026-06-02", "language": "ar", "item": 17, "number": 1, "a": "us-ofac-sdn:90001", "b": "un-sc:90002",
+    });
+    let of_records = json!({
+        "record": RECORD, "grant": RECORD, "party": "DE", "parties": ["OPCW"], "holders": ["DE"], "since": TIME,
+        "approval": "A-7K3M9QXT", "author": "spiffe://fr.comity.example/operator/desk-7", "by": "desk-7",
+        "marking": "SECRET", "banner": "RESTRICTED", "words": "his driver saw the order", "text": "Blur all faces",
+        "reason": "Waived by letter", "purpose": "Inquiry 12/26", "intended_use": "lead", "gained": 0,
+        "is_removed": false, "is_saved_again": false, "is_ended": true, "or_earlier": false,
+    });
+    let all = [&of_texts, &of_ballots, &of_records, other].into_iter().flat_map(|group| group.as_object().unwrap());
+    let raw = all.fold(RawCode::new(code), |raw, (name, value)| raw.with(name, value));
+    Attention::from_raw(&raw).unwrap_or_else(|| panic!("the examples lack an argument of {code}"))
+}
+
+/// One for each wording of a code.
+fn examples(code: &str) -> Vec<Attention> {
+    let others = match code {
+        "CANNOT_BE_DONE" => json!([{ "reason": "RECORD_WITHDRAWN", "message": "" }]),
+        "TAKES_EFFECT_LATER" => json!([{ "lost": 3 }, { "lost": 0, "gained": 2, "at": TIME }]),
+        "GRANTED" => json!([{}, { "intended_use": "proceedings" }]),
+        "LOST_VERSION" => json!([{}, { "is_saved_again": true }]),
+        "LAST_COPY" => json!([{}, { "is_ended": false }]),
+        _ => json!([{}]),
+    };
+    others.as_array().unwrap().iter().map(|other| example(code, other)).collect()
+}
+
+/// Each with its field in `Approval.warnings`. A new kind does not compile until it follows another one here.
+fn of_approvals() -> impl Iterator<Item = (&'static str, ApprovalWarning)> {
+    use ApprovalWarning as W;
+    std::iter::successors(Some(("use_not_named", W::UseNotNamed)), |(_, last)| match last {
+        W::UseNotNamed => Some(("typed_date", W::TypedDate)),
+        W::TypedDate => Some(("lose_earlier", W::ShareShortened(vec!["DE".parse().unwrap()]))),
+        W::ShareShortened(_) => Some(("names_in_links", W::NamesInLinks { count: 1, first: vec!["DORANEK".into()] })),
+        W::NamesInLinks { .. } => Some(("still_named_in", W::StillNamed(vec![OTHER_ENTRY.parse().unwrap()]))),
+        W::StillNamed(_) => Some(("superseded", W::Superseded)),
+        W::Superseded => Some(("gone", W::Gone(vec![RECORD.parse().unwrap()]))),
+        W::Gone(_) => None,
+    })
+}
+
+#[test]
+fn the_page_of_warnings_has_each_in_both_languages() {
+    let writers = Language::ALL.map(Writer::new);
+    let coded = Attention::CODES.iter().flat_map(|code| examples(code));
+    let coded = coded.map(|attention| (attention.code(), writers.map(|writer| writer.attention(&attention))));
+    let others = of_approvals().map(|(field, warning)| (field, writers.map(|writer| writer.of_approval(&warning))));
+    let mut sections = Vec::<(String, String)>::new();
+    for (code, [english, french]) in coded.chain(others) {
+        for Sentences { detail, .. } in [&english, &french] {
+            assert!(detail.starts_with(char::is_uppercase), "{code}: {detail}");
+            assert!(detail.ends_with('.'), "{code}: {detail}");
+        }
+        let heading = format!("| | **{}.** | **{}.** |\n", english.heading, french.heading);
+        let row = format!("| `{code}` | {} | {} |\n", english.detail, french.detail);
+        match sections.iter_mut().find(|(known, _)| *known == heading) {
+            Some((_, rows)) => rows.push_str(&row),
+            None => sections.push((heading, row)),
+        }
+    }
+    let mut page: String = sections.into_iter().map(|(heading, rows)| heading + &rows).collect();
+    // The page must not depend on the time zone of whoever runs this.
+    for language in Language::ALL {
+        page = page.replace(&language.time(TIME.parse().ok()), &language.day(jiff::civil::date(2026, 11, 24)));
+    }
+    comity_testkit::assert_generated("warnings.md", &format!("\n| code | English | français |\n|---|---|---|\n{page}"));
+}
+
+fn english(found: &[Attention]) -> Vec<String> {
+    let coded: Vec<_> = found.iter().map(|code| Coded { code: Some(code.clone()), english: String::new() }).collect();
+    in_full(Language::English, &coded)
+}
+
+#[test]
+fn warnings_that_say_the_same_are_one_and_no_sentence_is_repeated() {
+    let found = ["NAMES_SUBJECT", "STRUCK", "NAMES_OTHERS", "NAMES_SUBJECT"].map(|code| example(code, &json!({})));
+    let shown = english(&found);
+    assert_eq!(shown.len(), 2);
+    assert_eq!(shown[0].matches("Reword it").count(), 1);
+    assert!(shown[0].contains(OTHER_ENTRY), "{shown:?}");
+}
+
+#[test]
+fn the_parts_that_an_older_node_names_are_quoted_without_their_fields() {
+    let raw = RawCode::new("REMOVES").with("entry", &ENTRY).with("removed", &["Ali", "SY", "…"]);
+    let shown = english(&[Attention::from_raw(&raw).unwrap()]).concat();
+    assert!(shown.ends_with(": “Ali”, “SY” and more that is not shown here."), "{shown}");
+}
