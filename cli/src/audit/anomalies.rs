@@ -97,7 +97,7 @@ fn page(found: &Anomalies, style: &Style) -> String {
     found.history_from.iter().for_each(|leaf| page.line(&without_history(*leaf)));
     for finding in &found.findings {
         page.line("");
-        page.line(&format!("{}  {}", finding.rule, finding.sentence));
+        page.line(&format!("{}  {}", finding.rule, finding.in_words()));
         page.line(&format!("  from    {}", when::stated(finding.from.to_jiff())));
         page.line(&format!("  to      {}", when::stated(finding.to.to_jiff())));
         page.line(&format!("  leaves  {}", leaves(finding)));

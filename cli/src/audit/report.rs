@@ -187,13 +187,17 @@ fn page(report: &Report, style: &Style) -> String {
         vec![loss.leaf.to_string(), time(loss.at), format!("{one}, {other}"), loss.reason.clone()]
     });
     list(&mut page, report, title(Section::Losses), &["LEAF", "TIME", "BY", "REASON"], losses);
-    let findings = report.anomalies.findings.iter().map(|it| vec![time(it.from), it.sentence.clone()]);
+    let (listed, new_readers) = report.anomalies.for_report();
+    let findings = listed.iter().map(|it| vec![time(it.from), it.in_words()]);
     let heading = "Anomalies, which are no accusations";
-    if report.anomalies.history_from.is_some() && report.anomalies.findings.is_empty() {
+    if report.anomalies.history_from.is_some() && listed.is_empty() {
         page.line("");
         page.line(&format!("{heading}: unknown"));
     } else {
         list(&mut page, report, heading, &["FROM", "FINDING"], findings);
+    }
+    if new_readers > 0 {
+        page.line(&format!("  first reads, also after a long pause: {new_readers}; see  comity audit anomalies"));
     }
     if let Some(leaf) = report.anomalies.history_from {
         page.line(&format!("  {}", super::anomalies::without_history(leaf)));

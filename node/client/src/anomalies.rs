@@ -77,6 +77,13 @@ impl AnomalySearch {
 }
 
 impl Anomalies {
+    /// The findings that a report lists, and the number of new readers, whom it only counts.
+    pub fn for_report(&self) -> (Vec<&Finding>, usize) {
+        let listed: Vec<_> = self.findings.iter().filter(|finding| finding.rule != Rule::FirstTimeReader).collect();
+        let new_readers = self.findings.len() - listed.len();
+        (listed, new_readers)
+    }
+
     fn add(&mut self, start: Start, findings: Vec<Finding>) {
         self.findings.extend(findings.into_iter().filter(|finding| start.is_reached(finding.last_leaf, finding.to)));
         if self.findings.len() > 2 * FINDINGS_MAX {
@@ -85,11 +92,17 @@ impl Anomalies {
     }
 
     fn keep_gravest(&mut self) {
-        let rank = |finding: &Finding| Rule::ALL.iter().position(|rule| *rule == finding.rule);
-        self.findings.sort_by_key(|finding| (rank(finding), Reverse(finding.count), finding.from, finding.last_leaf));
+        self.findings.sort_by_key(rank);
         self.left_out += self.findings.len().saturating_sub(FINDINGS_MAX) as u64;
         self.findings.truncate(FINDINGS_MAX);
     }
+}
+
+/// The least is the gravest. What rests on titles follows all else but the new readers.
+fn rank(finding: &Finding) -> impl Ord + use<> {
+    let weakness = (finding.rule == Rule::FirstTimeReader, finding.rests_on_titles());
+    let rule = Rule::ALL.iter().position(|rule| *rule == finding.rule);
+    (weakness, rule, Reverse((finding.texts, finding.count)), finding.from, finding.last_leaf)
 }
 
 /// Where reading starts for a period that begins at `since`: earlier, because the rules need earlier accesses.
@@ -144,6 +157,26 @@ mod tests {
             let found = Vec::from_iter(search.finish().findings.iter().map(|it| (it.rule, it.count)));
             assert_eq!(found, [(Rule::OutOfHours, 90), (Rule::FirstTimeReader, 1)]);
         }
+    }
+
+    #[test]
+    fn an_export_at_night_comes_before_any_number_of_titles_and_new_readers_are_only_counted() {
+        let reads = [("desk-1", "title", 900), ("desk-1", "read", 2), ("desk-2", "read", 90)];
+        let mut search = AnomalySearch::new(thresholds::parse("").unwrap(), Start::default());
+        for (leaf, (name, view, count)) in (0..).zip(reads) {
+            let record = AccessRecord {
+                who: format!("spiffe://fr.example/operator/{name}").parse().ok(),
+                touched: (0..count).map(|n| Touched::resource(format!("FR-P-{n:016}")).by(view)).collect(),
+                ..AccessRecord::new("2026-11-24T03:00:00Z".parse().unwrap(), "x", "RecordService/ListRecords")
+            };
+            search.take(&Access { leaf, record });
+        }
+        let found = search.finish();
+        let (listed, new_readers) = found.for_report();
+        let listed: Vec<_> =
+            listed.iter().map(|finding| (finding.rule, finding.count, finding.texts.unwrap())).collect();
+        assert_eq!(listed, [(Rule::OutOfHours, 90, 90), (Rule::MassExport, 900, 2), (Rule::OutOfHours, 900, 2)]);
+        assert_eq!(new_readers, 2);
     }
 
     #[test]

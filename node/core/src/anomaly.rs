@@ -84,7 +84,6 @@ impl Detector {
         let mut findings = Vec::new();
         let access = Access::of(leaf, record);
         let person = access.reading_person();
-        let records = || access.shown().map(Weight::Record);
         if let (Some(rule), Some(who)) = (self.rules.first_time_reader, access.reader()) {
             findings.extend(self.readers.take(rule, who, leaf, record.at));
         } else {
@@ -93,7 +92,7 @@ impl Detector {
         if let (Some(rule), Some(person)) = (&self.rules.out_of_hours, &person)
             && !rule.is_at_work(record.at)
         {
-            let ended = self.out_of_hours.push(person, leaf, record.at, records());
+            let ended = self.out_of_hours.push(person, leaf, record.at, access.shown());
             findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
         }
         if let Some(rule) = self.rules.denial_run {
@@ -107,11 +106,11 @@ impl Detector {
         }
         if let Some(rule) = self.rules.mass_export {
             if let Some(person) = person {
-                let ended = self.by_person.push(&person, leaf, record.at, records());
+                let ended = self.by_person.push(&person, leaf, record.at, access.shown());
                 findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
             }
             if let Some(party) = access.sent_to.map(Identity::Party) {
-                let ended = self.to_partner.push(&party, leaf, record.at, records());
+                let ended = self.to_partner.push(&party, leaf, record.at, access.shown());
                 findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
             }
         }

@@ -1,8 +1,10 @@
 //! One access, with the data that the rules need.
 
+use std::collections::BTreeSet;
+
 use crate::access::{AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, Touched};
 use crate::anomaly::finding::Identity;
-use crate::anomaly::track::Shown;
+use crate::anomaly::track::{Shown, Weight};
 use crate::list::BallotId;
 use crate::member::MemberId;
 use crate::record::RecordId;
@@ -11,6 +13,8 @@ use crate::spiffe::Role;
 const OPEN: &str = "RecordService/GetRecord";
 /// With these views, any call has shown something of a record.
 const SHOWN: [&str; 7] = ["title", "name", "public_part", "read", "read_sources", "approval", "purpose"];
+/// These views show no text.
+const TITLES: [&str; 3] = ["discover", "title", "name"];
 /// The RPCs that show every record which they name, unless its view says otherwise.
 pub(super) const READS: &[&str] = &[
     OPEN,
@@ -32,6 +36,8 @@ pub(super) struct Access<'a> {
     pub(super) record: &'a AccessRecord,
     /// The records that were read or sent. Empty if the access was refused.
     pub(super) records: Vec<RecordId>,
+    /// Those of them of which a text was shown.
+    pub(super) texts: BTreeSet<RecordId>,
     ballots: Vec<BallotId>,
     pub(super) sent_to: Option<MemberId>,
 }
@@ -42,20 +48,36 @@ impl<'a> Access<'a> {
         let sent_to = if allowed && record.action == PAGE_SENT { record.member } else { None };
         let is_read = allowed && record.who.as_ref().is_some_and(|who| who.role() != Role::Node);
         let mut records = Vec::new();
+        let mut texts = BTreeSet::new();
         if sent_to.is_some() || is_read {
             let shown = record.touched.iter().filter(|touched| match touched.view.as_deref().unwrap_or_default() {
                 "retract" | "left_out" | NOTHING_SHOWN => false,
                 view => sent_to.is_some() || READS.contains(&record.action.as_str()) || SHOWN.contains(&view),
             });
-            records.extend(shown.filter_map(|touched| touched.resource.parse::<RecordId>().ok()));
+            for touched in shown {
+                let Ok(id) = touched.resource.parse::<RecordId>() else { continue };
+                records.push(id);
+                if !TITLES.contains(&touched.view.as_deref().unwrap_or_default()) {
+                    texts.insert(id);
+                }
+            }
             records.sort_unstable();
             records.dedup();
         }
-        Self { leaf, record, sent_to: sent_to.filter(|_| !records.is_empty()), records, ballots: ballots_shown(record) }
+        Self {
+            leaf,
+            record,
+            sent_to: sent_to.filter(|_| !records.is_empty()),
+            records,
+            texts,
+            ballots: ballots_shown(record),
+        }
     }
 
-    pub(super) fn shown(&self) -> impl Iterator<Item = Shown> {
-        self.records.iter().copied().map(Shown::Record).chain(self.ballots.iter().copied().map(Shown::Ballot))
+    pub(super) fn shown(&self) -> impl Iterator<Item = Weight> {
+        let record = |id: &RecordId| Weight::Record { shown: Shown::Record(*id), is_text: self.texts.contains(id) };
+        let ballot = |id: &BallotId| Weight::Record { shown: Shown::Ballot(*id), is_text: false };
+        self.records.iter().map(record).chain(self.ballots.iter().map(ballot))
     }
 
     pub(super) fn is_refusal(&self) -> bool {

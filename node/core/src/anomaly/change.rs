@@ -30,6 +30,8 @@ struct Change {
 struct Gained {
     change: Change,
     records: BTreeSet<RecordId>,
+    /// Those of them of which a text was shown.
+    texts: BTreeSet<RecordId>,
     to: Timestamp,
     leaves: Vec<u64>,
     last_leaf: u64,
@@ -69,6 +71,10 @@ impl Changes {
             if let Some(change) = open.filter(|_| is_new) {
                 self.add_gained(&who, change, access, *record);
             }
+        }
+        // A record is usually opened after a list has shown its title, and is not new then.
+        if let Some(gained) = self.gained.get_mut(&who) {
+            gained.texts.extend(access.texts.intersection(&gained.records));
         }
         findings
     }
@@ -114,6 +120,7 @@ impl Changes {
         let gained = self.gained.entry(who.clone()).or_insert_with(|| Gained {
             change,
             records: BTreeSet::new(),
+            texts: BTreeSet::new(),
             to: access.record.at,
             leaves: vec![change.leaf],
             last_leaf: access.leaf,
@@ -147,6 +154,7 @@ impl Changes {
             from: gained.change.at,
             to: gained.to,
             count,
+            texts: Some(gained.texts.len() as u64),
             threshold: rule.records,
             leaves: gained.leaves,
             last_leaf: gained.last_leaf,

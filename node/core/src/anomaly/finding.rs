@@ -47,12 +47,30 @@ pub struct Finding {
     pub to: Timestamp,
     /// The greatest number in one window.
     pub count: u64,
+    /// For a rule that counts records: the same number without those of which only a title or a name was shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub texts: Option<u64>,
     pub threshold: u64,
     /// The first leaves that show it, at most [`LEAVES_MAX`].
     pub leaves: Vec<u64>,
     pub last_leaf: u64,
     /// A description in one sentence.
     pub sentence: String,
+}
+
+impl Finding {
+    /// Whether it would be no finding without the titles and names. A list shows many of those at a glance.
+    pub fn rests_on_titles(&self) -> bool {
+        self.texts.is_some_and(|texts| texts <= self.threshold)
+    }
+
+    /// The sentence, and how little was read if it rests on titles.
+    pub fn in_words(&self) -> String {
+        match self.texts.filter(|_| self.rests_on_titles()) {
+            Some(texts) => format!("{} ({texts} with their texts, the others by title)", self.sentence),
+            None => self.sentence.clone(),
+        }
+    }
 }
 
 fn as_text<S: Serializer>(value: &impl fmt::Display, serializer: S) -> Result<S::Ok, S::Error> {

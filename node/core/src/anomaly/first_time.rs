@@ -48,6 +48,7 @@ impl Readers {
             from: at,
             to: at,
             count: 1,
+            texts: None,
             threshold,
             leaves: vec![leaf],
             last_leaf: leaf,

@@ -72,6 +72,7 @@ impl Keys {
             from: at,
             to: at,
             count: 1,
+            texts: None,
             threshold: 0,
             leaves: vec![leaf],
             last_leaf: leaf,

@@ -22,7 +22,10 @@ pub(super) enum Measure {
 pub(super) enum Weight {
     /// This many accesses.
     Many(u64),
-    Record(Shown),
+    Record {
+        shown: Shown,
+        is_text: bool,
+    },
 }
 
 /// What counts as one record that was read.
@@ -39,14 +42,15 @@ pub(super) struct Episode {
     to: Timestamp,
     /// The greatest count.
     pub(super) count: u64,
+    texts: Option<u64>,
     leaves: Vec<u64>,
     last_leaf: u64,
 }
 
 impl Episode {
     pub(super) fn finding(self, rule: Rule, who: Identity, threshold: u64, sentence: String) -> Finding {
-        let Self { from, to, count, leaves, last_leaf } = self;
-        Finding { rule, who, from, to, count, threshold, leaves, last_leaf, sentence }
+        let Self { from, to, count, texts, leaves, last_leaf } = self;
+        Finding { rule, who, from, to, count, texts, threshold, leaves, last_leaf, sentence }
     }
 
     fn add(&mut self, leaf: u64) {
@@ -70,6 +74,8 @@ struct Track {
     window: VecDeque<Event>,
     sum: u64,
     distinct: BTreeMap<Shown, usize>,
+    /// Those of them of which a text was shown.
+    texts: BTreeMap<Shown, usize>,
     /// The latest time so far. Records of the same moment can be written out of order.
     now: Option<Timestamp>,
     last_leaf: u64,
@@ -124,15 +130,17 @@ impl Tracks {
             ended.extend(track.episode.take().map(|episode| (who.clone(), episode)));
             return ended;
         }
+        let texts = (self.measure == Measure::Distinct).then_some(track.texts.len() as u64);
         match &mut track.episode {
             Some(episode) => {
                 episode.count = episode.count.max(count);
+                episode.texts = episode.texts.max(texts);
                 episode.to = now;
                 episode.add(leaf);
             }
             None => {
                 let from = track.window.front().map_or(now, |event| event.at);
-                let mut episode = Episode { from, to: now, count, leaves: Vec::new(), last_leaf: leaf };
+                let mut episode = Episode { from, to: now, count, texts, leaves: Vec::new(), last_leaf: leaf };
                 track.window.iter().for_each(|event| episode.add(event.leaf));
                 track.episode = Some(episode);
             }
@@ -174,7 +182,12 @@ impl Track {
     fn add_event(&mut self, event: Event) {
         match event.weight {
             Weight::Many(count) => self.sum = self.sum.saturating_add(count),
-            Weight::Record(record) => *self.distinct.entry(record).or_default() += 1,
+            Weight::Record { shown, is_text } => {
+                *self.distinct.entry(shown).or_default() += 1;
+                if is_text {
+                    *self.texts.entry(shown).or_default() += 1;
+                }
+            }
         }
         self.window.push_back(event);
     }
@@ -190,14 +203,19 @@ impl Track {
         let Some(event) = self.window.pop_front() else { return };
         match event.weight {
             Weight::Many(count) => self.sum = self.sum.saturating_sub(count),
-            Weight::Record(record) => {
-                if let Some(times) = self.distinct.get_mut(&record) {
-                    *times -= 1;
-                    if *times == 0 {
-                        self.distinct.remove(&record);
-                    }
+            Weight::Record { shown, is_text } => {
+                remove_once(&mut self.distinct, shown);
+                if is_text {
+                    remove_once(&mut self.texts, shown);
                 }
             }
         }
+    }
+}
+
+fn remove_once(counts: &mut BTreeMap<Shown, usize>, shown: Shown) {
+    match counts.get_mut(&shown) {
+        Some(times) if *times > 1 => *times -= 1,
+        _ => _ = counts.remove(&shown),
     }
 }

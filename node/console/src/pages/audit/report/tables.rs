@@ -80,6 +80,10 @@ texts! { struct Words {
         détenteurs";
     older_key: "used an older key after a newer one: there may be two holders",
         "ancienne clé utilisée après une plus récente : il y a peut-être deux détenteurs";
+    new_readers: "First reads of a person or partner, also after a long pause: {}. The report’s file names them.",
+        "Premiers accès d’un agent ou d’un partenaire, y compris après une longue absence : {}. Le fichier du \
+        rapport les détaille.";
+    by_title: "{} with their texts, the others by title", "dont {} avec leur texte, les autres par leur titre";
 } }
 
 /// Each table, with a note on the rows that it leaves out.
@@ -129,10 +133,17 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
         let to = figure::link(&Figure::losses(), &report.selection);
         vec![Cell::link(time(loss.at), to), by.into(), loss.reason.as_str().into()]
     });
-    let findings = report.anomalies.findings.iter().map(|it| {
-        let found = Cell::link(finding(words, it), about(&it.who, Some(it.from), it.to));
+    let (listed, new_readers) = report.anomalies.for_report();
+    let findings = listed.into_iter().map(|it| {
+        let texts = it.texts.filter(|_| it.rests_on_titles()).map(|texts| fill(words.by_title, &[&texts.to_string()]));
+        let found =
+            Cell::link(finding(words, it), about(&it.who, Some(it.from), it.to)).note(texts.unwrap_or_default());
         vec![who(visit, &it.who.to_string(), ""), found, time(it.from).into()]
     });
+    let (anomalies, mut note) = table(words.anomalies, &[words.who, words.finding, words.when], findings.collect());
+    if new_readers > 0 {
+        note = format!("{note} {}", fill(words.new_readers, &[&new_readers.to_string()]));
+    }
     let leaves = report.leaves.iter().map(|it| vec![leaves_of(visit, &it.figure), count(it)]);
     let total = vec![Cell::from(words.total), Cell::from(report.total_leaves.to_string())];
     // All its rows are shown, so that they add up.
@@ -147,7 +158,7 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
         table(words.changes, &[words.who, words.what, words.change, words.times], changes.collect()),
         table(words.new_keys, &[words.who, words.keys], keys.collect()),
         table(words.losses, &[words.when, words.who, words.why], losses.collect()),
-        table(words.anomalies, &[words.who, words.finding, words.when], findings.collect()),
+        (anomalies, note),
         (super::rules::table(language, &report.anomalies.rules), String::new()),
         (leaves, if report.complete { "" } else { words.partial }.to_owned()),
     ]
