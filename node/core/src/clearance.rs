@@ -1,5 +1,6 @@
 //! The table of a member's people: what each may see, and their display names.
 
+mod changes;
 mod one_name;
 mod person;
 
@@ -7,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+pub use self::changes::ClearanceEvent;
 pub use self::person::Person;
 use crate::marking::{Compartment, Marking, Tier};
 use crate::spiffe::SpiffeId;

@@ -404,3 +404,24 @@ async fn each_planted_anomaly_is_found_by_its_rule() {
     let example = setup.file("example.toml", &example);
     setup.ok("FR", Auditor, &["audit", "anomalies", "--rules", &example]).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn the_report_has_what_the_feed_sent_and_each_change_of_a_clearance_once() {
+    let setup = Setup::start(&["FR", "DE"], VOTES).await;
+    setup.draft("FR", &["DE"]).await;
+    let people = setup.file("people.yaml", "default: {tier: secret}\npeople: {desk-9: {tier: official}}");
+    let apply = ["policy", "people", "--apply", &people];
+    let twin = setup.ok("FR", Policy, &apply).await;
+    setup.approved("FR", Policy, &apply).await;
+    setup.ok("FR", Role::Approver, &["approve", "yes", twin["id"].as_str().unwrap()]).await;
+    setup.ok("FR", Operator, &["changes", "--cursor", &format!("{people}.cursor")]).await;
+
+    let report = setup.runner.until("a proof", &setup.context("FR", Auditor), &["audit", "report"], |_| true).await;
+    let counts = |kind: &str| {
+        let figures = report["figures"].as_array().unwrap().iter().filter(|figure| figure["kind"] == kind);
+        figures.map(|figure| figure["count"].as_u64().unwrap()).collect::<Vec<_>>()
+    };
+    assert_eq!(counts("records_fed"), [1], "{report}");
+    assert_eq!(counts("clearance_lowered"), [1], "{report}");
+}

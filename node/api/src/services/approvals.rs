@@ -10,7 +10,9 @@ use comity_core::access::Touched;
 use comity_core::action::{Action, PolicyAction, RecallAction, TakeBack};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
+use comity_core::code::Code as _;
 use comity_core::list::Motion;
+use comity_core::outcome::Outcome;
 use comity_core::reached::Reached;
 use comity_proto::v1;
 use tokio::sync::oneshot;
@@ -68,6 +70,17 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
         _ => {}
     }
     resources.into_iter().map(|resource| Touched::resource(resource).by(state)).collect()
+}
+
+/// The table is in force by now, so a failure must not make the leaf say that the decision has failed.
+async fn changed_clearances(node: &Node, done: &ApprovalView) -> Vec<Touched> {
+    let outcome = done.approval.outcome.as_ref().and_then(|outcome| Outcome::from_raw(outcome.code.as_ref()?));
+    let Some(Outcome::ClearancesApplied { version }) = outcome else { return Vec::new() };
+    let approved = done.approval.decided.unwrap_or(done.approval.created);
+    node.policies.changes_of_people(version, approved).await.unwrap_or_else(|error| {
+        tracing::error!(%error, version, "the access log does not say what this table of people has changed");
+        Vec::new()
+    })
 }
 
 /// How many items of a set need attention.
@@ -176,6 +189,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         // Record the decision, too: a refused policy changes nothing.
         scope.touch_all(touched_by_decision(&done, is_approved));
+        scope.touch_all(changed_clearances(&self.node, &done).await);
         Ok(Response::new(convert::approval(done, true, &scope)))
     }
 

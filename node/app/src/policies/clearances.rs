@@ -1,5 +1,6 @@
 //! The table of this member's people, and the checks against it.
 
+use comity_core::access::Touched;
 use comity_core::clearance::{Clearance, People};
 use comity_core::reason::Reason;
 use comity_core::release::{Action as View, RecordHeader};
@@ -65,6 +66,22 @@ impl Policies {
     pub(crate) fn header_of_version(&self, record: RecordId, marking: &Marking, since: Timestamp) -> RecordHeader {
         let tier = self.equivalences.tier(record.originator(), marking, since);
         RecordHeader { tier, ..RecordHeader::new(record, marking.clone()) }
+    }
+
+    /// What a version of the table of people has changed, for the access log. Nothing if it was in force before it was
+    /// `approved`, because the same table is no new version.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn changes_of_people(&self, version: u64, approved: Timestamp) -> Result<Vec<Touched>, AppError> {
+        let versions = self.policy_history(self.members.member(), Some(version + 1), 2).await?;
+        let Some(after) = versions.first().filter(|after| after.at >= approved) else { return Ok(Vec::new()) };
+        let before = match versions.get(1) {
+            Some(before) => People::from_json(before.text.as_bytes())?,
+            None => People::before_any(self.members.roster_row().ceiling),
+        };
+        Ok(People::from_json(after.text.as_bytes())?.changes_since(&before))
     }
 
     /// What a person's counts of records leave out. `None` if they get no counts, because they are not cleared for this

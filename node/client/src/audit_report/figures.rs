@@ -3,6 +3,7 @@
 use comity_core::access::{
     AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, SEGMENT_ARCHIVED, TABLED, Touched,
 };
+use comity_core::clearance::ClearanceEvent;
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::list::EntryId;
 use comity_core::pins::{PINS_APPLIED, PINS_FROM_FILE};
@@ -18,6 +19,7 @@ use crate::accesses::{Access, Touch};
 const DECIDE: &str = Rpc::named("ApprovalService/DecideApproval").name;
 const EXPORT_DOSSIER: &str = Rpc::named("DossierService/ExportDossier").name;
 const EXPORT_DRAFTS: &str = Rpc::named("RecordService/ExportDrafts").name;
+const FEED: &str = Rpc::named("RecordService/WatchRecords").name;
 const EXPORT_LOG: &str = Rpc::named("AuditService/ExportAccessLog").name;
 const FETCH_RECALLS: &str = Rpc::named("PeerService/FetchRecalls").name;
 const ANSWER_RECALL: &str = Rpc::named("PeerService/AnswerRecall").name;
@@ -49,7 +51,8 @@ comity_core::words! {
         RecallsReceived = "recalls_received",
         /// The person or partner, or nothing for a stranger; and as the kind the reason.
         Refusals = "refusals",
-        /// The person, or nothing for the node; what was changed; and the action, or what happened to a pin.
+        /// The person, or nothing for the node; what was changed; and the action, or what happened to a pin or
+        /// a clearance.
         Changes = "changes",
         /// Declarations of a loss.
         Losses = "losses",
@@ -69,7 +72,7 @@ impl Section {
             // Nodes before 0.5.0 did not log which answer they got.
             Self::RecallsMade => &["requested", "recall", "destroyed", "retained", "cannot_comply", "answered"],
             Self::RecallsReceived => &["deleted", "destroyed", "retained", "cannot_comply"],
-            Self::Exports => &["drafts_exported", "log_exports", "records_erased", "archive_files"],
+            Self::Exports => &["drafts_exported", "records_fed", "log_exports", "records_erased", "archive_files"],
             Self::Weeks | Self::Refusals | Self::Changes | Self::Losses | Self::Leaves => &[],
         }
     }
@@ -171,10 +174,11 @@ impl Figure {
             (Outcome::Allowed, FETCH_RECALLS) => {
                 things.for_each(|(it, ..)| count(S::RecallsMade, party, "", "recall", it))
             }
-            (Outcome::Allowed, EXPORT_DRAFTS) => {
-                let drafts = things.filter(|(_, thing, _)| thing.resource.parse::<RecordId>().is_ok());
-                let shown = drafts.filter(|(.., view)| !matches!(*view, Some("left_out" | NOTHING_SHOWN)));
-                shown.for_each(|(it, ..)| count(S::Exports, &name(), "", "drafts_exported", it));
+            (Outcome::Allowed, EXPORT_DRAFTS | FEED) => {
+                let kind = if action == FEED { "records_fed" } else { "drafts_exported" };
+                let records = things.filter(|(_, thing, _)| thing.resource.parse::<RecordId>().is_ok());
+                let shown = records.filter(|(.., view)| !matches!(*view, Some("left_out" | NOTHING_SHOWN)));
+                shown.for_each(|(it, ..)| count(S::Exports, &name(), "", kind, it));
             }
             (Outcome::Allowed, EXPORT_LOG) => count(S::Exports, &name(), "", "log_exports", first),
             // The rest was done even if its answer was withheld.
@@ -189,6 +193,11 @@ impl Figure {
             (_, DECIDE) => {
                 let erased = things.clone().filter(|(.., view)| *view == Some("erased"));
                 erased.for_each(|(it, ..)| count(S::Exports, &name(), "", "records_erased", it));
+                for (it, thing, view) in things.clone() {
+                    if let Some(event) = view.filter(|view| view.parse::<ClearanceEvent>().is_ok()) {
+                        count(S::Changes, &name(), &thing.because.join(": "), event, it);
+                    }
+                }
                 let is_setting = |name: &str| name.starts_with("policy/") || ["people", "keys"].contains(&name);
                 let changed = things.filter(|(_, thing, view)| *view == Some("done") && is_setting(&thing.resource));
                 changed.for_each(|(it, thing, _)| count(S::Changes, &name(), &thing.resource, action, it));

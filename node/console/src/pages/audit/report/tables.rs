@@ -3,6 +3,7 @@
 use comity_client::answer::Titles;
 use comity_client::audit_report::{Counted, Figure, Report, Section};
 use comity_core::anomaly::{Finding, Identity, Rule};
+use comity_core::clearance::ClearanceEvent;
 use comity_core::pins::{PINS, PinEvent};
 use comity_core::{Role, SpiffeId, Timestamp};
 
@@ -84,6 +85,7 @@ texts! { struct Words {
         "Premiers accès d’un agent ou d’un partenaire, y compris après une longue absence : {}. Le fichier du \
         rapport les détaille.";
     by_title: "{} with their texts, the others by title", "dont {} avec leur texte, les autres par leur titre";
+    records_fed: "Records through the feed", "Documents transmis par le flux";
 } }
 
 /// Each table, with a note on the rows that it leaves out.
@@ -204,6 +206,7 @@ fn heading(words: &'static Words, kind: &'static str) -> &'static str {
         "cannot_comply" => words.cannot_comply,
         "answered" => words.answered,
         "drafts_exported" => words.drafts_exported,
+        "records_fed" => words.records_fed,
         "log_exports" => words.log_exports,
         "records_erased" => words.records_erased,
         "archive_files" => words.archive_files,
@@ -227,6 +230,9 @@ fn change(visit: &Visit, Figure { object, kind, .. }: &Figure) -> [Cell; 2] {
     match kind.as_str() {
         _ if kind.parse::<PinEvent>().is_ok() => {
             [thing(PINS).note(if object == PINS { "" } else { object }), rows::in_words(language, "view", kind).into()]
+        }
+        _ if kind.parse::<ClearanceEvent>().is_ok() => {
+            [thing("people").note(object), rows::in_words(language, "view", kind).into()]
         }
         "ApprovalService/DecideApproval" => [thing(object), Words::of(language).approved.into()],
         _ => [thing(object), rows::action(language, kind)],
