@@ -55,6 +55,7 @@ mod recall;
 mod records;
 mod refusal;
 mod release;
+mod remains;
 mod screen;
 mod selection;
 mod session;

@@ -60,7 +60,7 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     page.field("members", member_codes::joined(&parties, ", "));
     if !rest.remains.is_empty() {
         page.heading("What the erasure does not remove");
-        page.fields("remains", rest.remains.drain(..).map(|it| it.to_string()));
+        page.fields("remains", rest.remains.drain(..).filter_map(|remainder| crate::remains::line(&remainder)));
     }
     rest.records.iter_mut().for_each(upgrade);
     let mut rest = with_dates_in_words(json!(rest));

@@ -46,6 +46,10 @@ pub(super) fn after_failure(id: &ApprovalId, reason: Reason) -> Option<String> {
 fn sentence(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Withdrawn => "withdrawn by its author".to_owned(),
+        Outcome::Erased { record, remains } => {
+            let lines: Vec<String> = remains.iter().filter_map(crate::remains::line).collect();
+            format!("{record} is erased. What remains: {}", lines.join("; "))
+        }
         Outcome::Expired => "nobody decided before it expired".to_owned(),
         Outcome::Submitted => "submitted, and not confirmed yet: it may still take effect".to_owned(),
         Outcome::Interrupted => "the node stopped while carrying it out: it may have taken effect".to_owned(),

@@ -177,7 +177,8 @@ fn summarise(made: &GapDrafts, filter: &GapFilter, (given, flag): (&GivenParts, 
             _ => "a measure whose gap is dismissed is not replaced:  comity gaps dismissed",
         });
     }
-    if made.drafts.iter().any(|draft| matches!(draft.what, NewDraft::Proposal(_))) {
-        session.output.note("a draft says what it lacks: it can be tabled once that is written");
+    // An amendment keeps the statement of its entry, and lacks nothing.
+    if made.drafts.iter().any(|draft| matches!(draft.what, NewDraft::Proposal(_)) && draft.entry.is_none()) {
+        session.output.note("a draft of a new entry can be tabled once you have completed its statement of case");
     }
 }

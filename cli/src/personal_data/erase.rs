@@ -11,6 +11,7 @@ use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::{Page, Style, one_line};
 use crate::records::asked;
+use crate::remains;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -49,8 +50,8 @@ pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Res
         return Err(next.into_iter().fold(failure.because(Reason::NotErasable), Failure::next));
     }
     session.output.note(&format!("marking: {}", one_line(&preview.banner)));
-    for remainder in &preview.remains {
-        session.output.note(&format!("will remain: {}", one_line(&remainder.english)));
+    for remainder in preview.remains.iter().filter_map(remains::coded_line) {
+        session.output.note(&format!("will remain: {}", one_line(&remainder)));
     }
     session.confirm(&format!("{record} will be erased, which cannot be undone"), &record.to_string(), options.yes)?;
     let approval = ErasurePreview::request(&node, record, reason, &overruled).await;
@@ -69,7 +70,7 @@ fn page(style: &Style, preview: &ErasurePreview) -> String {
         page.field("obstacle", &obstacle.english);
         obstacle.code.iter().for_each(|obstacle| page.command("next", &next_step(record, obstacle)));
     }
-    page.fields("remains", preview.remains.iter().map(|it| &it.english));
+    page.fields("remains", preview.remains.iter().filter_map(remains::coded_line));
     page.finish()
 }
 

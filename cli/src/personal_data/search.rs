@@ -3,12 +3,16 @@
 use std::num::NonZeroUsize;
 
 use clap::Args;
+use comity_client::Coded;
 use comity_client::answer::Holdings;
-use comity_core::holdings::NotSearched;
+use comity_core::counted;
+use comity_core::holdings::{NotSearched, Searched};
 
 use crate::failure::Failure;
 use crate::page::{Page, Style, one_line};
 use crate::session::Session;
+
+const NOT_SEARCHED: &str = "what is above your clearance, logs, files and more: see docs/personal-data.md";
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SearchOptions {
@@ -47,7 +51,20 @@ fn page(style: &Style, found: &Holdings) -> String {
         }
         (total, _) => format!("{total} found; some may be about namesakes"),
     });
-    page.fields("searched", found.searched.iter().map(|it| &it.english));
-    page.fields("not searched", found.not_searched.iter().map(|it| &it.english));
+    page.field("searched", found.searched.iter().map(how_many).collect::<Vec<_>>().join(", "));
+    let particular = found.unusually_not_searched().map(|it| it.english.as_str());
+    page.fields("not searched", particular.chain([NOT_SEARCHED]));
     page.finish()
+}
+
+fn how_many(searched: &Coded<Searched>) -> String {
+    match searched.code {
+        Some(Searched::OwnRecords { count }) => counted(count, "own record"),
+        Some(Searched::PartnerCopies { count }) => counted(count, "received record"),
+        Some(Searched::Entries { count }) => counted(count, "entry"),
+        Some(Searched::Ballots { count }) => counted(count, "ballot"),
+        Some(Searched::OfficialRecords { count }) => counted(count, "official record"),
+        Some(Searched::Approvals { count }) => counted(count, "approval"),
+        None => searched.english.clone(),
+    }
 }

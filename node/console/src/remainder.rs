@@ -26,24 +26,16 @@ texts! { pub(crate) struct Words {
     record: "The record {}, which refers to it or to its entry, stays. A search for the name may no longer find it.",
         "Le document {}, qui renvoie à lui ou à son inscription, subsiste. Une recherche par le nom risque de ne \
         plus le trouver.";
-    other_sources: "Records that refer to it stay, and so do other records, official lists, exports and printouts \
-        with the same name.",
-        "Les documents qui y renvoient subsistent, ainsi que les autres documents, listes officielles, exportations \
-        et impressions portant le même nom.";
-    traces: "Its number, its marking, its entries in the access log and the reason for the erasure stay.",
-        "Son numéro, son marquage, ses entrées au journal des accès et le motif de l’effacement subsistent.";
-    backups: "Your node’s backups keep it for up to {} days.",
-        "Les sauvegardes de votre nœud le conservent jusqu’à {} jours.";
+    other_sources: "As always, backups, exports, other records with the name, and traces such as its number stay: \
+        see “Personal data” in the manual.",
+        "Comme toujours, les sauvegardes, les exports, les autres documents portant ce nom et des traces telles que \
+        son numéro subsistent : voir « Personal data » dans le manuel.";
     server: "The database server keeps it in encrypted form. Ask your administrator to rotate the store’s key.",
         "Le serveur de base de données le conserve sous forme chiffrée. Demandez à votre administrateur de remplacer \
         la clé du stockage.";
     log: "It stays on the node’s disk while another program reads the database. Tell your administrator.",
         "Il reste sur le disque du nœud tant qu’un autre programme lit la base de données. Prévenez votre \
         administrateur.";
-    dismissal: "If it comes from an official list or a spreadsheet, it is not drafted again. Colleagues without a \
-        clearance see that its gap is dismissed, and can guess that there was a draft.",
-        "S’il provient d’une liste officielle ou d’un tableur, il ne sera pas recréé. Les collègues non habilités \
-        voient que sa lacune est écartée, et peuvent en déduire l’existence d’un projet.";
 } }
 
 impl Language {
@@ -59,10 +51,9 @@ impl Language {
             Remainder::Ballots => words.ballots.to_owned(),
             Remainder::Record { record } => fill(words.record, &[&record.to_string()]),
             Remainder::Approval { approval } => fill(words.approval, &[approval]),
-            Remainder::OtherSources => words.other_sources.to_owned(),
-            Remainder::Dismissal => words.dismissal.to_owned(),
-            Remainder::Traces => words.traces.to_owned(),
-            Remainder::Backups { days } => fill(words.backups, &[&days.to_string()]),
+            Remainder::OtherSources | Remainder::Dismissal | Remainder::Traces | Remainder::Backups { .. } => {
+                words.other_sources.to_owned()
+            }
             Remainder::DatabaseServer => words.server.to_owned(),
             Remainder::WriteAheadLog => words.log.to_owned(),
         }

@@ -77,6 +77,11 @@ crate::code::codes! {
 crate::code::serialized_as_raw!(Remainder);
 
 impl Remainder {
+    /// Whether people get a line for it. One line, that of `OtherSources`, stands for what every erasure leaves.
+    pub const fn has_own_line(&self) -> bool {
+        !matches!(self, Self::Traces | Self::Dismissal | Self::Backups { .. })
+    }
+
     /// Whether it is a copy at a partner or an authority.
     pub const fn is_outside_copy(&self) -> bool {
         matches!(

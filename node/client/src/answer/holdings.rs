@@ -44,6 +44,11 @@ impl Holding {
 }
 
 impl Holdings {
+    /// What this search has left out beyond what every search does.
+    pub fn unusually_not_searched(&self) -> impl Iterator<Item = &Coded<NotSearched>> {
+        self.not_searched.iter().filter(|part| matches!(part.code, Some(NotSearched::Damaged) | None))
+    }
+
     /// Finds up to `limit` holdings, those with the whole name first.
     pub async fn find(node: &Node, name: &str, limit: usize) -> Result<Self, CallError> {
         Self::search(node, name, limit, false).await

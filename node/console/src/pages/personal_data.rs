@@ -101,8 +101,10 @@ texts! { struct Words {
         "Les numéros des requêtes et leurs réponses enregistrées, et les empreintes des données et noms supprimés.";
     official_texts: "The other fields and the earlier versions of official lists.",
         "Les autres champs et les versions antérieures des listes officielles.";
-    damaged: "What is damaged on your ministry’s node and cannot be read. This answer may therefore be incomplete.",
-        "Ce qui est endommagé et illisible sur le nœud de votre ministère. Cette réponse peut donc être incomplète.";
+    damaged: "Some data on your ministry’s node is damaged and cannot be read. This answer may therefore be \
+        incomplete.",
+        "Des données sont endommagées et illisibles sur le nœud de votre ministère. Cette réponse peut donc être \
+        incomplète.";
     files: "Dossiers, exports and backups.", "Les dossiers, les exports et les sauvegardes.";
     kept: "What is kept, and for how long", "Ce qui est conservé, et pour combien de temps";
     kept_own: "Your ministry’s records are kept with all their versions until two of you erase them. A withdrawal or \
@@ -119,6 +121,9 @@ texts! { struct Words {
         "Les listes officielles, les motifs des votes et le journal des accès ne peuvent pas être effacés.";
     kept_outside: "An erasure does not reach dossiers, exports, printouts or backups.",
         "Un effacement n’atteint ni les dossiers, ni les exports, ni les impressions, ni les sauvegardes.";
+    limits: "Not covered: anything above your clearance, logs and files. Read what is searched and kept",
+        "Non couverts : ce qui dépasse votre habilitation, les journaux et les fichiers. Lire ce qui est examiné et \
+        conservé";
 } }
 
 #[derive(Template)]
@@ -169,7 +174,8 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     let records = HighestMarking::of(found.holdings.iter().map(|it| it.banner.as_str()).filter(|it| !it.is_empty()));
     let ballots =
         HighestMarking::not_public(found.holdings.iter().any(|it| matches!(it.place, Place::Ballot | Place::Approval)));
-    Ok(Done::show(page.content(records.and(&ballots))?.status(status.into())))
+    let cautions = found.unusually_not_searched().map(|part| not_searched(words, part).into());
+    Ok(Done::show(page.content(records.and(&ballots))?.status(status.into()).cautions(cautions)))
 }
 
 fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {

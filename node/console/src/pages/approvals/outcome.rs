@@ -182,7 +182,7 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
             one(words.lost_recalled, &[&count.to_string()]).into_iter().chain(more).collect()
         }
         Outcome::Erased { record, remains } => {
-            let remains = remains.iter().map(|it| language.remainder(it));
+            let remains = remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it));
             one(words.erased, &[&record.to_string()]).into_iter().chain(remains).collect()
         }
         Outcome::TakenBack { party, is_all } => {

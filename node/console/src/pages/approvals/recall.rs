@@ -63,7 +63,10 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
             let facts = [
                 Fact::several(words.reason, [&erasure.reason]),
                 Fact::several(words.overruled, erasure.overruled.iter().map(|party| language.member(party.as_str()))),
-                Fact::several(words.remains, details.remains.iter().map(|it| language.remainder(it))),
+                Fact::several(
+                    words.remains,
+                    details.remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it)),
+                ),
             ];
             return facts.into_iter().flatten().collect();
         }

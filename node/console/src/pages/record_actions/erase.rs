@@ -61,6 +61,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), remainder::Words::of(visit.language));
     let mut preview = ErasurePreview::get(visit.node(), visit.parsed_id("id")?).await?;
     let (id, silent) = (preview.record, preview.overrule(|_| true));
+    preview.remains.retain(|remainder| remainder.code.as_ref().is_none_or(Remainder::has_own_line));
     let about = [
         Fact::several(words.first, preview.obstacles.iter().map(|it| next_step(language, id, it))),
         Fact::several(common.remains, preview.remains.iter().map(|it| remaining(language, it))),
