@@ -162,6 +162,11 @@ impl Language {
         format!("{} {} {}", self.day_number(day.day()), self.month(day.month()), day.year())
     }
 
+    /// The day alone, for an event of the list. Its time is the members' agreed one, which lags by minutes.
+    pub(crate) fn day_of(self, at: Option<Timestamp>) -> String {
+        at.map_or_else(|| self.time(None), |at| self.day(time_zone::local().to_datetime(at).date()))
+    }
+
     /// The number of a day within its month.
     pub(crate) fn day_number(self, day: i8) -> String {
         if self == Self::French && day == 1 { "1er".to_owned() } else { day.to_string() }

@@ -103,8 +103,8 @@ impl PageContent {
     }
 
     #[must_use]
-    pub(crate) fn cautions(mut self, cautions: impl IntoIterator<Item = Caution>) -> Self {
-        self.heading.cautions.extend(cautions);
+    pub(crate) fn cautions(mut self, cautions: impl IntoIterator<Item = impl Into<Caution>>) -> Self {
+        self.heading.cautions.extend(cautions.into_iter().map(Into::into));
         self
     }
 

@@ -61,10 +61,8 @@ texts! { struct Words {
     gist: "Who and why", "Qui et pourquoi";
     read_on: "Read the statement of case", "Lire l’exposé des motifs";
     no_text: "There is no text that can be shown here.", "Aucun texte ne peut être affiché ici.";
-    contents: "On this page", "Sur cette page";
-    earlier: "Earlier events", "Événements antérieurs";
     next: "Next step", "Prochaine étape";
-    timeline: "Timeline", "Chronologie";
+    timeline: "Timeline and ballots", "Chronologie et scrutins";
     not_held: "You do not have access to the proposal behind this case.", "Vous n’avez pas accès à la proposition à l’origine de ce dossier.";
     not_public: "This name is not public yet. Do not disclose it: advance warning would let the person or entity move assets.", "Ce nom n’est pas encore public. Ne le divulguez pas : avertie, la personne ou l’entité visée pourrait déplacer ses avoirs.";
     proposal: "Proposal of {}", "Proposition du {}";
@@ -77,10 +75,8 @@ texts! { struct Words {
     former: "This entry is no longer on the list. Any statement of case below is kept as a record only.",
         "Cette inscription ne figure plus sur la liste. Tout exposé des motifs ci-dessous n’est conservé que pour \
         mémoire.";
+    entry_actions: "Go to the entry, to act on it", "Ouvrir l’inscription pour agir sur elle";
 } }
-
-/// So many events are shown. The earlier ones are folded away.
-const LATEST_EVENTS: usize = 3;
 
 #[derive(Template)]
 #[template(path = "cases/summary.html")]
@@ -92,9 +88,8 @@ struct Summary {
     today: Today,
     next: NextStep,
     actions: Actions,
-    contents: Vec<Cell>,
-    earlier: Vec<Event>,
-    latest: Vec<Event>,
+    events: Vec<Event>,
+    ballots: Table,
     /// Whether there is a proposal, and neither it nor an entry can be shown.
     is_not_held: bool,
     /// Whether a ballot on its designation is open.
@@ -148,7 +143,8 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         .opened
         .as_ref()
         .map(|(record, status)| Box::pin(proposals::show::section(visit, record, status, is_main_text)));
-    let entry = file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry)));
+    let entry =
+        file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry, file.open_ballot().is_some())));
     let ballot = file.open_ballot().map(|ballot| Box::pin(of_ballot(visit, &file, ballot)));
     let filter = TaskFilter { about: file.ids(), ..TaskFilter::default() };
     let found = Box::pin(Tasks::list(visit.node(), &filter, 1, ""));
@@ -158,10 +154,14 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let banners = found.iter().flatten().flat_map(|found| &found.tasks).map(|task| task.banner.as_str());
     let marking = HighestMarking::of(banners).and(&file.marking());
     let mut proposal = proposal.transpose()?;
-    let entry = entry.transpose()?;
+    let mut entry = entry.transpose()?;
     let ballot = ballot.transpose()?;
-    if let (Some(section), Some(_)) = (&mut proposal, &entry) {
+    if let (Some(section), Some(above), Some(listed)) = (&mut proposal, &mut entry, &file.entry) {
         put_below_entry(visit, &file, section)?;
+        // The reader has opened the proposal. The entry has its own page, with its own actions.
+        if !above.actions.1.is_empty() {
+            above.actions = ("", vec![Cell::link(words.entry_actions, format!("/list/{}", listed.id))]);
+        }
     }
     let (above, to) = match (&proposal, &entry) {
         (Some(_), _) => (words.proposals, "/proposals"),
@@ -170,12 +170,12 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         (None, None) => (words.ballots, "/ballots"),
     };
     let is_not_held = proposal.is_none() && entry.is_none() && file.proposal.is_some();
-    let (mut gist, mut actions, mut contents) = (None, Vec::new(), Vec::new());
+    let mut gist = None;
+    let mut actions = Vec::new();
     let mut sections = Vec::new();
     for part in [entry, proposal, ballot].into_iter().flatten() {
         gist = gist.or(part.gist);
         actions.extend(Some(part.actions).filter(|(_, links)| !links.is_empty()));
-        contents.extend(part.contents);
         sections.push(part.page);
     }
     let mut sections = sections.into_iter();
@@ -208,23 +208,20 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     for (_, links) in &mut actions {
         links.retain(|link| next.link.as_ref().is_none_or(|main| main.to != link.to));
     }
-    let (tables, mut earlier) = (tables::of(visit, &file), timeline::of(visit, &file, &shares));
-    contents.extend(tables.iter().zip(1..).map(|(table, at)| Cell::link(&table.caption, format!("#table-{at}"))));
     let summary = Summary {
         words,
         gist,
         today,
         actions: Actions::new(language, actions),
-        contents,
         stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(visit, &file)),
         next,
-        latest: earlier.split_off(earlier.len().saturating_sub(LATEST_EVENTS)),
-        earlier,
+        events: timeline::of(visit, &file, &shares),
+        ballots: tables::ballots(visit, &file),
         is_not_held,
         is_not_public: file.entry.is_none() && file.open_ballot().is_some_and(|ballot| ballot.kind == BallotKind::List),
     };
     page.content.insert_str(0, &summary.render()?);
-    page.content.push_str(&Tables { tables }.render()?);
+    page.content.push_str(&Tables { tables: tables::of(visit, &file) }.render()?);
     page.marking = page.marking.and(&marking);
     let number = file.entry.as_ref().map(|entry| entry.id.to_string());
     let caption = number.map_or_else(|| words.case.to_owned(), |number| fill(words.numbered, &[&number]));
@@ -241,7 +238,6 @@ fn put_below_entry(visit: &Visit, file: &CaseFile, section: &mut CasePart) -> Re
         status: section.page.heading.status.take(),
         replaced: if file.is_opened_text_replaced() { words.replaced } else { "" },
     };
-    section.contents.insert(0, Cell::link(&heading.heading, "#proposal"));
     section.page.content.insert_str(0, &heading.render()?);
     Ok(())
 }
@@ -260,7 +256,7 @@ async fn of_ballot(visit: &Visit, file: &CaseFile, ballot: &Ballot) -> Result<Ca
         let mut tabled = TabledCase { case: Case::new(visit.language, part).anchored() };
         name_links(visit, vec![&mut tabled.case]).await?;
         page.content = tabled.render()?;
-        return Ok(CasePart::new(page, Some(&tabled.case), &[]));
+        return Ok(CasePart::new(page, Some(&tabled.case)));
     }
-    Ok(CasePart::new(page, None, &[]))
+    Ok(CasePart::new(page, None))
 }

@@ -174,7 +174,7 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     let records = HighestMarking::of(found.holdings.iter().map(|it| it.banner.as_str()).filter(|it| !it.is_empty()));
     let ballots =
         HighestMarking::not_public(found.holdings.iter().any(|it| matches!(it.place, Place::Ballot | Place::Approval)));
-    let cautions = found.unusually_not_searched().map(|part| not_searched(words, part).into());
+    let cautions = found.unusually_not_searched().map(|part| not_searched(words, part));
     Ok(Done::show(page.content(records.and(&ballots))?.status(status.into()).cautions(cautions)))
 }
 

@@ -86,7 +86,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let ((scope, version), programmes) = (ScopeVersion::to_change(node).await?, ScopeVersion::programmes(node).await?);
     let Some(preview) = ScopeVersion::preview(node, Some(&scope)).await?.filter(|_| !programmes.is_empty()) else {
         return Ok(PageContent { title: Sections::of(language).scope.to_owned(), ..PageContent::default() }
-            .cautions([words.nothing.into()]));
+            .cautions([words.nothing]));
     };
     let mut items = ticks(visit, &scope, &programmes);
     items.push(visit.field("because", words.reason).rows(2).into());
@@ -104,7 +104,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let has_lapsed = ScopeVersion::get(node, 0).await?.scope().is_ok_and(|stored| stored != scope);
     Ok(PageContent::new(Sections::of(language).scope, HighestMarking::default(), &page)?
-        .cautions(has_lapsed.then(|| words.lapsed.into())))
+        .cautions(has_lapsed.then_some(words.lapsed)))
 }
 
 /// The programmes, in one group for each authority.

@@ -9,6 +9,12 @@ pub(crate) struct Caution {
     pub(crate) details: Vec<(String, Option<Cell>)>,
 }
 
+impl Caution {
+    pub(crate) fn sentences(&self) -> impl Iterator<Item = &str> {
+        self.details.iter().map(|(sentence, _)| sentence.as_str())
+    }
+}
+
 impl<T: Into<Cell>> From<T> for Caution {
     fn from(heading: T) -> Self {
         Self { heading: heading.into(), details: Vec::new() }

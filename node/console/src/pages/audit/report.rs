@@ -176,7 +176,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let review: Review = serde_json::from_str(visit.typed(REVIEW)).map_err(|_| Problem::OldForm)?;
     if digest(visit.typed(FINDINGS).as_bytes()) != visit.typed(IN_FILE) {
-        return Ok(Done::show(show(visit).await?.cautions([Words::of(visit.language).not_yet.into()])));
+        return Ok(Done::show(show(visit).await?.cautions([Words::of(visit.language).not_yet])));
     }
     let signed = sign_off(visit.node(), &review).await?;
     let until = visit.language.time(Some(review.until.to_jiff()));

@@ -34,7 +34,6 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Table> {
         proposals(visit, file),
         related::table(visit, related::Words::of(visit.language).evidence, &file.evidence),
         related::table(visit, words.incidents, &file.incidents),
-        ballots(visit, file),
         delisting_requests(visit, file),
     ];
     tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
@@ -57,7 +56,7 @@ fn proposals(visit: &Visit, file: &CaseFile) -> Table {
     Table::new(language, caption, &[words.proposal, words.originator, words.marking], rows.collect())
 }
 
-fn ballots(visit: &Visit, file: &CaseFile) -> Table {
+pub(super) fn ballots(visit: &Visit, file: &CaseFile) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let rows = file.ballots.iter().rev().map(|ballot| {
         let link = Cell::link(kind_of(language, ballot), format!("/ballots/{}", ballot.id));
@@ -65,7 +64,7 @@ fn ballots(visit: &Visit, file: &CaseFile) -> Table {
             true => Cell::tag(words.open, Tone::Active),
             false => Cell::from(next::sentences(language, ballot).join(" ")),
         };
-        vec![link.note(language.time(ballot.table_time)), result, position::own(visit, ballot)]
+        vec![link.note(language.day_of(ballot.table_time)), result, position::own(visit, ballot)]
     });
     Table::new(language, words.ballots, &[words.motion, words.result, words.ours], rows.collect())
 }

@@ -77,19 +77,10 @@ pub(super) fn of(visit: &Visit, file: &CaseFile, shares: &[Approval]) -> Vec<Eve
     }
     events.extend(shares.iter().map(|approval| of_share(language, approval)));
     events.extend(of_opinions(language, &file.opinions));
-    // List time lags behind the clock, and a proposal is written before it is tabled. A partner can get it later.
-    let written = |ballot: &Ballot| {
-        let (record, _) = file.opened.as_ref().filter(|(record, _)| ballot.proposal == Some(record.id))?;
-        let times = record.create_time.zip(ballot.table_time)?;
-        let [arrived, tabled] = [times.0, times.1].map(comity_core::Timestamp::from_jiff);
-        let shared = shares.iter().filter_map(|approval| approval.decide_time);
-        let shared = shared.filter(|at| may_precede(comity_core::Timestamp::from_jiff(*at), tabled)).max();
-        record.create_time.filter(|_| record.state != RecordState::Received || may_precede(arrived, tabled)).max(shared)
-    };
     let (mut order, mut listed) = (None, None);
     let older = file.ballots.len().saturating_sub(LINES_MAX);
     for ballot in file.ballots.iter().skip(older) {
-        order = order.max(ballot.table_time).max(written(ballot));
+        order = order.max(ballot.table_time).max(last_before(ballot, file, shares));
         events.push((order, of_ballot(language, ballot)));
         if let Some(entry) = file.entry.as_ref().filter(|entry| entry.ballot == ballot.id) {
             order = order.max(entry.list_time);
@@ -116,6 +107,19 @@ pub(super) fn of(visit: &Visit, file: &CaseFile, shares: &[Approval]) -> Vec<Eve
     }
     events.sort_by_key(|(at, _)| *at);
     events.into_iter().map(|(_, event)| event).collect()
+}
+
+/// The last event by this node's clock that comes before a ballot. List time lags behind that clock. Where it leaves
+/// the order open, the usual one is shown: a text is written, shared and discussed, and then tabled.
+fn last_before(ballot: &Ballot, file: &CaseFile, shares: &[Approval]) -> Option<Timestamp> {
+    let tabled = comity_core::Timestamp::from_jiff(ballot.table_time?);
+    let proposal = file.opened.as_ref().map(|(record, _)| record).filter(|record| ballot.proposal == Some(record.id));
+    let times = (proposal.and_then(|record| record.create_time).into_iter())
+        .chain(shares.iter().filter_map(|approval| approval.decide_time))
+        .chain(file.opinions.iter().filter_map(Record::write_time));
+    let last = times.filter(|at| may_precede(comity_core::Timestamp::from_jiff(*at), tabled)).max();
+    // An own proposal is certainly older than its ballot. A partner's can arrive later.
+    last.max(proposal.filter(|record| record.state != RecordState::Received).and_then(|record| record.create_time))
 }
 
 fn dated(language: Language, at: Option<Timestamp>, what: Cell, tone: Tone) -> Dated {
@@ -212,18 +216,18 @@ fn of_ballot(language: Language, ballot: &Ballot) -> Event {
     };
     let result = ballot.outcome.as_ref().map(|outcome| ballot_outcome::of_coded(language, outcome));
     let link = Cell::link(fill(text, &[&language.the(ballot.proposer.as_str())]), format!("/ballots/{}", ballot.id));
-    Event::new(language.time(ballot.table_time), link.note(result.unwrap_or_default())).tone(tone)
+    Event::new(language.day_of(ballot.table_time), link.note(result.unwrap_or_default())).tone(tone)
 }
 
 fn listing(language: Language, entry: &Entry) -> Event {
     let text = fill(Words::of(language).listed, &[&entry.id.to_string()]);
-    Event::new(language.time(entry.list_time), text).tone(Tone::Calm)
+    Event::new(language.day_of(entry.list_time), text).tone(Tone::Calm)
 }
 
 /// The annulment of an entry that was delisted before.
 fn annulment(language: Language, entry: &Entry) -> Option<Event> {
     let what = Cell::from(Words::of(language).annulled).note(language.term("ground", entry.ground?.as_str()));
-    Some(Event::new(language.time(Some(entry.annul_time?)), what).tone(Tone::Removed))
+    Some(Event::new(language.day_of(Some(entry.annul_time?)), what).tone(Tone::Removed))
 }
 
 fn end(language: Language, entry: &Entry) -> Option<Event> {
@@ -239,5 +243,5 @@ fn end(language: Language, entry: &Entry) -> Option<Event> {
             Cell::link(fill(words.merged, &[&into.to_string()]), format!("/cases/{into}"))
         }
     };
-    Some(Event::new(language.time(entry.end_time), what).tone(Tone::Removed))
+    Some(Event::new(language.day_of(entry.end_time), what).tone(Tone::Removed))
 }

@@ -41,9 +41,9 @@ impl Today {
         if let Some(into) = &entry.merged_into {
             facts.push(Fact::new(words.merged, Cell::link(into.to_string(), format!("/list/{into}"))));
         } else if is_former {
-            facts.push(Fact::new(words.since, language.time(entry.end_time)));
+            facts.push(Fact::new(words.since, language.day_of(entry.end_time)));
             // The reasons are those of the last decision.
-            facts.extend(entry.annul_time.map(|time| Fact::new(words.annulled, language.time(Some(time)))));
+            facts.extend(entry.annul_time.map(|time| Fact::new(words.annulled, language.day_of(Some(time)))));
             let leaves = history::publications(visit, &entry.id).await?;
             let last = leaves.iter().rfind(|leaf| matches!(leaf.publication.event, PublishedEvent::Delisted { .. }));
             facts.extend(Fact::several(words.reasons, last.and_then(|leaf| leaf.statement())));

@@ -53,7 +53,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             cautions.push(ballot);
         }
     }
-    cautions.dedup_by(|a, b| a.to == b.to);
+    cautions.dedup_by(|a, b| a.sentences().eq(b.sentences()));
     if !entry.is_listed() && ListStatus::get(visit.node()).await?.rules_version < 4 {
         grounds.clear();
         cautions.push(words.needs_rules.into());

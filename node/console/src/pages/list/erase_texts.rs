@@ -75,7 +75,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if is_too_early || choices.is_empty() {
         let why = if is_too_early { words.needs_rules } else { merged.unwrap_or(words.none) };
         let page = PageContent { title, ..PageContent::default() };
-        return Ok(page.breadcrumbs(breadcrumbs(language, &entry)).cautions([why.into()]));
+        return Ok(page.breadcrumbs(breadcrumbs(language, &entry)).cautions([why]));
     }
     let items = vec![
         visit.choices("count", words.which, choices).into(),

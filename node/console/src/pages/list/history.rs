@@ -51,7 +51,7 @@ pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<C
     let mut changes = Vec::new();
     for leaf in leaves {
         let publication = &leaf.publication;
-        let at = language.time(Some(publication.list_time.to_jiff()));
+        let at = language.day_of(Some(publication.list_time.to_jiff()));
         if let Some([old, new]) = texts.around(&leaf) {
             changes.push(TextChange::between(language, &old, &new).table(fill(words.changed, &[&at])));
         }

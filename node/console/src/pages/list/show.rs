@@ -6,7 +6,7 @@ use comity_core::document::LinkTarget;
 use comity_core::{MemberId, Role};
 
 use super::entry::{is_annulled, name, status};
-use super::ties::{self, Ties};
+use super::ties::Ties;
 use super::{history, measures, to_amend};
 use crate::case::Case;
 use crate::links::name_links;
@@ -74,7 +74,11 @@ struct Published {
 }
 
 /// The part of a case page that is about its entry.
-pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry) -> Result<CasePart, Problem> {
+pub(in crate::pages) async fn section(
+    visit: &Visit,
+    entry: &Entry,
+    has_open_ballot: bool,
+) -> Result<CasePart, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (history, changes) = history::read(visit, &entry.id).await?;
     let why_not = if is_annulled(entry) {
@@ -100,20 +104,14 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry) -> Result<Ca
     };
     let content = PageContent::new(name(entry), HighestMarking::default(), &page)?
         .status(status(language, entry))
-        .cautions(to_amend::warning(language, entry).map(Into::into));
-    let sections = [
-        ("measures-listing", page.measures.table.caption.as_str(), true),
-        ("network", ties::Words::of(language).title, page.ties.is_some()),
-        ("entry", words.about, true),
-        ("history", words.history, true),
-    ];
+        .cautions(to_amend::warning(language, entry));
     let text = page.published.case.as_ref().ok();
     let was_amended = !page.published.changes.is_empty();
-    let part = CasePart::new(content.with_undecided(visit, &entry.id).await?, text, &sections);
-    Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended)), ..part })
+    let part = CasePart::new(content.with_undecided(visit, &entry.id).await?, text);
+    Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended, has_open_ballot)), ..part })
 }
 
-fn actions(visit: &Visit, entry: &Entry, was_amended: bool) -> Vec<Cell> {
+fn actions(visit: &Visit, entry: &Entry, was_amended: bool, has_open_ballot: bool) -> Vec<Cell> {
     let (words, id) = (Words::of(visit.language), &entry.id);
     if visit.person.role != Role::Operator || !visit.node().row().voting {
         return Vec::new();
@@ -121,12 +119,13 @@ fn actions(visit: &Visit, entry: &Entry, was_amended: bool) -> Vec<Cell> {
     let (is_listed, has_measure) = (entry.is_listed(), entry.measures_of(visit.person.member).next().is_some());
     let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
     let has_erasable = was_amended || (!is_listed && takes_evidence && entry.public_part.is_some());
+    // A merger waits for an open ballot. An amendment can be drafted meanwhile, and an annulment need not wait.
     let actions = [
         (is_listed, Cell::link(words.attach, format!("/list/{id}/measure"))),
         (has_measure, Cell::destructive(words.end, format!("/list/{id}/end"))),
         (is_listed, Cell::link(words.keep, format!("/list/{id}/review"))),
         (is_listed, Cell::link(words.amend, format!("/proposals/new?entry={id}"))),
-        (is_listed, Cell::link(words.merge, format!("/list/{id}/merge"))),
+        (is_listed && !has_open_ballot, Cell::link(words.merge, format!("/list/{id}/merge"))),
         (is_listed, Cell::destructive(words.delist, format!("/list/{id}/delist"))),
         (!is_listed && takes_evidence, Cell::destructive(words.annul, format!("/list/{id}/delist"))),
         (has_erasable, Cell::destructive(words.erase_texts, format!("/list/{id}/erase-texts"))),
@@ -149,9 +148,9 @@ fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
     let can_read = matches!(visit.person.role, Role::Operator | Role::Approver);
     let facts = [
         Some(Fact::new(words.number, entry.id.to_string())),
-        entry.end_time.map(|_| Fact::new(words.ended, language.time(entry.end_time))),
-        entry.annul_time.map(|_| Fact::new(words.annulled, language.time(entry.annul_time))),
-        Some(Fact::new(words.listed, language.time(entry.list_time))),
+        entry.end_time.map(|_| Fact::new(words.ended, language.day_of(entry.end_time))),
+        entry.annul_time.map(|_| Fact::new(words.annulled, language.day_of(entry.annul_time))),
+        Some(Fact::new(words.listed, language.day_of(entry.list_time))),
         review.and_then(|review| Fact::several(words.review, [review])),
         Some(Fact::new(words.proposed_by, language.member(entry.proposer.as_str()))),
         states(words.consents, &entry.consents),

@@ -161,7 +161,7 @@ fn finished(visit: &Visit, skipped: usize) -> Result<PageContent, Problem> {
     let again =
         (skipped > 0).then(|| Cell::link(fill(words.skipped, &[&skipped.to_string()]), address_after(visit, 0)));
     let page = ListingsPage::new(visit, words.go_on, Vec::new());
-    Ok(PageContent::new(words.finished, HighestMarking::default(), &page)?.cautions(again.map(Into::into)))
+    Ok(PageContent::new(words.finished, HighestMarking::default(), &page)?.cautions(again))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -79,7 +79,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         held,
     };
     PageContent::new(fill(words.title, &[&language.the(party.as_str())]), marking, &page)?
-        .cautions(is_inactive.then(|| words.inactive.into()))
+        .cautions(is_inactive.then_some(words.inactive))
         .status(current.kind.tag(language))
         .with_undecided(visit, &format!("policy/{party}"))
         .await

@@ -143,7 +143,7 @@ async fn step_page<'a>(
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let content = match step_page(visit, &record, &proposal).await? {
-        Some(page) => page.show()?.cautions(incidents::remedy(visit, &record).map(Into::into)),
+        Some(page) => page.show()?.cautions(incidents::remedy(visit, &record)),
         None => {
             let common = in_public(&proposal, &common_words(&proposal));
             task_list::show(visit, &record, &proposal, common, next(visit, &record, &proposal))?
@@ -168,7 +168,7 @@ pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let page = step_page(visit, &record, &proposal).await?.ok_or(Problem::Missing)?;
     if let Some(results) = links::search_results(visit) {
-        return Ok(Done::show(page.show()?.cautions([results.into()])));
+        return Ok(Done::show(page.show()?.cautions([results])));
     }
     let mut edited = page.read()?;
     links::ensure_chosen(&page.context)?;

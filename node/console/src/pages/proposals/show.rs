@@ -51,6 +51,7 @@ texts! { struct Words {
     struck: "Struck out of a batch", "Écartée d’un lot";
     author: "Drafted by", "Rédigée par";
     changed: "Last updated", "Dernière mise à jour";
+    adopted_text: "Read the proposal as it was adopted", "Lire la proposition telle qu’elle a été adoptée";
 } }
 
 #[derive(Template)]
@@ -60,6 +61,8 @@ struct One {
     common: Vec<String>,
     note: String,
     case: Option<Case>,
+    /// The entry above has what became of its text.
+    is_folded: bool,
     conversation: Conversation,
     about: Vec<Fact>,
 }
@@ -95,6 +98,7 @@ pub(in crate::pages) async fn section(
         common,
         note,
         case: case.map(|case| if is_main_text { case.anchored() } else { Case { level: 3, ..case } }),
+        is_folded: !is_main_text && matches!(status, ProposalStatus::Adopted { .. }),
         conversation,
         about: about(visit, record, status, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
@@ -102,13 +106,8 @@ pub(in crate::pages) async fn section(
     let title = if title.is_empty() { words.no_title } else { &title };
     let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status));
     let content = content.warning_of(language, &record.cautions_of_lost_version());
-    let sections =
-        [("questions", page.conversation.words.title, page.conversation.is_shown()), ("about", words.about, true)];
-    let part = CasePart::new(
-        content.with_undecided(visit, &record.id).await?,
-        page.case.as_ref().filter(|_| is_main_text),
-        &sections,
-    );
+    let part =
+        CasePart::new(content.with_undecided(visit, &record.id).await?, page.case.as_ref().filter(|_| is_main_text));
     let actions = next(visit, record, status).into_iter().chain(record_actions::links(visit, record));
     Ok(CasePart { actions: (words.next, actions.collect()), ..part })
 }
@@ -169,7 +168,7 @@ fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
     let pages = [
         (words.edit, "edit", can_edit),
         (words.evidence, "evidence", true),
-        (words.preview, "preview", !is_annulled(status)),
+        (words.preview, "preview", can_edit),
         (words.share, "share", !is_annulled(status)),
         (table.unwrap_or_default(), "lay", table.is_some() && visit.node().row().voting),
     ];
