@@ -1,5 +1,6 @@
-//! People's decisions about official lists, each with author, time and reason: which records are the same subject, what concerns the
-//! coalition, and which gaps are dismissed. No decision is ever changed. The last one about a matter counts.
+//! Encrypted notes of any service, by kind and matter, each with its author and time. Some are people's decisions, such
+//! as a match or a dismissed gap, and others are what a service must remember, such as the draft for a gap. No note is
+//! ever changed. The last one about a matter counts.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ use crate::records::rows;
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
 
-/// The most matters of one kind. A matter is a pair of records, or a gap.
+/// The most matters of one kind. A matter is what a note is about, such as a gap or a record.
 pub const MATTERS_MAX: usize = 100_000;
 
 /// The kind of the note that a proposal was drafted for a gap. Its document has the proposal's id.
@@ -23,7 +24,7 @@ pub const ERASED_DRAFT: &str = "erased_draft";
 
 const DOCUMENT: &str = "document";
 
-/// Decisions, by kind and matter. The store does not read their content.
+/// Notes, by kind and matter. The store does not read their content.
 #[derive(Debug, Clone)]
 pub struct Judgements {
     database: Database,
