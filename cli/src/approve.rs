@@ -241,7 +241,8 @@ async fn show(
         let mut page = Page::new(style);
         if view.cautions.iter().any(warnings::is_condition) {
             page.heading("The providers' conditions");
-            view.cautions.iter().filter(|it| warnings::is_condition(it)).for_each(|it| page.prose(&it.english));
+            let conditions: Vec<_> = view.cautions.iter().filter(|it| warnings::is_condition(it)).cloned().collect();
+            warnings::paragraphs(&conditions).for_each(|paragraph| page.prose(&paragraph));
         }
         status::show(&mut page, &view);
         page.fields("marking", Some(&view.banner).filter(|banner| !banner.is_empty()));

@@ -4,7 +4,7 @@ use comity_client::Coded;
 use comity_core::erasure::Remainder;
 
 const USUAL: &str =
-    "as always: backups, exports, other records with the name, and traces such as its id; see docs/personal-data.md";
+    "backups, exports, other records with the name, and traces such as its id; see docs/personal-data.md";
 
 pub(crate) fn line(remainder: &Remainder) -> Option<String> {
     if *remainder == Remainder::OtherSources {

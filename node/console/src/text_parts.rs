@@ -8,6 +8,7 @@ use crate::texts::texts;
 texts! { struct Words {
     nothing: "nothing", "néant";
     more: "more that is not shown here", "d’autres éléments non affichés ici";
+    links: "links", "liens";
     between: "; ", " ; ";
 } }
 
@@ -29,6 +30,7 @@ impl Language {
             let values = self.and_list(run.iter().map(|(field, text)| self.value_of(field, text)).collect());
             match run.first() {
                 Some(("", _)) | None => values,
+                Some(("links", _)) => format!("{} ({values})", words.links),
                 Some((field, _)) => format!("{} ({values})", self.term("field", field)),
             }
         });
@@ -40,7 +42,12 @@ impl Language {
             "" if text == Parts::MORE => Some(Words::of(self).more.to_owned()),
             "nationalities" => Some(self.member(text).to_owned()),
             "birth_dates" => text.parse().ok().map(|dates| self.dates(dates)),
-            "measures" => self.known_term("imposes", text).map(str::to_owned),
+            "measures" => match text.split_once(", ") {
+                Some((kind, note)) => {
+                    self.known_term("imposes", kind).map(|kind| format!("{kind}, {}", self.quoted(note)))
+                }
+                None => self.known_term("imposes", text).map(str::to_owned),
+            },
             "involvement" | "gender" | "kind" | "language" => self.known_term(field, text).map(str::to_owned),
             _ => None,
         };

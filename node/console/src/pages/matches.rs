@@ -54,6 +54,5 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let decisions = visit.named_listing("decisions", Table::new(language, words.decisions, &columns, rows.collect()));
     let page = ListingsPage::new(visit, words.intro, vec![visit.listing(pairs), decisions]);
     let more = (undecided.all().len() >= Undecided::MAX.into()).then_some(words.more);
-    Ok(PageContent::new(Sections::of(language).matches, HighestMarking::default(), &page)?
-        .cautions(more))
+    Ok(PageContent::new(Sections::of(language).matches, HighestMarking::default(), &page)?.cautions(more))
 }

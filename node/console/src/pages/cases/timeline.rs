@@ -116,7 +116,7 @@ fn last_before(ballot: &Ballot, file: &CaseFile, shares: &[Approval]) -> Option<
     let proposal = file.opened.as_ref().map(|(record, _)| record).filter(|record| ballot.proposal == Some(record.id));
     let times = (proposal.and_then(|record| record.create_time).into_iter())
         .chain(shares.iter().filter_map(|approval| approval.decide_time))
-        .chain(file.opinions.iter().filter_map(Record::write_time));
+        .chain(file.opinions.iter().chain(&file.evidence).filter_map(Record::write_time));
     let last = times.filter(|at| may_precede(comity_core::Timestamp::from_jiff(*at), tabled)).max();
     // An own proposal is certainly older than its ballot. A partner's can arrive later.
     last.max(proposal.filter(|record| record.state != RecordState::Received).and_then(|record| record.create_time))

@@ -38,6 +38,7 @@ pub(super) struct Ties {
     /// Markup.
     pub(super) picture: String,
     pub(super) listing: Listing,
+    pub(super) is_unfolded: bool,
 }
 
 impl Ties {
@@ -69,7 +70,9 @@ impl Ties {
         let picture = Picture { label, centre: &entry.subject, others, in_all, is_mirrored: false, branches }.to_svg();
         let caption = date.map_or_else(|| words.caption.into(), |it| fill(words.caption_on, &[&language.dates(it)]));
         let listing = visit.named_listing("ties", Table::new(language, &caption, &[words.relation, words.name], rows));
-        Some(Box::new(Self { words, action: visit.path.clone(), on: on.hint(words.on_hint), picture, listing }))
+        let is_unfolded = visit.query.iter().any(|(name, _)| name == "on" || name.starts_with(&listing.name("")));
+        let on = on.hint(words.on_hint);
+        Some(Box::new(Self { words, action: visit.path.clone(), on, picture, listing, is_unfolded }))
     }
 }
 
