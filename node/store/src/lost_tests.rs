@@ -160,8 +160,6 @@ async fn a_restored_store_withholds_records_until_they_are_known_or_shared_again
     assert_eq!(outbox.withheld(None, 10).await.unwrap(), [], "it has not said yet what it holds");
     told(&test, de).await;
     outbox.end_withholding(de, records(&[1, 4])).await.unwrap();
-    let queued = outbox.pending(de, None, 10).await.unwrap();
-    assert_eq!(queued.iter().map(|c| c.record).collect::<Vec<_>>(), [record("FR", 1)]);
     outbox.note_answered(de, at(60)).await.unwrap();
     let withheld = outbox.withheld(None, 10).await.unwrap();
     assert_eq!(withheld, [(record("FR", 2), vec![de]), (record("FR", 3), vec![de])]);

@@ -50,7 +50,7 @@ impl Exchange {
     }
 
     /// Decides queued rows, and returns those that are to be sent or refused. A row of which the partner keeps what it
-    /// has leaves the queue, and one whose pause ends is queued again.
+    /// has leaves the queue.
     pub(super) async fn decide_rows(
         &self,
         party: &Party,
@@ -65,7 +65,8 @@ impl Exchange {
         for ((row, situation), decision) in rows.into_iter().zip(situations).zip(decisions) {
             if self.policies.ends_pause(party, &row, &situation) {
                 unpaused.insert(row.record);
-            } else if matches!(decision.delivery, Delivery::Keep(_)) {
+            }
+            if matches!(decision.delivery, Delivery::Keep(_)) {
                 kept.insert(row.record, row.ticket);
                 // A lost version is kept only while the policy allows it, and a rule may end.
                 if let (Holding::Lost(_), Some(until)) = (situation.holds, decision.until) {

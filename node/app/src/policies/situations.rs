@@ -9,7 +9,7 @@ use comity_store::outbox::{Candidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::terms::{is_digest_of, share_of};
+use crate::policies::terms::{is_within_terms, share_of};
 use crate::restored;
 
 /// For whom situations are read.
@@ -57,10 +57,6 @@ impl Policies {
         if let Reading::ForPage { asked_after: Some(number) } = reading {
             last_items.retain(|_, item| item.number <= number);
         }
-        // Only a party that got pages from a lost store can have other terms than this store has sent.
-        let has_lost_pages =
-            !restored.is_empty() && self.resume_point(party.member).await?.is_some_and(|point| point.number > 0);
-
         let situations = candidates.iter().map(|candidate| {
             let record = &candidate.record;
             let pauses = Pauses {
@@ -73,11 +69,10 @@ impl Policies {
                 Some(share) => ShareState::Shared(share_of(share)),
                 None => ShareState::NotShared,
             };
-            let may_have_newer_terms = pauses.by_restore && has_lost_pages;
             let last_item = last_items.get(record);
             let holds = match self.lost_copy(candidate, last_item) {
                 Some(copy) => Holding::Lost(copy),
-                None => holding(candidate, last_item, pauses.by_annulment, may_have_newer_terms),
+                None => holding(candidate, last_item, pauses),
             };
             Situation { is_withdrawn: candidate.taken_back, share, pauses, status: party.status, holds }
         });
@@ -131,22 +126,17 @@ impl Policies {
 }
 
 /// The terms of a copy are compared only where a pause asks for them.
-fn holding(
-    candidate: &Candidate,
-    last_item: Option<&LastItem>,
-    is_annulled: bool,
-    may_have_newer_terms: bool,
-) -> Holding {
+fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) -> Holding {
     let Some(item) = last_item else { return Holding::Nothing };
     if item.is_unconfirmed {
         return Holding::Unconfirmed(item.level);
     }
-    let share = candidate.share.as_ref().filter(|_| is_annulled || may_have_newer_terms);
-    let has_terms = share.and_then(|share| is_digest_of(item.shown, share, &candidate.links));
+    let share = candidate.share.as_ref().filter(|_| pauses.by_annulment || pauses.by_restore);
+    let has_terms = share.and_then(|share| is_within_terms(share, item, &candidate.links));
     Holding::Copy(HeldCopy {
         view: item.level,
         is_present_version: item.version == candidate.version,
-        has_terms_of_share: has_terms.unwrap_or(!may_have_newer_terms),
+        has_terms_of_share: has_terms.unwrap_or(!pauses.by_restore),
         is_refused: item.is_refused,
     })
 }

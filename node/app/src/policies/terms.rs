@@ -1,9 +1,12 @@
 //! The terms of a share as its party is told them, and the digest by which the store knows what it was told.
 
+use std::collections::BTreeSet;
+
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::LinkTarget;
 use comity_core::release::Share;
 use comity_core::view::Terms;
+use comity_store::outbox::LastItem;
 use comity_store::records::StoredShare;
 
 /// Up to so many links, every choice of them is tried to recognise a digest.
@@ -28,9 +31,16 @@ pub(crate) fn shown(terms: Option<&Terms>, links: &[LinkTarget]) -> Option<Hex32
     Some(Hex32(comity_core::sha256(&canonical::to_vec(&(terms, links)))))
 }
 
+/// Whether a share has the purpose on which an item was sent, and ends no later. `None` if that cannot be told.
+pub(super) fn is_within_terms(share: &StoredShare, item: &LastItem, links: &[LinkTarget]) -> Option<bool> {
+    let later_end = item.until.filter(|end| share.until.is_some_and(|until| until <= *end));
+    let ends = BTreeSet::from([share.until, later_end, None]);
+    ends.into_iter().filter_map(|until| is_digest_of(item.shown, &StoredShare { until, ..share.clone() }, links)).max()
+}
+
 /// Whether a digest is of these terms. The store does not say which of the record's links were sent with them, so
 /// `None` if there are too many to tell.
-pub(super) fn is_digest_of(digest: Option<Hex32>, share: &StoredShare, links: &[LinkTarget]) -> Option<bool> {
+fn is_digest_of(digest: Option<Hex32>, share: &StoredShare, links: &[LinkTarget]) -> Option<bool> {
     let terms = terms_of(share);
     let fits = |links: &[LinkTarget]| shown(terms.as_ref(), links) == digest;
     if links.len() > CHOICE_LINKS_MAX {

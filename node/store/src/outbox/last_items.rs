@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::release::Action;
-use comity_core::{MemberId, RecordId, VersionId};
+use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::handle::Outbox;
 use crate::boxed::boxed;
@@ -20,6 +20,8 @@ pub struct LastItem {
     pub level: Action,
     /// SHA-256 of its links and terms. `None` if it has neither.
     pub shown: Option<Hex32>,
+    /// When its share or a rule of its policy ends.
+    pub until: Option<Timestamp>,
     pub is_refused: bool,
     /// After a loss of this store, the party has not yet said whether it has it.
     pub is_unconfirmed: bool,
@@ -27,7 +29,7 @@ pub struct LastItem {
 
 /// The expression `party || ''` makes both databases search by record. After a loss, the items that the party has
 /// reported became sure again, so it has none of the others. A refused item is unsure once it is offered again.
-const LAST_ITEMS: &str = "SELECT i.record, i.number, i.version, i.level, i.shown, i.unsure, i.refused
+const LAST_ITEMS: &str = "SELECT i.record, i.number, i.version, i.level, i.shown, i.ends_at, i.unsure, i.refused
     FROM outbox_item i LEFT JOIN outbox_taken_up t ON t.party = i.party AND t.answered_at IS NOT NULL
     WHERE i.party || '' = $1 AND i.level IS NOT NULL
     AND (i.unsure = 0 OR (i.refused = 0 AND i.number > COALESCE(t.number, 0)))
@@ -58,6 +60,7 @@ fn last_item(row: &Row) -> Result<LastItem, StoreError> {
         version: columns::parsed(row, "version")?,
         level: columns::action(&columns::text(row, "level")?, "level")?,
         shown: columns::digest_if_any(row, "shown")?,
+        until: columns::instant_if_any(row, "ends_at")?,
         is_refused: columns::count(row, "refused")? > 0,
         is_unconfirmed: columns::count(row, "unsure")? > 0,
     })

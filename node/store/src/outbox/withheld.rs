@@ -75,15 +75,14 @@ impl Outbox {
         among(&mut self.database.read().await?, party, records).await
     }
 
-    /// Stops withholding records that a party proved to have, and queues them for it.
+    /// Stops withholding records that a party proved to have.
     #[boxed]
     pub async fn end_withholding(&self, party: MemberId, records: BTreeSet<RecordId>) -> Result<(), StoreError> {
         self.database
             .write(move |connection| {
                 Box::pin(async move {
                     let ended = among(connection, party, &records).await?;
-                    stop_withholding(connection, party, &ended).await?;
-                    queue::enqueue_all(connection, party, ended).await
+                    stop_withholding(connection, party, &ended).await
                 })
             })
             .await?;
