@@ -30,7 +30,7 @@ pub struct Lifetime {
 
 impl Lifetime {
     /// Until the connection's age or its certificate's time is over, whichever is first.
-    fn new(age_max: Duration, certificate_end: Timestamp, ended: CancellationToken) -> Self {
+    pub(crate) fn new(age_max: Duration, certificate_end: Timestamp, ended: CancellationToken) -> Self {
         let now = comity_system::now();
         let left = u64::try_from(certificate_end.as_micros().saturating_sub(now.as_micros())).unwrap_or_default();
         // Limited to a year, so that adding it to an `Instant` cannot overflow.

@@ -311,3 +311,6 @@ fn jittered(pause: Duration) -> Duration {
     let _ = getrandom::fill(&mut byte);
     pause / 2 + pause * u32::from(byte.first().copied().unwrap_or(0)) / 510
 }
+
+#[cfg(test)]
+mod tests;

@@ -61,4 +61,13 @@ impl Consensus {
         let identity = NodeIdentity { genesis, member, incarnation, bootstrap, start_state: None };
         Box::pin(Self::assemble(identity, timing, tuning, Dial::Simulated(dialler), log, StoredStates::default())).await
     }
+
+    /// For a recipient's node on a simulated network.
+    ///
+    /// # Errors
+    /// As [`Self::open`].
+    pub fn observe_simulated(genesis: Arc<Genesis>, member: MemberId, dialler: Dialler) -> Result<Self, OpenError> {
+        let identity = NodeIdentity { genesis, member, incarnation: 1, bootstrap: None, start_state: None };
+        Self::observe(identity, Dial::Simulated(dialler))
+    }
 }

@@ -6,9 +6,14 @@ pub mod file;
 pub mod fs;
 pub mod gzip;
 pub mod parallel;
+#[cfg(feature = "simulation")]
+pub mod simulation;
 
 /// By this machine's clock. In a browser there is none: the page passes the time.
 #[cfg(unix)]
 pub fn now() -> comity_core::Timestamp {
-    comity_core::Timestamp::from_jiff(jiff::Timestamp::now())
+    let now = jiff::Timestamp::now();
+    #[cfg(feature = "simulation")]
+    let now = now + simulation::ahead();
+    comity_core::Timestamp::from_jiff(now)
 }

@@ -70,7 +70,7 @@ pub async fn follow_recalls(node: Arc<Node>, mut told: watch::Receiver<u64>, shu
     }
 }
 
-async fn exchange(node: &Node, origin: MemberId) -> Result<(), ExchangeProblem> {
+pub(super) async fn exchange(node: &Node, origin: MemberId) -> Result<(), ExchangeProblem> {
     let channel = node.agreed_list.consensus().channel(origin).ok_or(ExchangeProblem::NotInRoster)?;
     let mut client: PeerServiceClient<Channel> =
         PeerServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES);

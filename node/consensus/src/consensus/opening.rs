@@ -126,7 +126,7 @@ impl Consensus {
     }
 
     /// For a recipient's node, which only has a roster and connections to the nodes in it.
-    fn observe(identity: NodeIdentity, dial: Dial) -> Result<Self, OpenError> {
+    pub(crate) fn observe(identity: NodeIdentity, dial: Dial) -> Result<Self, OpenError> {
         let NodeIdentity { genesis, member, incarnation, bootstrap, .. } = identity;
         let peers = Peers::new(genesis.federation(), node_id(member, incarnation), dial);
         let list = bootstrap.map_or_else(|| ListState::new(genesis), Arc::unwrap_or_clone);

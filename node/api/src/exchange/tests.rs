@@ -1,0 +1,41 @@
+//! Random sequences of all that can happen to a share, on three nodes in this process. After each step, what partners
+//! hold, what the originator is told and what the last preview promised must agree with a model of the manual.
+
+mod model;
+mod nodes;
+mod people;
+mod run;
+mod steps;
+
+use proptest::prelude::*;
+use proptest::test_runner::Config;
+
+use self::run::run;
+use self::steps::Request::{Grant, Share};
+use self::steps::Step::{Backup, CutOrMendLine, Decide, Restore};
+
+const FIRST: steps::Pair = (0, 0);
+const RESTORE: steps::Step = Restore { has_erasures: true };
+
+/// `PROPTEST_CASES` asks for more sequences.
+fn config() -> Config {
+    let cases = std::env::var("PROPTEST_CASES").map_or(50, |cases| cases.parse().unwrap());
+    Config { cases, failure_persistence: None, max_shrink_iters: 150, ..Config::default() }
+}
+
+proptest! {
+    #![proptest_config(config())]
+
+    #[test]
+    #[ignore = "slow"]
+    fn partners_hold_what_the_manual_says_after_any_steps(steps in steps::sequence(30)) {
+        run(&steps);
+    }
+}
+
+#[test]
+fn a_restore_pauses_other_terms_that_had_not_left_but_sends_an_earlier_end() {
+    for unsent in [Grant(FIRST, None), Share(FIRST, None), Share(FIRST, Some(1))] {
+        run(&[Decide(Share(FIRST, Some(3))), CutOrMendLine(0), Decide(unsent), Backup, RESTORE, CutOrMendLine(0)]);
+    }
+}

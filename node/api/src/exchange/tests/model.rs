@@ -1,0 +1,385 @@
+//! What `docs/records.md`, `docs/policies.md` and `docs/recovery/declare-loss.md` say. It uses no code of the node.
+//!
+//! Where the manual leaves two results open, the model allows both and follows the node.
+
+use comity_core::release::Action as View;
+
+use super::steps::{Hour, PARTIES, Pair, Policy, RECORDS, Request};
+
+/// Steps have numbers. A version has that of the step that made it, and a grant that of its request.
+pub(super) type Number = usize;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Model {
+    pub(super) now: Hour,
+    pub(super) step: Number,
+    pub(super) is_annulled: bool,
+    pub(super) parties: [Party; PARTIES.len()],
+    store: Store,
+    backup: Store,
+    erasures: Vec<Erasure>,
+    erasures_in_backup: usize,
+}
+
+/// What a backup has.
+#[derive(Debug, Clone, Default)]
+struct Store {
+    records: [Record; RECORDS],
+    policies: [Option<Policy>; PARTIES.len()],
+}
+
+#[derive(Debug, Clone, Default)]
+struct Record {
+    version: Number,
+    earlier_versions: Vec<Number>,
+    /// Whether the present version was ever shared.
+    was_shared: bool,
+    is_withdrawn: bool,
+    /// A restore has lost a later version, and nobody has saved it since.
+    is_replaced: bool,
+    shares: [Option<Share>; PARTIES.len()],
+    /// When it was taken back from each party, unless it was shared again.
+    taken_back: [Option<Number>; PARTIES.len()],
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Share {
+    terms: Terms,
+    approved: Number,
+    is_after_annulment: bool,
+    /// The most that it gives, by a policy whose approver could not see the condition.
+    cap: Option<View>,
+    restored: Restored,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Restored {
+    No,
+    Paused,
+    /// The party has shown the same version on terms that the share keeps, but not all that the policy will allow.
+    MayBePaused,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Terms {
+    pub(super) until: Option<Hour>,
+    pub(super) grant: Option<Number>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Held {
+    pub(super) version: Number,
+    pub(super) view: View,
+    pub(super) terms: Terms,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Party {
+    pub(super) is_suspended: bool,
+    pub(super) is_cut_off: bool,
+    /// FR was restored, and has not heard what the party holds.
+    pub(super) owes_report: bool,
+    pub(super) holds: [Option<Held>; RECORDS],
+    /// When it got each copy.
+    since: [Number; RECORDS],
+    /// It has reported a lost version, and nobody has decided on that.
+    has_lost_version: [bool; RECORDS],
+    /// Then it does not accept the record again.
+    may_have_destroyed: [bool; RECORDS],
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Erasure {
+    Replaced(usize, Number),
+    Withdrawn(usize),
+    TakenBack(Pair),
+    Renewed(Pair, Terms),
+}
+
+impl Terms {
+    fn hold_at(self, hour: Hour) -> bool {
+        self.until.is_none_or(|until| hour < until)
+    }
+
+    fn are_within(self, other: Self) -> bool {
+        self.grant == other.grant && other.until.is_none_or(|end| !self.hold_at(end))
+    }
+}
+
+impl Model {
+    pub(super) fn version(&self, record: usize) -> Number {
+        self.store.records[record].version
+    }
+
+    /// Whether a request of that step must be carried out now, or must be refused. `None` if the manual does not say.
+    pub(super) fn must_succeed(&self, request: Request, asked: Number) -> Option<bool> {
+        match request {
+            Request::Share(pair, until) => self.must_share(pair, Terms { until, grant: None }, asked),
+            Request::Grant(pair, until) => self.must_share(pair, Terms { until, grant: Some(asked) }, asked),
+            Request::Handover(record) => self.goes_nowhere(record).then_some(false),
+            Request::TakeBack((record, party)) => {
+                let stored = &self.store.records[record];
+                let is_known = self.parties[party].holds[record].is_some() && !self.parties[party].owes_report;
+                (!stored.is_withdrawn && (is_known || stored.shares[party].is_some())).then_some(true)
+            }
+            Request::Recall(record) => {
+                let is_held = self.parties.iter().any(|party| party.holds[record].is_some() && !party.owes_report);
+                (is_held && !self.store.records[record].is_withdrawn).then_some(true)
+            }
+            Request::Policy { policy, .. } => (self.now < policy.until).then_some(true),
+        }
+    }
+
+    fn must_share(&self, (record, party): Pair, terms: Terms, asked: Number) -> Option<bool> {
+        let stored = &self.store.records[record];
+        let is_overtaken = stored.version > asked
+            || stored.taken_back[party] > Some(asked)
+            || stored.shares[party].is_some_and(|share| share.approved > asked && share.terms != terms);
+        if is_overtaken || self.goes_nowhere(record) {
+            return Some(false);
+        }
+        // A grant that would give nothing may be refused.
+        let is_empty_grant = terms.grant.is_some() && self.allowed(party, self.now).is_none();
+        (!self.parties[party].is_suspended && !is_empty_grant && terms.hold_at(self.now)).then_some(true)
+    }
+
+    fn goes_nowhere(&self, record: usize) -> bool {
+        self.store.records[record].is_withdrawn || self.store.records[record].is_replaced
+    }
+
+    pub(super) fn is_withdrawn(&self, record: usize) -> bool {
+        self.store.records[record].is_withdrawn
+    }
+
+    pub(super) fn carry_out(&mut self, request: Request, asked: Number) {
+        match request {
+            Request::Share(pair, until) => self.share(pair, Terms { until, grant: None }),
+            Request::Grant(pair, until) => self.share(pair, Terms { until, grant: Some(asked) }),
+            Request::Handover(record) => self.revise(record, true),
+            Request::TakeBack(pair) => {
+                self.take_back(pair);
+                self.erasures.push(Erasure::TakenBack(pair));
+            }
+            Request::Recall(record) => {
+                self.withdraw(record);
+                self.parties.iter_mut().for_each(|party| party.may_have_destroyed[record] = true);
+            }
+            Request::Policy { party, policy, is_hidden } => self.apply(party, policy, is_hidden),
+        }
+    }
+
+    fn share(&mut self, (record, party): Pair, terms: Terms) {
+        let stored = &mut self.store.records[record];
+        stored.was_shared = true;
+        stored.shares[party] = Some(Share {
+            terms,
+            approved: self.step,
+            is_after_annulment: self.is_annulled,
+            cap: Some(View::ReadSources),
+            restored: Restored::No,
+        });
+        if stored.taken_back[party].take().is_some() {
+            self.erasures.push(Erasure::Renewed((record, party), terms));
+        }
+        self.parties[party].has_lost_version[record] = false;
+    }
+
+    fn take_back(&mut self, (record, party): Pair) {
+        self.store.records[record].shares[party] = None;
+        self.store.records[record].taken_back[party] = Some(self.step);
+        self.parties[party].has_lost_version[record] = false;
+    }
+
+    /// An edit ends all shares, and a handover none.
+    pub(super) fn revise(&mut self, record: usize, keeps_shares: bool) {
+        let stored = &mut self.store.records[record];
+        if stored.was_shared {
+            self.erasures.push(Erasure::Replaced(record, stored.version));
+        }
+        stored.earlier_versions.push(stored.version);
+        stored.version = self.step;
+        stored.is_replaced = false;
+        stored.shares = stored.shares.map(|share| share.filter(|share| keeps_shares && share.terms.hold_at(self.now)));
+        stored.was_shared = stored.shares.iter().any(Option::is_some);
+    }
+
+    pub(super) fn withdraw(&mut self, record: usize) {
+        self.store.records[record].is_withdrawn = true;
+        self.erasures.push(Erasure::Withdrawn(record));
+    }
+
+    fn apply(&mut self, party: usize, policy: Policy, is_hidden: bool) {
+        let before = self.views_ahead((0, party));
+        self.store.policies[party] = Some(policy);
+        let after = self.views_ahead((0, party));
+        let gives_more = before.iter().zip(after).any(|(old, new)| new > *old && new > before[0]);
+        if let Some(share) = self.store.records[0].shares[party].as_mut().filter(|_| is_hidden && gives_more) {
+            share.cap = before[0];
+        }
+    }
+
+    /// The most that an active party has now, and in each hour in which anything can still end.
+    pub(super) fn views_ahead(&self, pair: Pair) -> [Option<View>; 4] {
+        let mut model = self.clone();
+        std::array::from_fn(|_| {
+            let held = model.for_active_party(pair).into_iter().flatten().max_by_key(|held| held.view);
+            model.parties[pair.1].holds[pair.0] = held;
+            model.pass_hour();
+            held.map(|held| held.view)
+        })
+    }
+
+    /// A party's own node ends an expired copy.
+    pub(super) fn pass_hour(&mut self) {
+        self.now += 1;
+        for held in self.parties.iter_mut().flat_map(|party| &mut party.holds) {
+            *held = held.filter(|held| held.terms.hold_at(self.now));
+        }
+    }
+
+    pub(super) fn lose_store_of(&mut self, party: usize) {
+        self.parties[party].holds = Default::default();
+    }
+
+    pub(super) fn back_up(&mut self) {
+        self.backup = self.store.clone();
+        self.erasures_in_backup = self.erasures.len();
+    }
+
+    pub(super) fn restore(&mut self, has_erasures: bool) {
+        self.store = self.backup.clone();
+        for share in self.store.records.iter_mut().flat_map(|record| &mut record.shares).flatten() {
+            share.restored = Restored::Paused;
+        }
+        self.parties.iter_mut().for_each(|party| party.owes_report = true);
+        if !has_erasures {
+            self.erasures.truncate(self.erasures_in_backup);
+        }
+        for line in self.erasures.clone().split_off(self.erasures_in_backup) {
+            self.repeat(line);
+        }
+    }
+
+    fn repeat(&mut self, line: Erasure) {
+        match line {
+            Erasure::Replaced(record, _) => self.note_replaced(record),
+            Erasure::Withdrawn(record) => self.store.records[record].is_withdrawn = true,
+            Erasure::TakenBack(pair) => self.take_back(pair),
+            Erasure::Renewed((record, party), terms) => {
+                let stored = &mut self.store.records[record];
+                let share = self.backup.records[record].shares[party].filter(|share| share.terms.grant == terms.grant);
+                stored.taken_back[party] = share.is_none().then_some(0);
+                stored.shares[party] = share.filter(|_| !stored.is_replaced).map(|share| {
+                    let terms = if terms.are_within(share.terms) { terms } else { share.terms };
+                    Share { terms, restored: Restored::Paused, ..share }
+                });
+            }
+        }
+    }
+
+    fn note_replaced(&mut self, record: usize) {
+        self.store.records[record].is_replaced = true;
+        self.store.records[record].shares = Default::default();
+    }
+
+    /// A party calls FR. An active one reports what it holds, if FR was restored.
+    pub(super) fn call(&mut self, party: usize) {
+        if !self.parties[party].is_suspended && std::mem::take(&mut self.parties[party].owes_report) {
+            (0..RECORDS).for_each(|record| self.report((record, party)));
+        }
+    }
+
+    fn report(&mut self, (record, party): Pair) {
+        let Some(held) = self.parties[party].holds[record] else { return };
+        let since = self.parties[party].since[record];
+        let most_allowed = self.allowed(party, self.now).max(self.allowed(party, Hour::MAX));
+        let stored = &mut self.store.records[record];
+        let is_lost = held.version != stored.version && !stored.earlier_versions.contains(&held.version);
+        self.parties[party].has_lost_version[record] = is_lost && stored.taken_back[party] < Some(since);
+        if is_lost && stored.taken_back[party] < Some(since) {
+            stored.taken_back[party] = None;
+        }
+        match &mut stored.shares[party] {
+            _ if is_lost && stored.version <= since => self.note_replaced(record),
+            Some(share) if is_lost => share.restored = Restored::Paused,
+            Some(share) if share.restored == Restored::No => {}
+            Some(share) if held.version == stored.version && share.terms.are_within(held.terms) => {
+                let has_all = Some(held.view) == most_allowed && share.terms == held.terms;
+                let is_steady = self.store.policies[party].is_some_and(|policy| policy.at(self.now) == most_allowed);
+                share.restored = if has_all && is_steady { Restored::No } else { Restored::MayBePaused };
+            }
+            Some(_) | None => {}
+        }
+    }
+
+    fn allowed(&self, party: usize, hour: Hour) -> Option<View> {
+        self.store.policies[party]?.at(hour)
+    }
+
+    /// What a party may hold after this step. It is one thing, unless the manual leaves it open.
+    pub(super) fn expected(&self, (record, party): Pair) -> Vec<Option<Held>> {
+        let stored = &self.store.records[record];
+        let state = &self.parties[party];
+        let held = state.holds[record];
+        let mut expected = match state {
+            Party { is_cut_off: true, .. } => vec![held],
+            Party { is_suspended: false, .. } => self.for_active_party((record, party)),
+            _ if stored.is_withdrawn || stored.taken_back[party] > Some(0) => vec![None],
+            // FR may send an item again that it has no receipt of, and then only as a retraction.
+            Party { owes_report: true, .. } => vec![held, None],
+            _ => vec![held],
+        };
+        if state.may_have_destroyed[record] {
+            expected.push(None);
+        }
+        expected
+    }
+
+    fn for_active_party(&self, (record, party): Pair) -> Vec<Option<Held>> {
+        let stored = &self.store.records[record];
+        let held = self.parties[party].holds[record];
+        let allowed = self.allowed(party, self.now);
+        if stored.is_withdrawn {
+            return vec![None];
+        }
+        if let Some(lost) = held.filter(|_| self.parties[party].has_lost_version[record]) {
+            let is_named = self.erasures.contains(&Erasure::Replaced(record, lost.version));
+            return vec![held.filter(|_| Some(lost.view) <= allowed && !is_named)];
+        }
+        let Some(share) = stored.shares[party].filter(|share| share.terms.hold_at(self.now)) else { return vec![None] };
+        let as_shared = held.filter(|held| held.version == stored.version && share.terms.are_within(held.terms));
+        let mut view = allowed.min(share.cap);
+        if record == 0 && self.is_annulled && !share.is_after_annulment {
+            view = view.min(as_shared.map(|held| held.view));
+        }
+        let sent = view.map(|view| Held { version: stored.version, view, terms: share.terms });
+        let paused = match held {
+            None => vec![None],
+            Some(held) if as_shared.is_some() && view <= Some(held.view) => vec![sent],
+            // A change of policy takes the copy away, and the report alone does not.
+            Some(copy) if view < Some(copy.view) => vec![None, held],
+            Some(_) => vec![held],
+        };
+        match share.restored {
+            Restored::No => vec![sent],
+            Restored::Paused => paused,
+            Restored::MayBePaused => [vec![sent], paused].concat(),
+        }
+    }
+
+    pub(super) fn is_certain(&self, (record, party): Pair) -> bool {
+        let share = self.store.records[record].shares[party];
+        share.is_none_or(|share| share.restored == Restored::No) && !self.parties[party].owes_report
+    }
+
+    pub(super) fn may_have_destroyed(&self, (record, party): Pair) -> bool {
+        self.parties[party].may_have_destroyed[record] && !self.is_withdrawn(record)
+    }
+
+    pub(super) fn observe(&mut self, (record, party): Pair, held: Option<Held>) {
+        let party = &mut self.parties[party];
+        if std::mem::replace(&mut party.holds[record], held) != held {
+            party.since[record] = self.step;
+        }
+    }
+}

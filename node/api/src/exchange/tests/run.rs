@@ -1,0 +1,257 @@
+//! Takes each step on the nodes and in the model, and compares them.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use comity_app::{Node, Origin, Simulated};
+use comity_core::VersionId;
+use comity_core::holder::HolderState;
+use comity_core::release::Action as View;
+use comity_core::testing::member;
+use comity_system::simulation::Clock;
+use serde_json::json;
+
+use super::model::{Held, Model, Number, Terms};
+use super::nodes::Nodes;
+use super::people::{self, Desk, operator, refusal};
+use super::steps::{PARTIES, Pair, Policy, RECORDS, Request, Step, VIEWS, pairs};
+
+struct Run {
+    nodes: Nodes,
+    desk: Desk,
+    clock: Clock,
+    model: Model,
+    versions: BTreeMap<VersionId, Number>,
+    waiting: VecDeque<Waiting>,
+    /// By this step's preview, the party has one of these views afterwards.
+    promises: Vec<(Pair, Vec<Option<View>>)>,
+}
+
+struct Waiting {
+    approval: String,
+    request: Request,
+    asked: Number,
+}
+
+/// Panics at the first difference. Both parties may read at the beginning, and nothing is shared.
+pub(super) fn run(steps: &[Step]) {
+    let clock = Clock::default();
+    clock.use_on_this_thread();
+    let of_threads = clock.clone();
+    let mut runtime = tokio::runtime::Builder::new_current_thread();
+    let runtime = runtime.enable_all().on_thread_start(move || of_threads.use_on_this_thread()).build().unwrap();
+    let policy = Policy::always(Some(View::Read));
+    let policies = (0..PARTIES.len()).map(|party| Step::Decide(Request::Policy { party, policy, is_hidden: false }));
+    runtime.block_on(Box::pin(async {
+        let mut run = Run::start(clock).await;
+        for step in policies.chain([Step::Backup]).chain(steps.iter().copied()) {
+            run.model.step += 1;
+            run.take(step).await;
+            run.exchange_and_compare().await;
+        }
+    }));
+}
+
+impl Run {
+    async fn start(clock: Clock) -> Self {
+        let nodes = Nodes::start().await;
+        let desk = Desk::set_up(&nodes.fr.node).await;
+        let model = Model::default();
+        Self { nodes, desk, clock, model, versions: BTreeMap::new(), waiting: VecDeque::new(), promises: Vec::new() }
+    }
+
+    fn fr(&self) -> &Arc<Node> {
+        &self.nodes.fr.node
+    }
+
+    async fn take(&mut self, step: Step) {
+        match step {
+            Step::Decide(request) => {
+                if let Some(waiting) = self.ask(request).await {
+                    self.approve(waiting).await;
+                }
+            }
+            Step::Ask(request) => {
+                let waiting = self.ask(request).await;
+                self.waiting.extend(waiting);
+            }
+            Step::ApproveOldest => {
+                if let Some(waiting) = self.waiting.pop_front() {
+                    self.approve(waiting).await;
+                }
+            }
+            Step::Edit(record) => match refusal(self.desk.edit(self.fr(), record, self.model.step).await) {
+                Ok(()) => self.model.revise(record, false),
+                Err(why) => assert!(self.model.is_withdrawn(record), "an edit is refused: {why}"),
+            },
+            Step::Withdraw(record) => {
+                match refusal(self.fr().records.withdraw_record(&operator(), self.desk.records[record], None).await) {
+                    Ok(_) => self.model.withdraw(record),
+                    Err(why) => assert!(self.model.is_withdrawn(record), "a withdrawal is refused: {why}"),
+                }
+            }
+            Step::HourPasses => {
+                let before = comity_system::now();
+                self.clock.advance(Duration::from_secs(3_600));
+                self.model.pass_hour();
+                self.fr().exchange.requeue_expired(before).await.unwrap();
+            }
+            Step::Annul => self.annul().await,
+            Step::SuspendOrReadmit(party) => self.suspend_or_readmit(party).await,
+            Step::CutOrMendLine(party) => self.model.parties[party].is_cut_off ^= true,
+            Step::PartyLosesStore(party) => {
+                self.nodes.lose_store_of(party).await;
+                self.model.lose_store_of(party);
+            }
+            Step::Backup => {
+                self.nodes.back_up().await;
+                self.model.back_up();
+            }
+            Step::Restore { has_erasures } => {
+                self.nodes.restore(has_erasures).await;
+                people::declare_loss(self.fr()).await;
+                self.fr().exchange.requeue_expired(self.fr().exchange.expiry_scan_start()).await.unwrap();
+                self.model.restore(has_erasures);
+                self.waiting.clear();
+            }
+        }
+    }
+
+    async fn annul(&mut self) {
+        if !std::mem::replace(&mut self.model.is_annulled, true) {
+            let motion = json!({"delist": {"entry": self.desk.entry, "ground": "mistaken_identity"}});
+            people::adopt_motion(self.fr(), motion).await;
+        }
+    }
+
+    async fn suspend_or_readmit(&mut self, party: usize) {
+        self.model.parties[party].is_suspended ^= true;
+        if self.model.parties[party].is_suspended {
+            return people::adopt_motion(self.fr(), json!({"suspend": {"target": PARTIES[party]}})).await;
+        }
+        people::adopt_motion(self.fr(), json!({"readmit": {"target": PARTIES[party]}})).await;
+        // In a node, `follow_roster` does this.
+        self.fr().exchange.requeue_for(member(PARTIES[party])).await.unwrap();
+    }
+
+    async fn ask(&mut self, request: Request) -> Option<Waiting> {
+        let request = request.made_at(self.model.now);
+        let asked = self.model.step;
+        let result = refusal(self.desk.ask(self.fr(), request, asked).await);
+        assert_ne!(self.model.must_succeed(request, asked), Some(result.is_err()), "{request:?}: {result:?}");
+        let approval = result.ok()?;
+        if approval.is_none() {
+            self.model.carry_out(request, asked);
+        }
+        Some(Waiting { approval: approval?, request, asked })
+    }
+
+    async fn approve(&mut self, Waiting { approval, request, asked }: Waiting) {
+        let (simulated, is_hidden) = match request {
+            Request::Policy { party, policy, is_hidden } => {
+                (self.desk.simulate(self.fr(), party, policy).await, is_hidden)
+            }
+            _ => (Vec::new(), false),
+        };
+        let approved = people::approve(self.fr(), &approval, is_hidden).await;
+        let has_failed = approved.outcome.is_err();
+        assert_eq!(approved.is_shown_as_futile, has_failed, "the page of {request:?}: {approved:?}");
+        assert_ne!(self.model.must_succeed(request, asked), Some(has_failed), "{request:?}: {approved:?}");
+        if has_failed {
+            return;
+        }
+        let before = self.model.clone();
+        self.model.carry_out(request, asked);
+        match request {
+            Request::Share(pair, _) | Request::Grant(pair, _) => {
+                let reached = approved.reaches.iter().find(|reached| reached.record == self.desk.records[pair.0]);
+                let sees = reached.unwrap().sees;
+                assert_eq!(sees, self.model.views_ahead(pair)[0], "the preview of {request:?}");
+                self.promises.push((pair, vec![sees]));
+            }
+            Request::Policy { party, is_hidden: false, .. } => {
+                (0..RECORDS).for_each(|record| self.compare_simulation(&before, (record, party), &simulated));
+            }
+            Request::Policy { is_hidden: true, .. } => assert_eq!(approved.reaches, [], "hidden records are shown"),
+            Request::Handover(_) | Request::TakeBack(_) | Request::Recall(_) => {}
+        }
+    }
+
+    /// A policy's preview names the most that a party gains at any time, and no view that it will not have.
+    fn compare_simulation(&mut self, before: &Model, pair: Pair, simulated: &[Simulated]) {
+        let changes = || simulated.iter().filter(|change| change.record == self.desk.records[pair.0]);
+        let held = before.parties[pair.1].holds[pair.0].map(|held| held.view);
+        self.promises.push((pair, changes().map(|change| change.after).chain([held]).collect()));
+        if before.is_certain(pair) {
+            let views = self.model.views_ahead(pair);
+            let gain = views.into_iter().zip(before.views_ahead(pair)).filter(|(new, old)| new > old).max();
+            let named = changes().filter(|change| change.after > change.before).map(|change| change.after).max();
+            assert_eq!(named, gain.map(|(new, _)| new), "the gain in the preview for {pair:?}");
+            assert!(changes().all(|change| views.contains(&change.after)), "{views:?}: {simulated:?}");
+        }
+    }
+
+    async fn exchange_and_compare(&mut self) {
+        for record in 0..RECORDS {
+            let version = self.desk.read(self.fr(), record).await.unwrap().version;
+            let expected = self.model.version(record);
+            assert_eq!(*self.versions.entry(version).or_insert(expected), expected, "the version of record {record}");
+        }
+        // One party's report can end the share of another, which has called before.
+        let rounds = if self.model.parties.iter().any(|party| party.owes_report) { 2 } else { 1 };
+        for party in (0..rounds).flat_map(|_| 0..PARTIES.len()) {
+            if !self.model.parties[party].is_cut_off {
+                self.nodes.exchange(party).await;
+                self.model.call(party);
+            }
+            for pair in (0..RECORDS).map(|record| (record, party)) {
+                let held = self.held(pair).await;
+                let expected = self.model.expected(pair);
+                assert!(expected.contains(&held), "{pair:?} is held as {held:?}, and not as one of {expected:?}");
+                self.model.observe(pair, held);
+            }
+        }
+        for (pair, views) in std::mem::take(&mut self.promises) {
+            let held = self.model.parties[pair.1].holds[pair.0].map(|held| held.view);
+            assert!(!self.is_in_step(pair) || views.contains(&held), "{pair:?} has {held:?}, promised {views:?}");
+        }
+        for pair in pairs() {
+            self.compare_holders(pair).await;
+        }
+    }
+
+    /// Whether the party has taken all that FR has for it.
+    fn is_in_step(&self, pair: Pair) -> bool {
+        let party = &self.model.parties[pair.1];
+        !party.is_cut_off && !party.is_suspended && !self.model.may_have_destroyed(pair)
+    }
+
+    /// FR names every copy unless it says that it may not know all, and no other copy of a party that is in step.
+    async fn compare_holders(&self, (record, party): Pair) {
+        let Origin::Own(facts) = self.desk.read(self.fr(), record).await.unwrap().origin else { panic!("not FR's") };
+        let holders = facts.holders.iter().filter(|holder| holder.party == member(PARTIES[party]));
+        let told: Vec<_> = holders.map(|holder| (self.versions[&holder.version], holder.view, holder.state)).collect();
+        let state = &self.model.parties[party];
+        let held = state.holds[record];
+        if self.is_in_step((record, party)) {
+            let expected = held.map(|held| (held.version, held.view, HolderState::Acknowledged));
+            assert_eq!(told, Vec::from_iter(expected), "what FR is told of {:?}", (record, party));
+        } else if let Some(held) = held.filter(|_| !(state.owes_report && facts.may_have_more_holders)) {
+            let is_named = told.iter().any(|(version, view, _)| (*version, *view) == (held.version, held.view));
+            assert!(is_named, "{:?} is held as {held:?}, but FR is told {told:?}", (record, party));
+        }
+    }
+
+    /// What the party's people can open.
+    async fn held(&self, (record, party): Pair) -> Option<Held> {
+        let copy = self.desk.read(&self.nodes.parties[party].node, record).await?;
+        let Origin::Received(facts) = &copy.origin else { panic!("it is no copy") };
+        let terms = facts.terms.as_ref().map(|terms| Terms {
+            until: terms.until.map(|until| (0..1_000).find(|hour| self.desk.time(*hour) == until).unwrap()),
+            grant: terms.purpose.as_ref().map(|purpose| purpose.parse().unwrap()),
+        });
+        let view = VIEWS.into_iter().find(|view| view.as_str() == copy.view()).unwrap();
+        Some(Held { version: self.versions[&copy.version], view, terms: terms.unwrap_or_default() })
+    }
+}
