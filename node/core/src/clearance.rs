@@ -1,6 +1,6 @@
 //! The table of a member's people: what each may see, and their display names.
 
-mod changes;
+pub mod changes;
 mod one_name;
 mod person;
 
@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-pub use self::changes::ClearanceEvent;
 pub use self::person::Person;
 use crate::marking::{Compartment, Marking, Tier};
 use crate::spiffe::SpiffeId;

@@ -2,7 +2,7 @@
 
 mod event;
 mod involvement;
-mod lost;
+pub mod lost;
 mod outdated;
 mod translation;
 
@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 
 pub use self::event::SubjectEvent;
 pub use self::involvement::Involvement;
-pub use self::lost::Parts;
 pub use self::translation::Translation;
 use crate::document_version::DocumentVersion;
 use crate::edtf::DateRange;

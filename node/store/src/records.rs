@@ -8,7 +8,7 @@ pub(crate) mod rows;
 mod sets;
 mod sharing;
 pub(crate) mod types;
-mod untabled;
+pub mod untabled;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +22,6 @@ pub use types::{
     InvalidRecordState, LostVersion, NewRecord, NewShare, Onward, RecordError, RecordState, Revision, StoredRecord,
     StoredShare, VersionInfo,
 };
-pub use untabled::UntabledProposals;
 
 use self::revising::{Change, revise};
 use crate::boxed::boxed;

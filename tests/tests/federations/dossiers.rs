@@ -116,7 +116,7 @@ async fn a_mistyped_number_is_flagged_and_later_evidence_reaches_the_writer_and_
         format!("evidence add --sha256 {} -f {file}", "7".repeat(64))
     };
     let warned = async |line: &str, said: &[&str]| setup.refused(Exit::Ok, "FR", Operator, &words(line), said).await;
-    warned(&evidence("A confession"), &[&entry, "no entry has this number"]).await;
+    warned(&evidence("A confession"), &[&entry, "a number that no entry has"]).await;
     list_all(setup).await;
     let asked = ok(setup, &format!("dossier make {entry} --for Prosecutor --case 1/26 --use lead")).await;
     assert!(asked["cautions"].to_string().contains("before this entry did"), "{asked}");

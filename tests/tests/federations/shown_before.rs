@@ -117,8 +117,9 @@ async fn actions_without_effect_are_shown_as_such() {
     assert!(saw["people"].to_string().contains("ApprovalService/GetApproval"), "{saw}");
 
     // The subject was listed while another proposal about it waited. That one is withdrawn, and never reaches the members.
-    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
-    assert!(page.contains("on a ballot already") && page.contains("(ROE, Rita)"), "{page}");
+    setup
+        .refused(Exit::Ok, "FR", Approver, &["approve", "show", id(&waiting)], &["A ballot on ROE, Rita is open"])
+        .await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &twin, "--yes"]).await;
     let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
     assert!(page.contains("Cannot be approved any more"), "{page}");

@@ -7,7 +7,8 @@ use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
-use comity_core::proposal::{Parts, PublicPart};
+use comity_core::proposal::PublicPart;
+use comity_core::proposal::lost::Parts;
 use comity_core::same_subject::Profile;
 use comity_core::whole_text::Amendment;
 

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::list::{BallotId, EntryId, ListState, Mergers, Motion};
-use comity_core::proposal::{Parts, PublicPart};
+use comity_core::proposal::PublicPart;
+use comity_core::proposal::lost::Parts;
 use comity_core::reason::Reason;
 use comity_core::whole_text::{Amendment, WholeText};
 

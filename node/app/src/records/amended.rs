@@ -2,7 +2,8 @@
 
 use comity_core::approval::Attention;
 use comity_core::list::EntryId;
-use comity_core::proposal::{Parts, PublicPart};
+use comity_core::proposal::PublicPart;
+use comity_core::proposal::lost::Parts;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::{Marking, RecordId, SpiffeId};
-use comity_store::records::{RecordState, StoredRecord, UntabledProposals};
+use comity_store::records::untabled::UntabledProposals;
+use comity_store::records::{RecordState, StoredRecord};
 
 use crate::error::{AppError, InternalError};
 use crate::records::view::RecordStanding;

@@ -3,7 +3,7 @@
 use comity_core::access::{
     AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, SEGMENT_ARCHIVED, TABLED, Touched,
 };
-use comity_core::clearance::ClearanceEvent;
+use comity_core::clearance::changes::ClearanceEvent;
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::list::EntryId;
 use comity_core::pins::{PINS_APPLIED, PINS_FROM_FILE};

@@ -12,7 +12,7 @@ use crate::timestamp::Timestamp;
 
 crate::code::codes! {
     /// `Display` writes the English text that is sent beside the code, for programs and older clients. What people read
-    /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::proposal::Parts`].
+    /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::proposal::lost::Parts`].
     #[derive(thiserror::Error)]
     pub enum Attention {
         #[error("the subject seems to be listed already, as {entry} ({name})")]

@@ -4,7 +4,8 @@ use comity_client::Coded;
 use comity_core::approval::{ApprovalWarning, Attention};
 use comity_core::document::IntendedUse;
 use comity_core::list::{BallotId, EntryId};
-use comity_core::proposal::{IncidentMention, Parts};
+use comity_core::proposal::IncidentMention;
+use comity_core::proposal::lost::Parts;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::words::Words;
