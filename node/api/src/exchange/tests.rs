@@ -11,8 +11,8 @@ use proptest::prelude::*;
 use proptest::test_runner::Config;
 
 use self::run::run;
-use self::steps::Request::{Grant, Share};
-use self::steps::Step::{Backup, CutOrMendLine, Decide, Restore};
+use self::steps::Request::{Grant, Recall, Share, TakeBack};
+use self::steps::Step::{Backup, CutOrMendLine, Decide, Restore, SuspendOrReadmit, Withdraw};
 
 const FIRST: steps::Pair = (0, 0);
 const RESTORE: steps::Step = Restore { has_erasures: true };
@@ -37,5 +37,14 @@ proptest! {
 fn a_restore_pauses_other_terms_that_had_not_left_but_sends_an_earlier_end() {
     for unsent in [Grant(FIRST, None), Share(FIRST, None), Share(FIRST, Some(1))] {
         run(&[Decide(Share(FIRST, Some(3))), CutOrMendLine(0), Decide(unsent), Backup, RESTORE, CutOrMendLine(0)]);
+    }
+}
+
+#[test]
+fn what_people_take_back_reaches_a_suspended_party_across_a_restore() {
+    let shared = [Decide(Share(FIRST, None)), SuspendOrReadmit(0)];
+    run(&[&shared[..], &[RESTORE, Withdraw(0), Decide(TakeBack(FIRST))]].concat());
+    for ending in [Decide(TakeBack(FIRST)), Withdraw(0), Decide(Recall(0))] {
+        run(&[&shared[..], &[Backup, CutOrMendLine(0), ending, RESTORE, CutOrMendLine(0)]].concat());
     }
 }

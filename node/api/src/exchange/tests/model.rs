@@ -40,6 +40,8 @@ struct Record {
     shares: [Option<Share>; PARTIES.len()],
     /// When it was taken back from each party, unless it was shared again.
     taken_back: [Option<Number>; PARTIES.len()],
+    /// Whether the node knows that each party has a copy, or people have said so.
+    is_with: [bool; PARTIES.len()],
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -158,6 +160,7 @@ impl Model {
             Request::Handover(record) => self.revise(record, true),
             Request::TakeBack(pair) => {
                 self.take_back(pair);
+                self.store.records[pair.0].is_with[pair.1] |= self.parties[pair.1].is_suspended;
                 self.erasures.push(Erasure::TakenBack(pair));
             }
             Request::Recall(record) => {
@@ -324,8 +327,8 @@ impl Model {
         let mut expected = match state {
             Party { is_cut_off: true, .. } => vec![held],
             Party { is_suspended: false, .. } => self.for_active_party((record, party)),
-            _ if stored.is_withdrawn || stored.taken_back[party] > Some(0) => vec![None],
-            // FR may send an item again that it has no receipt of, and then only as a retraction.
+            _ if stored.is_with[party] && (stored.is_withdrawn || stored.taken_back[party] > Some(0)) => vec![None],
+            // A restored node does not know all that the party has, nor all that it has lost.
             Party { owes_report: true, .. } => vec![held, None],
             _ => vec![held],
         };
@@ -377,6 +380,9 @@ impl Model {
     }
 
     pub(super) fn observe(&mut self, (record, party): Pair, held: Option<Held>) {
+        if !self.parties[party].owes_report {
+            self.store.records[record].is_with[party] = held.is_some();
+        }
         let party = &mut self.parties[party];
         if std::mem::replace(&mut party.holds[record], held) != held {
             party.since[record] = self.step;
