@@ -62,6 +62,10 @@ use config::Config;
 use config_file::ConfigFile;
 use tokio_util::sync::CancellationToken;
 
+/// For each program that has a node in it. SQLite and a token's module keep the allocator of the C library.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 pub use comity_identity::token::TOKEN_PROCESS;
 pub use console_files::ConsoleFileError;
 pub use local_status::ask::AskError;
