@@ -73,6 +73,8 @@ pub struct HeldCopy {
     pub is_present_version: bool,
     /// Whether the terms of the share are known to be no looser than those of the copy.
     pub has_terms_of_share: bool,
+    /// When its terms end, or the rule by which it was sent.
+    pub until: Option<Timestamp>,
     /// Whether the party's node has refused to store it.
     pub is_refused: bool,
 }
@@ -128,6 +130,7 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
         Holding::Copy(copy) if copy.is_as_shared() && view <= copy.view => Delivery::Send { view, terms, pause },
         // A narrower policy must take effect, but a narrower copy would have the text and the terms of the backup.
         Holding::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
+        Holding::Copy(copy) if !copy.is_as_shared() && copy.has_ended(at) => Delivery::Nothing(NoAccess::Withheld),
         Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Nothing => {
             Delivery::Keep(NoAccess::Withheld)
         }
@@ -167,6 +170,7 @@ impl Situation {
                 view,
                 is_present_version: false,
                 has_terms_of_share: false,
+                until: None,
                 is_refused: false,
             }),
             Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => self.holds,
@@ -189,9 +193,13 @@ impl Situation {
     #[must_use]
     pub fn after(self, delivery: Delivery) -> Self {
         let holds = match delivery {
-            Delivery::Send { view, .. } => {
-                Holding::Copy(HeldCopy { view, is_present_version: true, has_terms_of_share: true, is_refused: false })
-            }
+            Delivery::Send { view, terms, .. } => Holding::Copy(HeldCopy {
+                view,
+                is_present_version: true,
+                has_terms_of_share: true,
+                until: terms.until,
+                is_refused: false,
+            }),
             Delivery::Keep(_) => self.holds,
             Delivery::Nothing(_) => Holding::Nothing,
         };
@@ -266,6 +274,10 @@ impl Situation {
 }
 
 impl HeldCopy {
+    fn has_ended(self, at: Timestamp) -> bool {
+        self.until.is_some_and(|until| until <= at)
+    }
+
     fn is_as_shared(self) -> bool {
         self.is_present_version && self.has_terms_of_share
     }

@@ -360,7 +360,7 @@ async fn a_reported_version_that_the_store_lacks_ends_the_shares_and_keeps_their
     assert_eq!(outbox.withheld(None, 10).await.unwrap(), [(id, vec![de])]);
     assert!(outbox.sent_copies(Some(de), &[id]).await.unwrap()[0].holder.is_lost_version);
     outbox.decide_again_at(de, vec![(id, at(700))]).await.unwrap();
-    assert_eq!(outbox.next_end().await.unwrap(), Some(at(700)));
+    assert_eq!(outbox.next_end(at(0)).await.unwrap(), Some(at(700)));
 
     let added = records.revise_for(id, version(1), revision(3, "Added"), [].into()).await;
     assert!(matches!(added, Err(RecordError::VersionLost { .. })), "{added:?}");

@@ -74,7 +74,7 @@ impl Outbox {
         Ok(count)
     }
 
-    /// Queues the records whose release ends by `now`. Returns how many.
+    /// Queues the records whose release ends by `now`, unless they are withheld. Returns how many.
     #[boxed]
     pub async fn requeue_ended(&self, now: Timestamp) -> Result<usize, StoreError> {
         let limit = sql_limit(usize::MAX);
@@ -86,10 +86,11 @@ impl Outbox {
         Ok(ended)
     }
 
-    /// When the next release ends.
+    /// When the next release ends after `now`.
     #[boxed]
-    pub async fn next_end(&self) -> Result<Option<Timestamp>, StoreError> {
-        let row = query("SELECT MIN(ends_at) AS next FROM outbox_item WHERE ends_at IS NOT NULL")
+    pub async fn next_end(&self, now: Timestamp) -> Result<Option<Timestamp>, StoreError> {
+        let row = query("SELECT MIN(ends_at) AS next FROM outbox_item WHERE ends_at > $1")
+            .bind(now.as_micros())
             .fetch_one(&mut self.database.read().await?)
             .await?;
         columns::instant_if_any(&row, "next")

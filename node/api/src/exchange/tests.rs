@@ -12,7 +12,7 @@ use proptest::test_runner::Config;
 
 use self::run::run;
 use self::steps::Request::{Grant, Recall, Share, TakeBack};
-use self::steps::Step::{Backup, CutOrMendLine, Decide, Restore, SuspendOrReadmit, Withdraw};
+use self::steps::Step::{Backup, CutOrMendLine, Decide, HourPasses, Restore, SuspendOrReadmit, Withdraw};
 
 const FIRST: steps::Pair = (0, 0);
 const RESTORE: steps::Step = Restore { has_erasures: true };
@@ -47,4 +47,13 @@ fn what_people_take_back_reaches_a_suspended_party_across_a_restore() {
     for ending in [Decide(TakeBack(FIRST)), Withdraw(0), Decide(Recall(0))] {
         run(&[&shared[..], &[Backup, CutOrMendLine(0), ending, RESTORE, CutOrMendLine(0)]].concat());
     }
+}
+
+#[test]
+fn a_paused_copy_ends_with_its_share_and_with_its_own_terms() {
+    let shared = Decide(Share(FIRST, None));
+    let for_an_hour = Decide(Grant(FIRST, Some(1)));
+    run(&[shared, CutOrMendLine(0), for_an_hour, Backup, RESTORE, CutOrMendLine(0), HourPasses]);
+    run(&[for_an_hour, Backup, shared, RESTORE, HourPasses]);
+    run(&[shared, Backup, for_an_hour, RESTORE, HourPasses]);
 }

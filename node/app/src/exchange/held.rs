@@ -164,6 +164,7 @@ fn holding(candidate: &Candidate, copy: &HeldRecord) -> Holding {
         view: copy.access.level,
         is_present_version: candidate.version == copy.version,
         has_terms_of_share: candidate.share.as_ref().is_some_and(|share| keeps_terms(share, copy)),
+        until: copy.access.until,
         is_refused: false,
     })
 }

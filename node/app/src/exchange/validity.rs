@@ -22,8 +22,9 @@ impl Exchange {
         let outbox = self.store.outbox();
         let now = comity_system::now();
         while outbox.requeue_ended(now).await.map_err(InternalError::Store)? > 0 {}
+        outbox.requeue_ended_withheld(before, now).await.map_err(InternalError::Store)?;
         let policies = self.policies.in_force.load_full();
-        let mut next = outbox.next_end().await.map_err(InternalError::Store)?;
+        let mut next = outbox.next_end(now).await.map_err(InternalError::Store)?;
         for policy in policies.iter() {
             if policy.ends().any(|end| before < end && end <= now) {
                 let queued = outbox.requeue_everything(policy.party()).await.map_err(InternalError::Store)?;

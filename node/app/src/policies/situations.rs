@@ -137,6 +137,7 @@ fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) 
         view: item.level,
         is_present_version: item.version == candidate.version,
         has_terms_of_share: has_terms.unwrap_or(!pauses.by_restore),
+        until: item.until,
         is_refused: item.is_refused,
     })
 }

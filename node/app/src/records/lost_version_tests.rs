@@ -191,7 +191,7 @@ async fn a_lost_version_is_decided_again_when_the_rule_that_allows_it_ends() {
     assert_eq!(view.warnings.cautions[0], ends_last_copy(record));
     node.approvals.decide(&approver(), &view.approval.id, Decided::Yes(None)).await.unwrap();
     assert_eq!(germany.fetch().await, [].into());
-    assert_eq!(node.store.outbox().next_end().await.unwrap(), END.parse::<Timestamp>().ok());
+    assert_eq!(node.store.outbox().next_end(comity_system::now()).await.unwrap(), END.parse::<Timestamp>().ok());
 }
 
 #[tokio::test]

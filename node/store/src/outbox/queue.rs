@@ -142,11 +142,16 @@ pub(super) async fn enqueue_ended(
     now: Timestamp,
     limit: i64,
 ) -> Result<usize, StoreError> {
-    let rows = query("SELECT party, number, record FROM outbox_item WHERE ends_at <= $1 ORDER BY ends_at LIMIT $2")
-        .bind(now.as_micros())
-        .bind(limit)
-        .fetch_all(&mut *connection)
-        .await?;
+    // The copy of a withheld share may stay, and keeps its end for each later decision.
+    let rows = query(
+        "SELECT party, number, record FROM outbox_item i WHERE ends_at <= $1
+         AND NOT EXISTS (SELECT 1 FROM outbox_withheld w WHERE w.party = i.party AND w.record = i.record)
+         ORDER BY ends_at LIMIT $2",
+    )
+    .bind(now.as_micros())
+    .bind(limit)
+    .fetch_all(&mut *connection)
+    .await?;
     for row in &rows {
         let party: MemberId = columns::parsed(row, "party")?;
         enqueue(connection, party, columns::parsed(row, "record")?).await?;

@@ -86,6 +86,8 @@ pub(super) struct Party {
     since: [Number; RECORDS],
     /// It has reported a lost version, and nobody has decided on that.
     has_lost_version: [bool; RECORDS],
+    /// Whether a policy for it has had a rule with an end. A paused copy on other terms may go with that.
+    had_timed_rule: bool,
     /// Then it does not accept the record again.
     may_have_destroyed: [bool; RECORDS],
 }
@@ -214,6 +216,7 @@ impl Model {
     fn apply(&mut self, party: usize, policy: Policy, is_hidden: bool) {
         let before = self.views_ahead((0, party));
         self.store.policies[party] = Some(policy);
+        self.parties[party].had_timed_rule |= policy.first != policy.then;
         let after = self.views_ahead((0, party));
         let gives_more = before.iter().zip(after).any(|(old, new)| new > *old && new > before[0]);
         if let Some(share) = self.store.records[0].shares[party].as_mut().filter(|_| is_hidden && gives_more) {
@@ -361,6 +364,7 @@ impl Model {
             Some(held) if as_shared.is_some() && view <= Some(held.view) => vec![sent],
             // A change of policy takes the copy away, and the report alone does not.
             Some(copy) if view < Some(copy.view) => vec![None, held],
+            Some(_) if as_shared.is_none() && self.parties[party].had_timed_rule => vec![None, held],
             Some(_) => vec![held],
         };
         match share.restored {

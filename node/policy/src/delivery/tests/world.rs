@@ -172,6 +172,7 @@ impl World {
                 is_taken_back: copy.version == Version::LostAndTakenBack,
             }),
             (_, Some(copy)) => Holding::Copy(HeldCopy {
+                until: None,
                 view: copy.view,
                 is_present_version: copy.version == Version::Present,
                 has_terms_of_share: self.has_terms_of_share(copy),
