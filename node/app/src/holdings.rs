@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 
 use comity_core::document::LinkTarget;
 use comity_core::holdings::{Ended, Place, Searched, inventory};
-use comity_core::list::{BallotState, CaseId, EntryStatus, Motion};
+use comity_core::list::{BallotState, CaseId, EntryId, EntryStatus, Motion};
+use comity_core::mentioned_ids::mentioned_ids;
 use comity_core::{SpiffeId, canonical};
 use comity_names::{Fit, NameSearch};
 
@@ -28,13 +29,18 @@ pub struct Holdings {
 }
 
 impl Node {
-    /// Everything with a name that a person is cleared for.
+    /// Everything with a name that a person is cleared for. An entry's number stands for its whole case.
     ///
     /// # Errors
     /// A store cannot be read.
     #[boxed]
     pub async fn holdings(&self, person: &SpiffeId, name: NameSearch) -> Result<Holdings, AppError> {
-        let candidates = Candidates::new(Some(name.clone()));
+        let number =
+            mentioned_ids(name.lower_case()).pop_first().filter(|id| id.len() == name.lower_case().chars().count());
+        let number = number.and_then(|id| id.parse::<EntryId>().ok());
+        let entry = number.filter(|number| self.agreed_list.consensus().read(|list| list.entry(number).is_some()));
+        // As a name, a number would be similar to all other numbers of its year.
+        let candidates = Candidates::new(entry.is_none().then(|| name.clone()));
         let mut searched = Vec::new();
         let mut found = Vec::new();
         for place in inventory::searched() {
@@ -57,23 +63,28 @@ impl Node {
                 Place::Approval => searched.push(self.approvals.send_texts(person, &|_| true, &candidates).await?),
             }
         }
-        found.extend(self.with_references(person, candidates.finish().await?).await?);
+        found.extend(match entry.map(CaseId::Entry) {
+            Some(case) => candidates.mentioning(&self.records.known_ids_of_cases(person, &[case]).await?).await?,
+            None => self.with_references(person, candidates.finish().await?).await?,
+        });
         found.sort_by_cached_key(Holding::key);
         Ok(Holdings { found, searched })
     }
 
     /// What has the name, and what mentions an id of the case of a subject with that name.
     async fn with_references(&self, person: &SpiffeId, all: Vec<Compared>) -> Result<Vec<Holding>, AppError> {
-        let mut fits = BTreeMap::<String, Fit>::new();
+        let mut subjects = BTreeMap::<Fit, Vec<CaseId>>::new();
         for (subject, fit) in all.iter().filter_map(|it| it.subject.as_ref()) {
             let subject = match subject {
                 LinkTarget::Entry(entry) => CaseId::Entry(entry.clone()),
                 LinkTarget::Record(proposal) => CaseId::Proposal(*proposal),
             };
-            for id in self.records.known_ids_of_case(person, &subject).await? {
-                let best = fits.entry(id).or_insert(*fit);
-                *best = (*best).max(*fit);
-            }
+            subjects.entry(*fit).or_default().push(subject);
+        }
+        // The best fit comes last, and stays.
+        let mut fits = BTreeMap::<String, Fit>::new();
+        for (fit, cases) in subjects {
+            fits.extend(self.records.known_ids_of_cases(person, &cases).await?.into_iter().map(|id| (id, fit)));
         }
         Ok(all.into_iter().filter_map(|it| it.into_holding(|id| fits.get(id).copied())).collect())
     }

@@ -34,6 +34,11 @@ pub struct Found {
 }
 
 impl NameSearch {
+    /// What was typed.
+    pub fn lower_case(&self) -> &str {
+        &self.lower_case
+    }
+
     /// `None` if there is nothing to search for.
     pub fn new(text: &str) -> Option<Self> {
         // No name is longer.

@@ -143,7 +143,7 @@ impl Candidate {
         let mut fit_of_subject = None;
         let mut mentions = Vec::new();
         // What belongs to a case can have another name than the one that leads to the case.
-        if search.is_some() && self.target.is_some() {
+        if self.target.is_some() {
             mentions.push((holding.id.clone(), None));
         }
         for Text { field, text, marking, is_of_subject } in &self.texts {

@@ -137,7 +137,7 @@ async fn a_closed_copy_and_an_approval_are_found_only_within_the_clearance_and_w
 }
 
 #[tokio::test]
-async fn either_name_of_a_merger_finds_both_entries_and_both_proposals() {
+async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_erasure() {
     let node = TestNode::with_rules(2).await;
     let who = operator();
     let first = node.draft().await.id;
@@ -147,10 +147,21 @@ async fn either_name_of_a_merger_finds_both_entries_and_both_proposals() {
     let goes = table(&node, second, None).await;
     let motion = json!({ "merge": { "entry": goes, "into": stays } }).to_string();
     adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap()).await;
-    for name in ["Ada Doe", "Anna Orlo"] {
+    let renamed = proposal("An amendment").replace("DOE, Ada", "VERIK, Tolan");
+    let drafted = node.records.create_amendment(&who, renamed.as_bytes(), None, &stays).await.unwrap().id;
+    let file = json!({ "title": "A file", "marking": { "tier": "official" }, "material": "audio", "links": [drafted] });
+    let file = node.records.create_record(&who, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
+    for name in ["Ada Doe", "Anna Orlo", &stays.to_string(), &goes.to_string().to_lowercase()] {
         let ids: Vec<String> = search(&node, &who, name).await.found.into_iter().map(|it| it.id).collect();
-        for id in [stays.to_string(), goes.to_string(), first.to_string(), second.to_string()] {
+        for id in [stays.to_string(), goes.to_string(), first.to_string(), second.to_string(), drafted.to_string()] {
             assert!(ids.contains(&id), "{name} does not find {id}: {ids:?}");
         }
+    }
+
+    let motion = json!({ "delist": { "entry": stays, "ground": "mistaken_identity" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
+    let remains = node.approvals.preview_erasure(&who, first).await.unwrap().remains;
+    for record in [second, drafted, file.id] {
+        assert!(remains.contains(&Remainder::Record { record }), "{record}: {remains:?}");
     }
 }

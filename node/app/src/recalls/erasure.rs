@@ -91,7 +91,7 @@ impl Recalls {
         let is_former = self
             .consensus
             .read(|list| Case::of(list, &case).entry.is_some_and(|entry| Delisting::of(list, &entry.id).is_some()));
-        if is_former { self.records.known_ids_of_case(person, &case).await } else { Ok([id.to_string()].into()) }
+        if is_former { self.records.known_ids_of_cases(person, &[case]).await } else { Ok([id.to_string()].into()) }
     }
 
     /// Asks that an own record be erased.

@@ -154,6 +154,12 @@ impl Records {
         notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
     }
 
+    /// The newest note with each key.
+    pub(super) async fn all_notes<T: Note>(&self) -> Result<BTreeMap<String, T>, AppError> {
+        let notes = self.store.judgements().in_force(T::KIND).await.map_err(InternalError::Store)?;
+        notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
+    }
+
     /// Those of these drafts that a filter has left out, and whose marking nobody has lowered since.
     pub(crate) async fn left_out_among(&self, rows: &[StoredRecord]) -> Result<BTreeSet<RecordId>, AppError> {
         let notes = self.notes_on_proposals::<LeftOut>(rows).await?.into_iter();

@@ -7,6 +7,7 @@ use comity_core::list::{Case, CaseId};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
+use crate::records::notes::Amends;
 use crate::records::view::{RecordFilter, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
@@ -59,12 +60,22 @@ impl Records {
         Ok(related)
     }
 
-    /// An id, and all others of its case.
+    /// These ids, and all others of their cases, with those of the amendments that are only drafted.
     ///
     /// INVARIANT: no reference is followed to a record that the person may not know of.
-    pub(crate) async fn known_ids_of_case(&self, person: &SpiffeId, id: &CaseId) -> Result<BTreeSet<String>, AppError> {
-        let mut ids: Vec<CaseId> = self.consensus.read(|list| Case::of(list, id).ids().collect());
-        ids.push(id.clone());
+    pub(crate) async fn known_ids_of_cases(
+        &self,
+        person: &SpiffeId,
+        of: &[CaseId],
+    ) -> Result<BTreeSet<String>, AppError> {
+        let mut ids = of.to_vec();
+        for id in of {
+            self.consensus.read(|list| ids.extend(Case::of(list, id).ids()));
+        }
+        let named: BTreeSet<String> = ids.iter().map(CaseId::to_string).collect();
+        for (draft, Amends { entry }) in self.all_notes().await? {
+            ids.extend(draft.parse::<CaseId>().ok().filter(|_| named.contains(&entry.to_string())));
+        }
         let record = |id: &CaseId| if let CaseId::Proposal(id) = id { Some(LinkTarget::Record(*id)) } else { None };
         let hidden = self.hidden_among(person, &Vec::from_iter(ids.iter().filter_map(record))).await?;
         let known = ids.iter().filter(|id| record(id).is_none_or(|record| !hidden.contains(&record)));
