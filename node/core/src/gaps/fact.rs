@@ -148,6 +148,11 @@ impl Fact {
         is_same_field && (self.key == other.key || (self.other_key.is_some() && self.other_key == other.other_key))
     }
 
+    /// Whether this is the other position with more words, which may be `Former` or `(until 2019)`.
+    fn qualifies(&self, other: &Self) -> bool {
+        [self.field, other.field] == [Field::Position; 2] && self.key.contains(&other.key)
+    }
+
     /// The text of which a digest is kept.
     pub(super) fn identity(&self) -> String {
         let field = if self.field.is_prose() { Field::Remark } else { self.field };
@@ -260,7 +265,8 @@ impl Facts {
     /// A sentence may also be joined with another one, or be split.
     pub(super) fn has(&self, fact: &Fact) -> bool {
         let is_long_sentence = fact.field.is_prose() && fact.key.chars().count() >= SENTENCE_MIN_LETTERS;
-        self.like(fact).next().is_some() || (is_long_sentence && self.prose.contains(&fact.key))
+        let is_qualified = || self.all.iter().any(|own| own.qualifies(fact));
+        self.like(fact).next().is_some() || (is_long_sentence && self.prose.contains(&fact.key) && !is_qualified())
     }
 }
 
@@ -313,4 +319,18 @@ pub(super) fn parts_of_craft(craft: &mut Craft) -> [(&'static str, &mut Option<S
         ("flag", flag),
         ("owner", owner),
     ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_position_that_has_ended_is_another_fact_but_one_that_is_split_is_not() {
+        let facts = |text| Facts::new(Fact::of_prose(Field::Position, text).collect());
+        let old = facts("Director of the Academy").all.remove(0);
+        assert!(!facts("Former Director of the Academy").has(&old));
+        assert!(!facts("Director of the Academy (no longer in office)").has(&old));
+        assert!(facts("Director. Of the Academy").has(&old));
+    }
 }
