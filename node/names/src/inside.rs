@@ -257,9 +257,10 @@ fn is_long_and_rare(word: &Token) -> bool {
         && !dictionary::is_ordinary(&word.letters, Class::Craft)
 }
 
-/// Whether a word can be a part of a person's name, unlike `Trust` and `Erbengemeinschaft`.
+/// Whether a word can be a part of a person's name, unlike `for`, `Trust` and `Erbengemeinschaft`.
 fn may_be_in_name(word: &Token) -> bool {
     let is_of_firms = word.letters.len() > SYLLABLE_LETTERS && Class::Organization.counts().is_frequent(&word.letters);
     let is_long = word.script == Script::Latin && word.letters.len() > NAME_PART_LETTERS;
-    is_of_people(word) || !(is_of_firms || is_long || minor_words::OF_ESTATES.has(word))
+    let is_of_texts = minor_words::OF_ESTATES.has(word) || minor_words::BEFORE_PAYEES.has(word);
+    is_of_people(word) || !(is_of_firms || is_long || is_of_texts)
 }

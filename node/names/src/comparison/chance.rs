@@ -6,6 +6,7 @@ use crate::distance::one_edit;
 use crate::letters::Script;
 use crate::minor_words::{are_same_form, is_connective};
 use crate::name::{Class, Name, Places};
+use crate::sound::is_vowel;
 use crate::word::Likeness;
 
 /// So many shorter words are alike that only their letters count.
@@ -16,6 +17,8 @@ const WITHOUT_FORM_LETTERS: usize = 7;
 const LONG_LETTERS: usize = 8;
 /// In a text, a shorter word that is only similar needs a mark.
 const UNMARKED_LETTERS: usize = 10;
+/// The same if only its vowels differ, as between the romanisations of an Arabic name.
+pub(crate) const OTHER_VOWELS_LETTERS: usize = 8;
 
 /// What the asked words are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -85,7 +88,8 @@ impl Comparison<'_> {
         if !is_near || self.is_given_as_name(setting) {
             return is_near;
         }
-        let is_long = asked.len() >= UNMARKED_LETTERS && !is_all_ordinary(self.listed, only.listed);
+        let unmarked_min = if differ_in_vowels(&asked, &listed) { OTHER_VOWELS_LETTERS } else { UNMARKED_LETTERS };
+        let is_long = asked.len() >= unmarked_min && !is_all_ordinary(self.listed, only.listed);
         let stands_out = match setting {
             Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
             Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
@@ -120,6 +124,10 @@ impl Comparison<'_> {
             && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
             && self.order_cost() == 0.0
     }
+}
+
+fn differ_in_vowels(one: &[u8], other: &[u8]) -> bool {
+    one.len() == other.len() && one.iter().zip(other).all(|(a, b)| a == b || (is_vowel(*a) && is_vowel(*b)))
 }
 
 fn is_all_ordinary(name: &Name, places: Places) -> bool {
