@@ -17,7 +17,10 @@ texts! { struct Words {
     why_not: "Reason for refusal", "Motif du refus";
     outcome: "Outcome", "Résultat";
     outdated: "Can no longer be approved", "Ne peut plus être approuvé";
-    outdated_text: "The text has changed since your colleague requested this. The new version is shown here, and needs a new request.", "Le texte a changé depuis la demande de votre collègue. La nouvelle version, affichée ici, doit faire l’objet d’une nouvelle demande.";
+    outdated_text: "The text, or what it rests on, has changed since your colleague requested this. You see it as it \
+        is now, and it needs a new request.",
+        "Le texte, ou ce sur quoi il repose, a changé depuis la demande de votre collègue. Il est affiché dans son \
+        état actuel, et doit faire l’objet d’une nouvelle demande.";
     answered_text: "Your ministry has given the opposite answer since your colleague requested this.",
         "Votre ministère a donné la réponse contraire depuis la demande de votre collègue.";
     closed_text: "The ballot has closed since your colleague requested this.", "Le scrutin a pris fin depuis la demande de votre collègue.";
