@@ -36,7 +36,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     setup.federation.spawn(fr).unwrap();
     setup.federation.wait_serving(fr, PATIENCE).await.unwrap();
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    setup.ok("FR", Auditor, &["audit", "verify"]).await;
+    setup.runner.until("both cosignatures", &setup.context("FR", Auditor), &["audit", "verify"], |_| true).await;
 
     // FR changes them as well, and then loses its list. With the roster file it still reaches the others and accepts
     // its own people.

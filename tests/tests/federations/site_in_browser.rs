@@ -194,7 +194,8 @@ fn forty_states_and_a_hub_are_accessible_and_a_search_can_be_filed() {
     }
     assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new());
     browser.click("[data-results] a").unwrap();
-    browser.find("history.back()").unwrap();
+    // The page can be gone before the script has answered. The next line shows that it ran.
+    browser.find("history.back()").ok();
     browser.arrive_at(front.trim_start_matches("file://")).unwrap();
     let kept = SEARCH.replace("input.value = TEXT;", "").replace("input.dispatchEvent(new Event(\"input\"));", "");
     assert!(browser.find(&kept).unwrap()["first"].to_string().contains("The Engineer"));

@@ -57,7 +57,7 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
         .fill("[name='reason']", "She agreed")
         .click(CONFIRM);
     desk.until("/", "for consent to use “The tape”").await.follow(&release).fill("[value='yes']", "").click(CONFIRM);
-    approve(desk, "FR", "Removed by desk-1: She agreed").await;
+    approve(desk, "FR", "removed by desk-1, with the reason “She agreed”").await;
     desk.act_as(ASKER).until(&page, "Consent given").await.says("Trial in Koblenz").look("with-consent");
     assert!(!text(&mut desk.browser).contains(CONDITION));
 
@@ -69,7 +69,7 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
 
     desk.act_as(FRANCE).open(&page).click("a[href$='/grant']").look("grant");
     desk.fill("[name='to']", "OPCW").fill("[name='purpose']", "Inquiry").fill("[value='lead']", "").click(CONFIRM);
-    approve(desk, "FR", "until now: Trial in Koblenz").await;
+    approve(desk, "FR", "no longer apply: “Trial in Koblenz").await;
     desk.open(&release).says("later terms have replaced it");
     desk.act_as(ASKER).until(&release, "later terms have replaced it").await;
     let listed = desk.setup.process("OPCW", Operator, &["evidence", "list", "--about", &entry]).output().unwrap();

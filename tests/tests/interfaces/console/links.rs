@@ -86,7 +86,7 @@ async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
     assert_shows(&visitor, &format!("/proposals/{draft}"), "Front for: ORLANTE, Mira");
     let asked = setup.ok("FR", Operator, &["proposal", "table", draft]).await;
     let asked = asked["id"].as_str().unwrap();
-    assert_shows(&visitor, &format!("/approvals/{asked}"), "without a number (1): Selda Star.");
+    assert_shows(&visitor, &format!("/approvals/{asked}"), "even after an annulment: “Selda Star”.");
     assert!(
         setup.read("FR", Approver, &["approve", "show", asked]).await.contains(&format!("ORLANTE, Mira ({wrong})"))
     );
@@ -170,7 +170,7 @@ async fn a_cleared_name_leaves_the_earlier_text_of_a_front_also_on_a_node_that_w
     super::records::shown(&visitor, "/", &form).await;
     assert_shows(&visitor, &form, "It buys for ORLANTE");
     let ballot = setup.moved("FR", &["list", "erase-texts", &front, "--statement", "It named a cleared man."]).await;
-    assert_shows(&visitor, &format!("/ballots/{ballot}"), "What the entry loses: It buys for ORLANTE");
+    assert_shows(&visitor, &format!("/ballots/{ballot}"), "loses: statement of case (“It buys for ORLANTE");
     setup.federation.stop(down, PATIENCE).await;
     adopt(&setup, &ballot, &voters).await;
     setup.verified("FR").await;

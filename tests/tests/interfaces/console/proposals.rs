@@ -62,7 +62,7 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
     let again = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
     setup.approved("FR", Operator, &["proposal", "table", &second]).await;
     let page = format!("/approvals/{}", again["id"].as_str().unwrap());
-    assert!(visitor.get(&page).text.contains("un scrutin en cours concernant DOE, Ada"));
+    assert!(visitor.get(&page).text.contains("Un scrutin concernant DOE, Ada est en cours"));
     visitor.send(&page, "approve=no&reason=Un+doublon.");
     visitor.act_as("fr-operator-desk-1");
     let start = visitor.get("/").text;
@@ -401,7 +401,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     let page = format!("/approvals/{}", twice.split("/approvals/").nth(1).unwrap().split('"').next().unwrap());
     visitor.act_as("fr-approver-desk-2");
     let shown = visitor.get(&page).text;
-    assert!(shown.contains("May already be listed") && shown.contains(&format!("{entry} (DOE, Ada)")), "{shown}");
+    assert!(shown.contains(&format!("DOE, Ada is on the list already, as {entry}")), "{shown}");
     visitor.act_as("fr-operator-desk-1");
     visitor.send(&page, "");
     let asked = visitor.send(&lay, &format!("amends={entry}"));

@@ -69,7 +69,7 @@ async fn forms_name_the_ballot_in_the_way_the_newer_text_and_the_annulment() {
     let fields = format!("amends={entry}&etag={etag}");
     assert_eq!(visitor.send(&lay, &fields).status, 409);
     let confirmed = visitor.send(&lay, &format!("{fields}&confirm_base=yes")).text;
-    assert!(confirmed.contains("Removes or changes parts of the entry (He is a colonel.)"), "{confirmed}");
+    assert!(confirmed.contains("as they stand: statement of case (“He is a colonel.”)"), "{confirmed}");
 
     adopt(setup, &tabled(setup, "FR", &annul).await).await;
     assert_shows(&visitor, &format!("/proposals/{first}"), &format!(">with {entry}<"));
