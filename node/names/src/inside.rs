@@ -261,6 +261,6 @@ fn is_long_and_rare(word: &Token) -> bool {
 fn may_be_in_name(word: &Token) -> bool {
     let is_of_firms = word.letters.len() > SYLLABLE_LETTERS && Class::Organization.counts().is_frequent(&word.letters);
     let is_long = word.script == Script::Latin && word.letters.len() > NAME_PART_LETTERS;
-    let is_of_texts = minor_words::OF_ESTATES.has(word) || minor_words::BEFORE_PAYEES.has(word);
-    is_of_people(word) || !(is_of_firms || is_long || is_of_texts)
+    let is_of_texts = is_of_sentences(word) || minor_words::OF_ESTATES.has(word);
+    !minor_words::BEFORE_PAYEES.has(word) && (is_of_people(word) || !(is_of_firms || is_long || is_of_texts))
 }

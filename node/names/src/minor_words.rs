@@ -47,7 +47,8 @@ const SHIPPING_WORDS: &str = "cargo, freight, voyage, voy, vsl, charter, hire, b
 const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
     succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
 
-const PAYEE_WORDS: &str = "for, from, to, by, via, with, fbo, attn, für, fuer, pour, par, para, per, voor";
+const PAYEE_WORDS: &str =
+    "for, from, to, by, via, with, fbo, attn, für, fuer, pour, par, para, per, voor, miete, loyer";
 
 pub(crate) static BEFORE_PAYEES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PAYEE_WORDS]));
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use comity_core::subject::{self, Subject};
 
-use crate::comparison::chance::{OTHER_VOWELS_LETTERS, Setting};
+use crate::comparison::chance::{Setting, UNMARKED_LETTERS};
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
@@ -156,7 +156,7 @@ impl NameIndex {
             _ if tokens.len() > SHORT_TEXT_WORDS => self.find_equal(&tokens, found),
             [word] if word.script == Script::Latin && word.letters.len() < TEXT_LETTERS_MIN => {}
             // One short word, such as `Rent`, is like too many names.
-            [word] if word.script != Script::Latin || word.letters.len() < OTHER_VOWELS_LETTERS => {
+            [word] if word.script != Script::Latin || word.letters.len() < UNMARKED_LETTERS => {
                 self.find_name(whole, OTHER_SPACES_SCORE, found);
             }
             _ => drop(self.find_name(whole, least, found)),

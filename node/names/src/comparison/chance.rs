@@ -6,7 +6,6 @@ use crate::distance::one_edit;
 use crate::letters::Script;
 use crate::minor_words::{are_same_form, is_connective};
 use crate::name::{Class, Name, Places};
-use crate::sound::is_vowel;
 use crate::word::Likeness;
 
 /// So many shorter words are alike that only their letters count.
@@ -16,9 +15,9 @@ const WITHOUT_FORM_LETTERS: usize = 7;
 /// A word of this length may differ by more than a spelling or a typing error.
 const LONG_LETTERS: usize = 8;
 /// In a text, a shorter word that is only similar needs a mark.
-const UNMARKED_LETTERS: usize = 10;
-/// The same if only its vowels differ, as between the romanisations of an Arabic name.
-pub(crate) const OTHER_VOWELS_LETTERS: usize = 8;
+pub(crate) const UNMARKED_LETTERS: usize = 8;
+/// So does a shorter one than this, if more than two of its letters differ.
+const UNMARKED_SOUND_LETTERS: usize = 10;
 
 /// What the asked words are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -88,7 +87,7 @@ impl Comparison<'_> {
         if !is_near || self.is_given_as_name(setting) {
             return is_near;
         }
-        let unmarked_min = if differ_in_vowels(&asked, &listed) { OTHER_VOWELS_LETTERS } else { UNMARKED_LETTERS };
+        let unmarked_min = if has_most_letters(&asked, &listed) { UNMARKED_LETTERS } else { UNMARKED_SOUND_LETTERS };
         let is_long = asked.len() >= unmarked_min && !is_all_ordinary(self.listed, only.listed);
         let stands_out = match setting {
             Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
@@ -126,8 +125,9 @@ impl Comparison<'_> {
     }
 }
 
-fn differ_in_vowels(one: &[u8], other: &[u8]) -> bool {
-    one.len() == other.len() && one.iter().zip(other).all(|(a, b)| a == b || (is_vowel(*a) && is_vowel(*b)))
+/// As two romanisations of an Arabic name.
+fn has_most_letters(one: &[u8], other: &[u8]) -> bool {
+    one.len() == other.len() && one.iter().zip(other).filter(|(a, b)| a != b).count() <= 2
 }
 
 fn is_all_ordinary(name: &Name, places: Places) -> bool {
