@@ -118,7 +118,7 @@ async fn actions_without_effect_are_shown_as_such() {
 
     // The subject was listed while another proposal about it waited. That one is withdrawn, and never reaches the members.
     setup
-        .refused(Exit::Ok, "FR", Approver, &["approve", "show", id(&waiting)], &["A ballot on ROE, Rita is open"])
+        .refused(Exit::Ok, "FR", Approver, &["approve", "show", id(&waiting)], &["ROE, Rita is on the list already"])
         .await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &twin, "--yes"]).await;
     let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
