@@ -49,6 +49,8 @@ pub struct Cap(pub Option<Action>);
 pub enum Holding {
     /// Also if it asks for its last item again.
     Nothing,
+    /// Its last item was turned into a retraction. If it had stored that item as a copy, it still has it.
+    Retracted,
     /// This view was sent before a loss of this node's store, and the party has not yet said what it has.
     Unconfirmed(Action),
     Copy(HeldCopy),
@@ -131,6 +133,8 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
         // A narrower policy must take effect, but a narrower copy would have the text and the terms of the backup.
         Holding::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
         Holding::Copy(copy) if !copy.is_as_shared() && copy.has_ended(at) => Delivery::Nothing(NoAccess::Withheld),
+        // Only a retraction with a number of its own makes sure that the party has nothing.
+        Holding::Retracted => Delivery::Nothing(NoAccess::Withheld),
         Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Nothing => {
             Delivery::Keep(NoAccess::Withheld)
         }
@@ -173,7 +177,7 @@ impl Situation {
                 until: None,
                 is_refused: false,
             }),
-            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => self.holds,
+            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => self.holds,
         };
         Self { share: ShareState::Shared(terms), pauses: Pauses::default(), holds, ..self }
     }
@@ -185,7 +189,7 @@ impl Situation {
             Holding::Copy(copy) => {
                 Self { holds: Holding::Copy(HeldCopy { is_present_version: false, ..copy }), ..self }
             }
-            Holding::Nothing | Holding::Unconfirmed(_) | Holding::Lost(_) => self,
+            Holding::Nothing | Holding::Retracted | Holding::Unconfirmed(_) | Holding::Lost(_) => self,
         }
     }
 
@@ -211,7 +215,7 @@ impl Situation {
         match self.holds {
             Holding::Copy(copy) if !copy.is_refused => Some(copy.view),
             Holding::Unconfirmed(view) | Holding::Lost(LostCopy { view, .. }) => Some(view),
-            Holding::Copy(_) | Holding::Nothing => None,
+            Holding::Copy(_) | Holding::Retracted | Holding::Nothing => None,
         }
     }
 
@@ -254,7 +258,7 @@ impl Situation {
     pub fn terms_to_permit(&self) -> Option<Share> {
         match self.holds {
             Holding::Lost(copy) => Some(copy.terms),
-            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Nothing => self.terms(),
+            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => self.terms(),
         }
     }
 
@@ -265,7 +269,9 @@ impl Situation {
     fn limit(&self) -> Option<(Option<Action>, NoAccess)> {
         let has = match self.holds {
             Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
-            Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Nothing => None,
+            Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => {
+                None
+            }
         };
         let by_condition = self.pauses.by_condition.map(|Cap(most)| (most, NoAccess::UnseenCondition));
         let by_annulment = self.pauses.by_annulment.then_some((has, NoAccess::Annulled));

@@ -7,12 +7,15 @@ mod people;
 mod run;
 mod steps;
 
+use comity_core::release::Action as View;
 use proptest::prelude::*;
 use proptest::test_runner::Config;
 
 use self::run::run;
-use self::steps::Request::{Grant, Recall, Share, TakeBack};
-use self::steps::Step::{Backup, CutOrMendLine, Decide, HourPasses, Restore, SuspendOrReadmit, Withdraw};
+use self::steps::Request::{Grant, Policy, Recall, Share, TakeBack};
+use self::steps::Step::{
+    Backup, CutOrMendLine, Decide, HourPasses, PartyLosesStore, Restore, SuspendOrReadmit, Withdraw,
+};
 
 const FIRST: steps::Pair = (0, 0);
 const RESTORE: steps::Step = Restore { has_erasures: true };
@@ -56,4 +59,13 @@ fn a_paused_copy_ends_with_its_share_and_with_its_own_terms() {
     run(&[shared, CutOrMendLine(0), for_an_hour, Backup, RESTORE, CutOrMendLine(0), HourPasses]);
     run(&[for_an_hour, Backup, shared, RESTORE, HourPasses]);
     run(&[shared, Backup, for_an_hour, RESTORE, HourPasses]);
+}
+
+#[test]
+fn a_party_that_has_lost_a_paused_copy_is_no_holder() {
+    let paused = [Decide(Share(FIRST, Some(3))), Backup, Decide(Grant(FIRST, None)), RESTORE];
+    run(&[&paused[..], &[PartyLosesStore(0)]].concat());
+    let wider = Policy { party: 0, policy: steps::Policy::always(Some(View::ReadSources)), is_hidden: false };
+    let suspended = [Decide(Share(FIRST, None)), SuspendOrReadmit(0), Decide(wider)];
+    run(&[&suspended[..], &[Backup, RESTORE, SuspendOrReadmit(0), PartyLosesStore(0)]].concat());
 }

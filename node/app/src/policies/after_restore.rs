@@ -51,6 +51,6 @@ fn of(situation: &Situation, delivery: Delivery) -> Option<AfterRestore> {
     Some(match situation.holds {
         Holding::Copy(_) => AfterRestore::HeldOtherwise,
         // A lost version that is not kept is being retracted.
-        Holding::Nothing | Holding::Unconfirmed(_) | Holding::Lost(_) => AfterRestore::NotHeld,
+        Holding::Nothing | Holding::Retracted | Holding::Unconfirmed(_) | Holding::Lost(_) => AfterRestore::NotHeld,
     })
 }

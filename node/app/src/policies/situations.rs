@@ -93,7 +93,7 @@ impl Policies {
     /// The lost version that the party has reported, unless a later item has replaced or retracted it.
     fn lost_copy(&self, candidate: &Candidate, last_item: Option<&LastItem>) -> Option<LostCopy> {
         let reported = candidate.reported?;
-        let item = last_item.filter(|item| item.version == reported.version)?;
+        let item = last_item.filter(|item| item.version == reported.version && !item.is_retracted)?;
         let is_taken_back = self.store.records().was_taken_back(candidate.record, reported.version);
         Some(LostCopy { view: item.level, terms: reported.terms, is_taken_back })
     }
@@ -128,6 +128,9 @@ impl Policies {
 /// The terms of a copy are compared only where a pause asks for them.
 fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) -> Holding {
     let Some(item) = last_item else { return Holding::Nothing };
+    if item.is_retracted {
+        return Holding::Retracted;
+    }
     if item.is_unconfirmed {
         return Holding::Unconfirmed(item.level);
     }

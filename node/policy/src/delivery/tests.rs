@@ -33,6 +33,8 @@ enum Rule {
     ThePreviewIsTheOutcome,
     /// “A partner keeps a version that your node has lost”, and whoever ends that “is told that it may be the last copy”.
     NoNewestVersionGoesUntold,
+    /// A party that has nothing, and has taken all that there is for it, is not named as a holder.
+    OnlyHoldersAreNamed,
 }
 
 /// An error in what people are told. The sender has none of them.
@@ -133,6 +135,7 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
     next.is_told &= next.version() == Some(Version::Lost);
     check_what_arrives(&changed, &next)?;
     check_what_is_left(&changed, &next)?;
+    ensure(!next.is_retracting, Rule::OnlyHoldersAreNamed)?;
     if next.line == Line::Open && answers.says_shared_with(&next) {
         ensure(next.has_it_as_shared() && next.view() == next.policy.now, Rule::SharedWithMeansItArrives)?;
     }

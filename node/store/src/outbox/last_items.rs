@@ -25,13 +25,16 @@ pub struct LastItem {
     pub is_refused: bool,
     /// After a loss of this store, the party has not yet said whether it has it.
     pub is_unconfirmed: bool,
+    /// It is sent as a retraction now, but the party may have stored it before.
+    pub is_retracted: bool,
 }
 
 /// The expression `party || ''` makes both databases search by record. After a loss, the items that the party has
 /// reported became sure again, so it has none of the others. A refused item is unsure once it is offered again.
-const LAST_ITEMS: &str = "SELECT i.record, i.number, i.version, i.level, i.shown, i.ends_at, i.unsure, i.refused
+const LAST_ITEMS: &str = "SELECT i.record, i.number, i.shown, i.ends_at, i.unsure, i.refused, i.level AS sent_level,
+        COALESCE(i.version, i.replaced_version) AS version, COALESCE(i.level, i.replaced_level) AS level
     FROM outbox_item i LEFT JOIN outbox_taken_up t ON t.party = i.party AND t.answered_at IS NOT NULL
-    WHERE i.party || '' = $1 AND i.level IS NOT NULL
+    WHERE i.party || '' = $1 AND COALESCE(i.level, i.replaced_level) IS NOT NULL
     AND (i.unsure = 0 OR (i.refused = 0 AND i.number > COALESCE(t.number, 0)))
     AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
     AND i.record IN ";
@@ -63,5 +66,6 @@ fn last_item(row: &Row) -> Result<LastItem, StoreError> {
         until: columns::instant_if_any(row, "ends_at")?,
         is_refused: columns::count(row, "refused")? > 0,
         is_unconfirmed: columns::count(row, "unsure")? > 0,
+        is_retracted: columns::text_if_any(row, "sent_level")?.is_none(),
     })
 }

@@ -130,7 +130,7 @@ impl Event {
                 }
             }
             Self::Report => world,
-            Self::AskAgain => World { copy: None, ..world },
+            Self::AskAgain => World { copy: None, is_retracting: true, ..world },
         }
     }
 

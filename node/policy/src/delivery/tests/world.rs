@@ -97,6 +97,9 @@ pub(super) struct World {
     pub(super) is_withheld: bool,
     pub(super) line: Line,
     pub(super) copy: Option<PartyCopy>,
+    /// The party has asked for its last item again, and was sent a retraction in its place. It counts as a holder until
+    /// it gets another item.
+    pub(super) is_retracting: bool,
     pub(super) decided: Decided,
     pub(super) noted: Noted,
     /// A person was told that the party's lost version will go, or the manual says that nobody can be.
@@ -128,6 +131,7 @@ impl World {
         is_withheld: false,
         line: Line::Open,
         copy: None,
+        is_retracting: false,
         decided: Decided { most_seen: None, is_in_doubt: false },
         noted: Noted::Nothing,
         is_told: false,
@@ -165,6 +169,7 @@ impl World {
         };
         let holds = match (self.line, self.copy) {
             (Line::AwaySinceRestore(sent), _) => sent.map_or(Holding::Nothing, Holding::Unconfirmed),
+            (_, None) if self.is_retracting => Holding::Retracted,
             (_, None) => Holding::Nothing,
             (_, Some(copy)) if self.has_lost_version() && self.noted != Noted::Nothing => Holding::Lost(LostCopy {
                 view: copy.view,
@@ -211,7 +216,9 @@ impl World {
         let situation = self.situation();
         let permissions = [(now(), permission(self.policy.now)), (rule_end(), permission(self.policy.later))];
         self.is_withheld &= !ends_pause_of_restore(&situation, &permissions);
-        self.copy = match self.delivery(&self.situation()) {
+        let delivery = self.delivery(&self.situation());
+        self.is_retracting &= matches!(delivery, Delivery::Keep(_));
+        self.copy = match delivery {
             Delivery::Send { view, terms, .. } => {
                 let terms = if terms == Share::PLAIN { Terms::Plain } else { Terms::Strict };
                 Some(PartyCopy { view, version: Version::Present, terms })
