@@ -71,7 +71,7 @@ async fn lost_writes_are_noticed_although_no_leaf_is_among_them() {
 #[tokio::test]
 async fn transactions_that_changed_nothing_are_no_loss() {
     let test = with_a_copy_at_one_leaf().await;
-    test.store.outbox().requeue_ended(at(9)).await.unwrap();
+    test.store.outbox().requeue_ended(at(0), at(9)).await.unwrap();
     test.tamper(PUT_BACK).await;
     test.store.access_log().append(access()).await.unwrap();
     assert_eq!(test.reopen().await.store.access_log().undeclared_losses(), []);

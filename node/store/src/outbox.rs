@@ -74,12 +74,11 @@ impl Outbox {
         Ok(count)
     }
 
-    /// Queues the records whose release ends by `now`, unless they are withheld. Returns how many.
+    /// Queues the records whose release ends by `now`. `before` is the `now` of the last call. Returns how many.
     #[boxed]
-    pub async fn requeue_ended(&self, now: Timestamp) -> Result<usize, StoreError> {
-        let limit = sql_limit(usize::MAX);
+    pub async fn requeue_ended(&self, before: Timestamp, now: Timestamp) -> Result<usize, StoreError> {
         let ended =
-            self.database.write(move |connection| Box::pin(queue::enqueue_ended(connection, now, limit))).await?;
+            self.database.write(move |connection| Box::pin(queue::enqueue_ended(connection, before, now))).await?;
         if ended > 0 {
             self.database.notify_queued();
         }

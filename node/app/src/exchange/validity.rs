@@ -21,8 +21,7 @@ impl Exchange {
     pub async fn requeue_expired(&self, before: Timestamp) -> Result<Duration, AppError> {
         let outbox = self.store.outbox();
         let now = comity_system::now();
-        while outbox.requeue_ended(now).await.map_err(InternalError::Store)? > 0 {}
-        outbox.requeue_ended_withheld(before, now).await.map_err(InternalError::Store)?;
+        outbox.requeue_ended(before, now).await.map_err(InternalError::Store)?;
         let policies = self.policies.in_force.load_full();
         let mut next = outbox.next_end(now).await.map_err(InternalError::Store)?;
         for policy in policies.iter() {

@@ -1,6 +1,6 @@
 //! Queues records within the transaction that changes the decision on them, so that both are stored or neither.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::{MemberId, RecordId, Timestamp};
 
@@ -136,31 +136,35 @@ async fn enqueue_found(connection: &mut Connection, party: MemberId, rows: &[Row
     Ok(count)
 }
 
-/// Queues the records whose release ends by `now`. Returns how many.
+/// An item loses its end when it is queued for it. That of a withheld record keeps it for each later decision, so it
+/// counts only if it ended after `$1`. So does the share of such a record, which can end before its copy.
+const ENDED: &str = "SELECT party, record FROM outbox_item i WHERE ends_at <= $2 AND (ends_at > $1
+        OR NOT EXISTS (SELECT 1 FROM outbox_withheld w WHERE w.party = i.party AND w.record = i.record))
+    UNION SELECT party, record FROM outbox_withheld w WHERE EXISTS (SELECT 1 FROM record_share s
+        WHERE s.record = w.record AND s.party = w.party AND s.ends_at > $1 AND s.ends_at <= $2)";
+
+/// Queues the records whose release ends by `now`. `before` is the `now` of the last call. Returns how many.
 pub(super) async fn enqueue_ended(
     connection: &mut Connection,
+    before: Timestamp,
     now: Timestamp,
-    limit: i64,
 ) -> Result<usize, StoreError> {
-    // The copy of a withheld share may stay, and keeps its end for each later decision.
-    let rows = query(
-        "SELECT party, number, record FROM outbox_item i WHERE ends_at <= $1
-         AND NOT EXISTS (SELECT 1 FROM outbox_withheld w WHERE w.party = i.party AND w.record = i.record)
-         ORDER BY ends_at LIMIT $2",
-    )
-    .bind(now.as_micros())
-    .bind(limit)
-    .fetch_all(&mut *connection)
-    .await?;
-    for row in &rows {
-        let party: MemberId = columns::parsed(row, "party")?;
-        enqueue(connection, party, columns::parsed(row, "record")?).await?;
-        query("UPDATE outbox_item SET ends_at = NULL WHERE party = $1 AND number = $2")
-            .bind(party.as_str())
-            .bind(row.get::<i64>("number")?)
-            .execute(&mut *connection)
-            .await?;
+    let rows = query(ENDED).bind(before.as_micros()).bind(now.as_micros()).fetch_all(&mut *connection).await?;
+    if rows.is_empty() {
+        return Ok(0);
     }
+    let mut ended = BTreeMap::<MemberId, Vec<RecordId>>::new();
+    for row in &rows {
+        ended.entry(columns::parsed(row, "party")?).or_default().push(columns::parsed(row, "record")?);
+    }
+    for (party, records) in ended {
+        enqueue_all(connection, party, records).await?;
+    }
+    let forget = query(
+        "UPDATE outbox_item SET ends_at = NULL WHERE ends_at <= $1 AND NOT EXISTS
+             (SELECT 1 FROM outbox_withheld w WHERE w.party = outbox_item.party AND w.record = outbox_item.record)",
+    );
+    forget.bind(now.as_micros()).execute(connection).await?;
     Ok(rows.len())
 }
 

@@ -139,13 +139,13 @@ async fn an_access_that_has_ended_is_decided_again() {
     });
     outbox.release(de, decided.collect(), usize::MAX, at(1)).await.unwrap();
     assert_eq!(outbox.next_end(at(0)).await.unwrap(), Some(at(50)));
-    assert_eq!(outbox.requeue_ended(at(49)).await.unwrap(), 0);
-    assert_eq!(outbox.requeue_ended(at(50)).await.unwrap(), 1);
+    assert_eq!(outbox.requeue_ended(at(0), at(49)).await.unwrap(), 0);
+    assert_eq!(outbox.requeue_ended(at(0), at(50)).await.unwrap(), 1);
     assert_eq!(
         outbox.pending(de, None, 10).await.unwrap().iter().map(|q| q.record).collect::<Vec<_>>(),
         [record("FR", 1)]
     );
-    assert_eq!((outbox.requeue_ended(at(51)).await.unwrap(), outbox.next_end(at(0)).await.unwrap()), (0, None));
+    assert_eq!((outbox.requeue_ended(at(0), at(51)).await.unwrap(), outbox.next_end(at(0)).await.unwrap()), (0, None));
 }
 
 #[tokio::test]
@@ -288,10 +288,10 @@ async fn a_later_end_replaces_one_that_has_passed() {
     };
     outbox.enqueue(de, id).await.unwrap();
     assert_eq!(tell(Some(20)).await, 1);
-    assert_eq!(outbox.requeue_ended(at(20)).await.unwrap(), 1);
+    assert_eq!(outbox.requeue_ended(at(0), at(20)).await.unwrap(), 1);
     assert_eq!(tell(Some(50)).await, 0, "it holds that already");
     assert_eq!(outbox.next_end(at(0)).await.unwrap(), Some(at(50)));
-    assert_eq!(outbox.requeue_ended(at(50)).await.unwrap(), 1);
+    assert_eq!(outbox.requeue_ended(at(0), at(50)).await.unwrap(), 1);
     assert_eq!(tell(None).await, 0);
     assert_eq!(outbox.next_end(at(0)).await.unwrap(), None);
 }

@@ -75,29 +75,6 @@ impl Outbox {
         among(&mut self.database.read().await?, party, records).await
     }
 
-    /// Queues the withheld records whose share or whose copy has ended since `before`. The two can have different ends.
-    #[boxed]
-    pub async fn requeue_ended_withheld(&self, before: Timestamp, now: Timestamp) -> Result<(), StoreError> {
-        let select = query(
-            "SELECT w.party, w.record FROM outbox_withheld w
-             WHERE EXISTS (SELECT 1 FROM record_share s
-                           WHERE s.record = w.record AND s.party = w.party AND s.ends_at > $1 AND s.ends_at <= $2)
-             UNION SELECT i.party, i.record FROM outbox_item i WHERE i.ends_at > $1 AND i.ends_at <= $2
-             AND EXISTS (SELECT 1 FROM outbox_withheld w WHERE w.party = i.party AND w.record = i.record)",
-        );
-        let select = select.bind(before.as_micros()).bind(now.as_micros());
-        let rows = select.fetch_all(&mut self.database.read().await?).await?;
-        let mut ended = BTreeMap::<MemberId, Vec<RecordId>>::new();
-        for row in &rows {
-            ended.entry(columns::parsed(row, "party")?).or_default().push(columns::parsed(row, "record")?);
-        }
-        for (party, records) in ended {
-            self.database.write(move |connection| Box::pin(queue::enqueue_all(connection, party, records))).await?;
-            self.database.notify_queued();
-        }
-        Ok(())
-    }
-
     /// Stops withholding records that a party proved to have.
     #[boxed]
     pub async fn end_withholding(&self, party: MemberId, records: BTreeSet<RecordId>) -> Result<(), StoreError> {
