@@ -7,9 +7,8 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
+use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
-use comity_consensus::simulation::{Dialler, DiskFaults, SimulatedConfig, SimulatedDisk};
-use comity_consensus::{Consensus, Timing, Tuning};
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
 use comity_core::marking::equivalence::Equivalences;
@@ -72,8 +71,7 @@ impl TestNode {
         let store = store.await.unwrap();
         let (policies, people) = load_policies(&store).await.unwrap();
         let cosigner = Cosigner::open(path, own.clone(), keys.node.clone()).await.unwrap();
-        let consensus = started_consensus(&federation).await;
-        consensus.check_start_with_leader().await;
+        let consensus = Consensus::start_alone(Arc::clone(&federation.genesis), fr).await.unwrap();
         let node = Node::new(NodeParts {
             own,
             genesis: Arc::clone(&federation.genesis),
@@ -176,24 +174,6 @@ fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>
     let document = document.or_else(|_| Document::from_json(record.kind(), json.as_bytes())).unwrap();
     let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
     Change::Upsert(views.up_to(View::Read, document.marking(), terms, document.links().to_vec()))
-}
-
-async fn started_consensus(federation: &Federation) -> Consensus {
-    // A channel connects at its first call, and consensus never calls a recipient.
-    let dialler: Dialler = Arc::new(|_, endpoint| endpoint.connect_lazy());
-    let config = SimulatedConfig {
-        disk: SimulatedDisk::new(DiskFaults { sync_max_ms: 0, crashes_once_in: 0 }),
-        genesis: Arc::clone(&federation.genesis),
-        member: member("FR"),
-        incarnation: 1,
-        bootstrap: None,
-        dialler,
-        timing: Timing::default(),
-        tuning: Tuning::default(),
-    };
-    let consensus = Consensus::open_simulated(config).await.unwrap();
-    consensus.start().await.unwrap();
-    consensus
 }
 
 pub(crate) fn person(role: &str, name: &str) -> SpiffeId {

@@ -62,6 +62,29 @@ impl Consensus {
         Box::pin(Self::assemble(identity, timing, tuning, Dial::Simulated(dialler), log, StoredStates::default())).await
     }
 
+    /// Starts the only voter of a federation, on a disk that never fails.
+    ///
+    /// # Errors
+    /// As [`Self::open`] and [`Self::start`].
+    #[boxed]
+    pub async fn start_alone(genesis: Arc<Genesis>, member: MemberId) -> Result<Self, OpenError> {
+        let config = SimulatedConfig {
+            disk: SimulatedDisk::new(DiskFaults { sync_max_ms: 0, crashes_once_in: 0 }),
+            genesis,
+            member,
+            incarnation: 1,
+            bootstrap: None,
+            // A channel connects at its first call, and consensus never calls a recipient.
+            dialler: Arc::new(|_, endpoint| endpoint.connect_lazy()),
+            timing: Timing::default(),
+            tuning: Tuning::default(),
+        };
+        let consensus = Self::open_simulated(config).await?;
+        consensus.start().await?;
+        consensus.check_start_with_leader().await;
+        Ok(consensus)
+    }
+
     /// For a recipient's node on a simulated network.
     ///
     /// # Errors

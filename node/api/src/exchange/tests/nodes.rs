@@ -8,9 +8,9 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use comity_app::{Keys, Node, NodeParts, load_policies};
+use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
-use comity_consensus::simulation::{Dialler, DiskFaults, SimulatedConfig, SimulatedDisk};
-use comity_consensus::{Consensus, Timing, Tuning};
+use comity_consensus::simulation::Dialler;
 use comity_core::access::certificate::{LoggedCertificate, Port};
 use comity_core::canonical::Hex32;
 use comity_core::marking::equivalence::Equivalences;
@@ -58,7 +58,8 @@ impl Nodes {
             document.members.iter_mut().for_each(|row| row.voting = row.member == member("FR"));
         });
         let folder = tempfile::tempdir().unwrap();
-        let fr = Running::start(&federation, member("FR"), voter(&federation).await, folder.path()).await;
+        let voter = Consensus::start_alone(Arc::clone(&federation.genesis), member("FR")).await.unwrap();
+        let fr = Running::start(&federation, member("FR"), voter, folder.path()).await;
         let served = watch::Sender::new(Arc::downgrade(&fr.node));
         let mut parties = Vec::new();
         for party in PARTIES.map(member) {
@@ -173,24 +174,6 @@ impl Running {
 
 pub(super) fn person(member: &str, role: &str, name: &str) -> SpiffeId {
     format!("spiffe://{}.comity.example/{role}/{name}", member.to_lowercase()).parse().unwrap()
-}
-
-async fn voter(federation: &Federation) -> Consensus {
-    let config = SimulatedConfig {
-        disk: SimulatedDisk::new(DiskFaults { sync_max_ms: 0, crashes_once_in: 0 }),
-        genesis: Arc::clone(&federation.genesis),
-        member: member("FR"),
-        incarnation: 1,
-        bootstrap: None,
-        // A channel connects at its first call, and consensus never calls a recipient.
-        dialler: Arc::new(|_, endpoint| endpoint.connect_lazy()),
-        timing: Timing::default(),
-        tuning: Tuning::default(),
-    };
-    let consensus = Consensus::open_simulated(config).await.unwrap();
-    consensus.start().await.unwrap();
-    consensus.check_start_with_leader().await;
-    consensus
 }
 
 /// A party's channel to FR's `PeerService`. The caller is given, in place of TLS and the access layer.
