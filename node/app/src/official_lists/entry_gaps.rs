@@ -66,6 +66,7 @@ impl OfficialLists {
                 entry,
                 part,
                 tabled: self.written_at(entry, has_changed).await?,
+                first_statement: &self.first_statement(entry, has_changed).await?,
                 cited,
                 voted: &voted,
                 histories: &histories,
@@ -93,6 +94,13 @@ impl OfficialLists {
             return Ok(tabled);
         };
         Ok(self.drafted_at(own).await?.map_or(tabled, |drafted| drafted.min(tabled)))
+    }
+
+    /// The statement of case that listed an entry. It is read only if a record `has_changed`.
+    async fn first_statement(&self, entry: &Entry, has_changed: bool) -> Result<String, AppError> {
+        let text = self.consensus.read(|list| Some(list.ballot(&entry.ballot)?.public_part));
+        let Some(text) = text.filter(|_| has_changed) else { return Ok(String::new()) };
+        Ok(self.agreed_list.parsed_text(text).await?.map(|part| part.statement_of_case).unwrap_or_default())
     }
 
     async fn drafted_at(&self, proposal: RecordId) -> Result<Option<Timestamp>, AppError> {

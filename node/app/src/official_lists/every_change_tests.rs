@@ -273,6 +273,31 @@ async fn a_withdrawn_accusation_is_a_gap_while_the_entry_quotes_it() {
 }
 
 #[tokio::test]
+async fn a_new_remark_stays_a_task_when_routine_has_quoted_it() {
+    let mut record = whole_record();
+    let (node, entry) = listed_by("FR", &record).await;
+    record.reasons[0].push_str(" Reportedly deceased.");
+    import(&node, &record).await;
+    follow_routine(&node).await;
+    assert!(text_of(&node, &entry).await.statement_of_case.contains("Reportedly deceased"));
+    let gap = only_gap(&node).await;
+    assert_eq!((gap.kind, gap.what.as_str()), (GapKind::NewAtSource, "remark: Reportedly deceased."));
+    assert_eq!(tasks(&node).await, [gap]);
+}
+
+#[tokio::test]
+async fn a_remark_that_was_quoted_in_the_listing_is_not_new_to_a_node_that_imports_it_later() {
+    let node = TestNode::with_rules(4).await;
+    let mut record = whole_record();
+    import_of(&node, "CH", std::slice::from_ref(&record)).await;
+    record.reasons[0].push_str(" He gave the order in person.");
+    let entry = table_text(&node, drafted_text(&record), None).await;
+    amend(&node, &entry, |part| part.subject.positions.push("Director".to_owned())).await;
+    import_of(&node, "CH", &[record]).await;
+    assert_eq!(gaps(&node).await, []);
+}
+
+#[tokio::test]
 async fn a_shortened_sentence_is_shown_with_what_is_left_of_it() {
     let mut record = whole_record();
     record.reasons = vec![format!("{ACCUSATION} on the town and on its hospital")];

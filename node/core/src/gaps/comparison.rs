@@ -23,7 +23,7 @@ pub fn compare(sources: &EntrySources<'_>) -> Vec<Gap> {
     gaps.extend(unbacked_details(sources));
     keep_corrections(&mut gaps);
     hold_back_details_of_others(sources, &mut gaps);
-    gaps.extend(new_at_source(&entry.id, part, sources.tabled, histories, whose));
+    gaps.extend(new_at_source(sources));
     for basis in sources.bases {
         gaps.extend(moved_programme(sources, basis));
         if basis.members.contains(&sources.own) {

@@ -117,6 +117,7 @@ impl Scene {
         compare(&EntrySources {
             entry: &entry,
             cited: &part.subject.source_records.clone(),
+            first_statement: &part.statement_of_case.clone(),
             part: &WholeText::unmerged(part),
             tabled: day(self.tabled),
             voted: &self.voted,

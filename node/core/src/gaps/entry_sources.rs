@@ -19,8 +19,10 @@ use crate::whole_text::WholeText;
 pub struct EntrySources<'a> {
     pub entry: &'a Entry,
     pub part: &'a WholeText,
-    /// When its present text was drafted, or else tabled. What a list said later may be missing from it.
+    /// When the text that listed it was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
+    /// The statement of case of that text. Empty if it is erased.
+    pub first_statement: &'a str,
     /// The records that its text cites, and those of the entries that were merged into it.
     pub cited: &'a [SourceRecord],
     /// Its voted texts, and those of the same entries. It may be empty if this node has drafted none of them.

@@ -1,34 +1,27 @@
 //! Finds the remarks and links that a source has added about the subject of an entry.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::designation::Designation;
+use crate::gaps::entry_sources::EntrySources;
 use crate::gaps::gap::{Gap, GapId, GapKind};
-use crate::gaps::history::History;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::{self, letters, words};
-use crate::list::EntryId;
-use crate::member::MemberId;
-use crate::proposal::PublicPart;
-use crate::subject::{Link, Slug, Subject};
-use crate::timestamp::Timestamp;
+use crate::subject::{Link, Subject};
 
 /// How much of a remark is quoted.
 const QUOTED_MAX_CHARS: usize = 300;
 
-/// What live records have gained since the entry was `tabled`, or since their first import, and its text lacks.
-pub(super) fn new_at_source(
-    entry: &EntryId,
-    part: &PublicPart,
-    tabled: Timestamp,
-    histories: &[History],
-    whose: &BTreeMap<Slug, MemberId>,
-) -> Vec<Gap> {
+/// What live records have gained since the entry was tabled, or since their first import, and its text lacks.
+pub(super) fn new_at_source(sources: &EntrySources<'_>) -> Vec<Gap> {
+    let EntrySources { part, tabled, histories, whose, .. } = *sources;
+    let entry = &sources.entry.id;
+    // An amendment from routine quotes new reasons, and that does not show that anybody has weighed them.
+    let statement = &[sources.first_statement.to_owned()];
     let mut gaps = Vec::new();
     for history in histories.iter().filter(|it| it.is_live && it.last.imported > tabled) {
         let then = &history.at(tabled).designation;
         let now = &history.last.designation;
-        let statement = std::slice::from_ref(&part.statement_of_case);
         let known = sentences(&then.subject, &then.reasons).chain(sentences(&part.subject, statement));
         let mut known: BTreeSet<String> = known.map(letters).chain([String::new()]).collect();
         let links = now.subject.links.iter().filter(|link| !has(&then.subject, link) && !has(&part.subject, link));
