@@ -15,7 +15,7 @@ use crate::action::Asked;
 use crate::approvals::link_tests::table;
 use crate::ballots::undoing_tests::delist;
 use crate::tasks::TaskFilter;
-use crate::test_node::{TestNode, operator, policy, policy_officer};
+use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
 
 async fn allow(node: &TestNode, party: &str, actions: &[&str]) {
     let asked = node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap();
@@ -98,6 +98,26 @@ async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_as
     assert_eq!(again.warnings.cautions, [Attention::DelistedBefore { entry, ground: Ground::MistakenIdentity }]);
     node.approve_with(&again.approval.id, Default::default()).await.unwrap();
     assert_eq!(first_page(&node, "CA").await, [(1, evidence, vec![ViewName::Discover, ViewName::Read])]);
+}
+
+#[tokio::test]
+async fn an_annulment_also_pauses_an_amendment_that_was_only_drafted() {
+    let node = TestNode::with_rules(3).await;
+    allow(&node, "DE", &["discover"]).await;
+    let entry = table(&node, node.draft().await.id, None).await;
+    let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
+    let share = async |party| node.records.ask_share(&operator(), vec![(draft, None)], vec![member(party)], None).await;
+    node.approve(share("DE").await.unwrap()).await;
+    assert_eq!(first_page(&node, "DE").await, [(1, draft, vec![ViewName::Discover])]);
+    delist(&node, &entry, "mistaken_identity").await;
+
+    allow(&node, "DE", &["discover", "read"]).await;
+    assert!(node.exchange.next_page(member("DE"), 1).await.unwrap().is_none());
+    let filter = TaskFilter { kind: Some("recall_annulled".into()), ..TaskFilter::default() };
+    let tasks = node.tasks.list(&operator(), &filter, None, 10).await.unwrap().tasks;
+    assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.about)), [draft.to_string()]);
+    let again = node.approvals.ask(share("CA").await.unwrap()).await.unwrap();
+    assert!(again.warnings.cautions.contains(&Attention::DelistedBefore { entry, ground: Ground::MistakenIdentity }));
 }
 
 /// A refusal to delist, and the request to share it with DE. It needs the second version.

@@ -31,16 +31,58 @@ impl SharedAgain {
     }
 }
 
+/// The note on the entry that a draft is meant to amend.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Amends {
+    pub(crate) entry: EntryId,
+}
+
+impl Amends {
+    pub(crate) const NOTE_KIND: &str = "amends";
+}
+
 impl Policies {
+    /// The annulled entries and their proposals, each with its annulment. The list does not know the amendments that
+    /// were only drafted, so they are looked for among `records`.
+    pub(crate) async fn annulled_origins(
+        &self,
+        records: &[LinkTarget],
+    ) -> Result<BTreeMap<LinkTarget, Delisting>, AppError> {
+        let mut origins = self.consensus.read(annulled_origins);
+        if origins.is_empty() {
+            return Ok(origins);
+        }
+        let drafts: BTreeMap<String, &LinkTarget> = self.consensus.read(|list| {
+            let keyed = records.iter().filter_map(|target| match target {
+                LinkTarget::Record(id) if id.kind() == RecordKind::Proposal && list.ballot_of(*id).is_none() => {
+                    Some((id.to_string(), target))
+                }
+                LinkTarget::Record(_) | LinkTarget::Entry(_) => None,
+            });
+            keyed.collect()
+        });
+        let keys: Vec<String> = drafts.keys().cloned().collect();
+        for note in self.store.judgements().last_of(Amends::NOTE_KIND, &keys).await.map_err(InternalError::Store)? {
+            let Amends { entry } = canonical::from_slice(&note.document)
+                .map_err(|error| InternalError::Corrupt { what: "note on a draft", problem: error.to_string() })?;
+            let annulment = origins.get(&LinkTarget::Entry(entry)).cloned();
+            origins.extend(drafts.get(&note.matter).map(|draft| (*draft).clone()).zip(annulment));
+        }
+        Ok(origins)
+    }
+
     /// Those of the candidates whose shares an annulment has paused.
     pub(super) async fn shared_before_annulment(
         &self,
         party: MemberId,
         candidates: &[Candidate],
     ) -> Result<BTreeSet<RecordId>, AppError> {
-        let origins = self.consensus.read(annulled_origins);
+        let shared = || candidates.iter().filter(|candidate| candidate.share.is_some());
+        let records: Vec<LinkTarget> = shared().flat_map(|it| with_links(it.record, &it.links)).collect();
+        let origins = self.annulled_origins(&records).await?;
         let mut annulled = BTreeMap::new();
-        for candidate in candidates.iter().filter(|candidate| candidate.share.is_some()) {
+        for candidate in shared() {
             if let Some(annulment) = annulment_of(&origins, candidate.record, &candidate.links) {
                 let again = canonical::to_vec(&SharedAgain { annulled: annulment.entry.clone() });
                 annulled.insert(SharedAgain::key(candidate.record, party), (candidate.record, again));
@@ -57,6 +99,11 @@ impl Policies {
         }
         Ok(annulled.into_values().map(|(record, _)| record).collect())
     }
+}
+
+/// A record, and what it links to.
+pub(crate) fn with_links(record: RecordId, links: &[LinkTarget]) -> impl Iterator<Item = LinkTarget> {
+    links.iter().cloned().chain([LinkTarget::Record(record)])
 }
 
 /// The latest annulment of an entry for which a record was proposed, or is evidence.

@@ -2,7 +2,6 @@
 //!
 //! INVARIANT: a link to an annulled proposal may be hidden, so only this file tells anybody of that cause.
 
-use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
@@ -67,7 +66,7 @@ impl Policies {
         if candidate.record.kind() == RecordKind::Proposal {
             return Ok(true);
         }
-        let origins = self.consensus.read(annulled_origins);
+        let origins = self.annulled_origins(&candidate.links).await?;
         let mut proposals = Vec::new();
         for link in candidate.links.iter().filter(|link| origins.contains_key(link)) {
             match link {

@@ -1,5 +1,7 @@
 //! Remembers which entry a draft is meant to amend, and from which of its texts it began.
 
+use std::collections::BTreeSet;
+
 use comity_core::approval::Attention;
 use comity_core::list::EntryId;
 use comity_core::proposal::PublicPart;
@@ -90,6 +92,14 @@ impl Records {
             added_fields: Some(added.fields),
             removed_fields: Some(removed.fields),
         }))
+    }
+
+    /// The proposals that were drafted to amend an entry that has left the list. The caller must check that the person
+    /// may know of them.
+    pub(crate) async fn amendments_of_former_entries(&self) -> Result<BTreeSet<RecordId>, AppError> {
+        let mut notes = self.all_notes::<Amends>().await?;
+        self.consensus.read(|list| notes.retain(|_, note| list.entry(&note.entry).is_some_and(|it| !it.is_listed())));
+        Ok(notes.keys().filter_map(|draft| draft.parse().ok()).collect())
     }
 
     /// The entry that a proposal was drafted to amend. The caller must check first that the person may know of the

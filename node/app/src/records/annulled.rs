@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
-use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
@@ -11,7 +10,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
-use crate::policies::annulled::{SharedAgain, annulment_of};
+use crate::policies::annulled::{SharedAgain, annulment_of, with_links};
 use crate::records::notes::Note;
 use crate::records::shared_by::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
@@ -53,9 +52,15 @@ impl Records {
         reader: Option<&SpiffeId>,
         records: &[RecordId],
     ) -> Result<Vec<(RecordId, Delisting)>, AppError> {
-        let (origins, mut found) = (self.consensus.read(annulled_origins), Vec::new());
-        for ids in if origins.is_empty() { &[] } else { records }.chunks(ROWS_PER_PAGE) {
-            for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
+        let mut found = Vec::new();
+        if self.policies.annulled_origins(&[]).await?.is_empty() {
+            return Ok(found);
+        }
+        for ids in records.chunks(ROWS_PER_PAGE) {
+            let rows = self.store.records().get_many(ids).await.map_err(InternalError::Store)?;
+            let named: Vec<LinkTarget> = rows.iter().flat_map(|row| with_links(row.id, row.document.links())).collect();
+            let origins = self.policies.annulled_origins(&named).await?;
+            for row in rows {
                 let links = match reader {
                     Some(reader) => self.visible_links(reader, &row).await?,
                     None => row.document.links().to_vec(),

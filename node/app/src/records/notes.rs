@@ -12,6 +12,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
+pub(crate) use crate::policies::annulled::Amends;
 use crate::records::Records;
 
 /// The document of a stored judgement. Its key is a proposal's id, unless its type names another.
@@ -30,15 +31,8 @@ pub(crate) trait Note: Serialize + DeserializeOwned {
     }
 }
 
-/// The entry that a draft is meant to amend.
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct Amends {
-    pub(crate) entry: EntryId,
-}
-
 impl Note for Amends {
-    const KIND: &'static str = "amends";
+    const KIND: &'static str = Self::NOTE_KIND;
 }
 
 /// The text of an entry from which an amendment was drafted, or with which a person has compared it.

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use comity_core::RecordKind;
-use comity_core::annulment::annulled_origins;
 use comity_core::calendar::days_after;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
@@ -102,8 +101,12 @@ impl Rooms {
     }
 
     pub(super) async fn drafts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        // These cannot be tabled any more.
+        let overtaken = self.records.amendments_of_former_entries().await?;
         let is_wanted = |id: &RecordId| {
-            !of.pending.sent.contains(id) && (of.about.is_empty() || of.about.contains(&id.to_string()))
+            !of.pending.sent.contains(id)
+                && !overtaken.contains(id)
+                && (of.about.is_empty() || of.about.contains(&id.to_string()))
         };
         // More than these are shown as one task, which only counts the others.
         let items_max = if of.is_grouped { DRAFTS_SEPARATE_MAX + 1 } else { usize::MAX };
@@ -138,7 +141,9 @@ impl Rooms {
 
     /// The own proposals and evidence of annulled entries that partners have had, until they are recalled.
     pub(super) async fn annulled_records(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let origins = self.agreed_list.consensus().read(annulled_origins);
+        let drafts = self.records.amendments_of_former_entries().await?;
+        let drafts: Vec<LinkTarget> = drafts.into_iter().map(LinkTarget::Record).collect();
+        let origins = self.policies.annulled_origins(&drafts).await?;
         if origins.is_empty() {
             return Ok(Vec::new());
         }

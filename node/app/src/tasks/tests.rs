@@ -79,6 +79,18 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
 }
 
 #[tokio::test]
+async fn a_drafted_amendment_is_no_task_once_its_entry_has_left_the_list() {
+    let node = TestNode::with_rules(4).await;
+    for ground in ["mistaken_identity", "death"] {
+        let entry = table(&node, node.draft().await.id, None).await;
+        node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap();
+        assert_eq!(tasks(&node, &operator()).await, ["finish_draft 1"]);
+        delist(&node, &entry, ground).await;
+        assert_eq!(tasks(&node, &operator()).await, [""; 0], "{ground}");
+    }
+}
+
+#[tokio::test]
 async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged() {
     let (node, low) = (TestNode::new().await, person("operator", "low"));
     let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
