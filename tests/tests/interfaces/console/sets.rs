@@ -67,3 +67,22 @@ async fn a_set_is_approved_without_its_struck_item() {
     let ballots = visitor.get("/ballots").text;
     assert!(ballots.contains("2 scrutins déposés ensemble") && !ballots.contains("TALVERI"), "{ballots}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_set_with_nothing_left_to_do_promises_nothing() {
+    let setup = Setup::start(&["FR", "DE"], "unanimity").await;
+    let withdrawn = setup.draft_of("FR", "QASRELI, Bahur", "The case.").await;
+    let other = setup.draft_of("FR", "TALVERI, Nadja", "The case.").await;
+    let asked = setup.ok("FR", Operator, &["proposal", "table", &withdrawn, &other]).await;
+    let page = format!("/approvals/{}", asked["id"].as_str().unwrap());
+    setup.ok("FR", Operator, &["proposal", "withdraw", &withdrawn, "--yes"]).await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-approver-desk-2");
+    let with_one = visitor.get(&page).text;
+    assert!(with_one.contains("is sent immediately to all states"), "{with_one}");
+
+    setup.ok("FR", Operator, &["proposal", "withdraw", &other, "--yes"]).await;
+    let with_none = visitor.get(&page).text;
+    assert!(with_none.contains("nothing is carried out even if you approve"), "{with_none}");
+    assert!(!with_none.contains("The following applies to each ballot"), "{with_none}");
+}

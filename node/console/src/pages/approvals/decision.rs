@@ -47,6 +47,8 @@ pub(super) enum Decision {
 
 /// What a yes would be.
 pub(super) struct Offer {
+    /// Whether nothing would be carried out.
+    pub(super) is_futile: bool,
     /// What the person's own key signs, in words. `None` if no signature is required.
     pub(super) signs: Option<String>,
     /// The options with which `comity approve yes` does the same, each after a space.
@@ -56,11 +58,12 @@ pub(super) struct Offer {
 }
 
 /// What the rules would do with it now. Empty unless it waits, and tables or answers a ballot.
-fn effect(language: Language, approval: &Approval) -> String {
+fn effect(language: Language, approval: &Approval, offer: &Offer) -> String {
     let words = Words::of(language);
     let frame = match (&approval.set, approval.consequences.codes().next()) {
         _ if approval.consequences.is_empty() => return String::new(),
         (None, _) => words.as_of_now,
+        (Some(_), _) if offer.is_futile => return String::new(),
         (Some(_), Some(Consequence::Votes { .. } | Consequence::Delistings { .. })) => words.if_none_struck,
         (Some(_), _) => words.for_each,
     };
@@ -87,10 +90,10 @@ impl Decision {
             }
             ApprovalState::Pending => {
                 let choices = vec![
-                    Choice::new("yes", words.yes).note(effect(language, approval)),
+                    Choice::new("yes", words.yes).note(effect(language, approval, &offer)),
                     Choice::new("no", words.no).note(words.no_note),
                 ];
-                let mut sentence = match approval.is_futile() {
+                let mut sentence = match offer.is_futile {
                     true => words.in_vain.to_owned(),
                     false => consequence::sentence(language, title, approval.details.as_ref()),
                 };

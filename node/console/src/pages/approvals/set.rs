@@ -66,7 +66,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items), &measures));
     let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
     let open: Vec<&SetItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
-    let to_do = open.iter().filter(|item| !item.is_prevented()).count().to_string();
+    let to_do = open.iter().filter(|item| !item.is_prevented()).count();
     let of_all = |count: usize| fill(words.of, &[&count.to_string(), &items.len().to_string()]);
 
     let mut summary = vec![Fact::new(words.items, items.len().to_string())];
@@ -85,7 +85,8 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         .filter(|number| can_strike && !review.opened.contains_key(number))
         .collect();
     if can_strike {
-        summary.extend([Fact::new(words.opened, of_all(review.opened.len())), Fact::new(words.to_do, &to_do)]);
+        summary
+            .extend([Fact::new(words.opened, of_all(review.opened.len())), Fact::new(words.to_do, to_do.to_string())]);
         let next =
             review.order.iter().position(|number| unopened.contains(number)).filter(|_| !review.opened.is_empty());
         links.extend(next.map(|place| Cell::link(words.read_on, items::address(id, place))));
@@ -93,7 +94,8 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
 
     let struck = review.struck_text();
     let offer = Offer {
-        signs: (approval.signatures_needed > 0).then(|| fill(words.signs, &[&to_do])),
+        is_futile: to_do == 0,
+        signs: (approval.signatures_needed > 0).then(|| fill(words.signs, &[&to_do.to_string()])),
         options: if struck.is_empty() { String::new() } else { format!(" --strike {struck}") },
         shown: vec![("struck", struck)],
     };

@@ -64,6 +64,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         is_pending: approval.state == ApprovalState::Pending,
     };
     let offer = Offer {
+        is_futile: approval.is_futile(),
         signs: to_sign.as_ref().map(|to_sign| language.signed(to_sign)),
         options: String::new(),
         shown: vec![("signs", approval.digest_to_sign())],
