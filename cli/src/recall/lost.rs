@@ -53,8 +53,8 @@ const SITUATIONS: [Situation; 6] = [
         situation: AfterRestore::NotHeld,
         heading: "Paused: the partner has not shown that it holds the record",
         parties: "SHARED WITH",
-        advice: "It may never have arrived, or your people may have ended the share after the backup. Ask them. Then \
-                 share it again, or take it back (comity recall take-back).",
+        advice: "Its copy may have expired or never arrived, or your people may have ended the share after the \
+                 backup. Ask them. Then share it again, or take it back (comity recall take-back).",
     },
     Situation {
         situation: AfterRestore::Unknown,
