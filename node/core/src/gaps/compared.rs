@@ -47,15 +47,18 @@ impl Compared for Name {
 }
 
 impl Compared for DateRange {
-    type Key = ((i16, i8, i8), (i16, i8, i8));
+    type Key = Self;
 
-    fn key(&self) -> Self::Key {
-        self.span()
+    fn key(&self) -> Self {
+        *self
     }
 
-    /// A day includes the information of its year.
-    fn covers(known: &Self::Key, other: &Self::Key) -> bool {
-        other.0 <= known.0 && known.1 <= other.1
+    /// A day includes the information of its year. It does not stand for several years, or for about a year, because a
+    /// screening would then clear those who were born in the other years.
+    fn covers(known: &Self, other: &Self) -> bool {
+        let (first, last) = other.span();
+        let is_one_year = first.0 == last.0 && !other.from.is_approximate();
+        known.span() == other.span() || (is_one_year && first <= known.span().0 && known.span().1 <= last)
     }
 
     fn described(&self) -> (MissingDetail, String) {

@@ -211,6 +211,24 @@ fn a_first_import_shows_another_remark_on_an_address() {
 }
 
 #[test]
+fn a_day_of_birth_stands_for_its_month_and_year_but_for_no_other_years() {
+    let born = |dates: &[&str]| {
+        let mut record = record(&[Stated::Not; DETAILS.len()]);
+        record.subject.birth_dates = dates.iter().map(|date| date.parse().unwrap()).collect();
+        record
+    };
+    let day = "1966-05-20";
+    for (added, is_missing) in [("1966-05", false), ("1966", false), ("1966~", true), ("1958/1967", true)] {
+        let today = born(&[day, added]);
+        let scene =
+            Scene { histories: vec![history(&[(1, born(&[day])), (2, today.clone())], true)], ..Scene::default() };
+        let gaps: Vec<String> = scene.gaps(text_of(&born(&[day]))).into_iter().map(|gap| gap.what).collect();
+        assert_eq!(gaps, Vec::from_iter(is_missing.then(|| format!("birth date: {added}"))));
+        assert_eq!(scene.gaps(text_of(&today)), [], "a draft from the record with {added}");
+    }
+}
+
+#[test]
 fn without_one_of_its_lists_an_entry_is_not_compared() {
     let plain = record(&[Stated::Not; DETAILS.len()]);
     let scene = Scene { histories: vec![history(&[(5, plain)], true)], ..Scene::default() };

@@ -67,7 +67,10 @@ impl<'a> Union<'a> {
         self.ask(
             &mut subject.birth_dates,
             |s| s.birth_dates.clone(),
-            |_, (from, to)| (to.0 - from.0, to.1 - from.1, to.2 - from.2),
+            |date, _| {
+                let (from, to) = date.span();
+                (to.0 - from.0, to.1 - from.1, to.2 - from.2)
+            },
         );
         self.ask(&mut subject.nationalities, |s| s.nationalities.clone(), |_, _| 0);
         self.ask(&mut subject.identifiers, |s| s.identifiers.clone(), |identifier, _| identifier.country.is_none());
