@@ -6,7 +6,7 @@ use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::gaps::GapKind;
-use comity_core::list::{BallotId, Choice, EntryId, Ground, Motion};
+use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
 use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
@@ -66,8 +66,13 @@ impl Ballots {
         gaps: &GapsOfEntries,
     ) -> Result<Option<Attention>, AppError> {
         let is_contradicted = match action {
-            CommandAction::Motion { motion: Motion::Delist { entry, .. }, .. } => {
-                gaps.on_own_list.contains(entry) && self.own_measure_left(action).is_none()
+            CommandAction::Motion { motion: Motion::Delist { .. }, .. }
+            | CommandAction::Vote { choice: Choice::Yes, .. } => {
+                let is_on_list =
+                    |list: &ListState| entry_of(list, action).is_some_and(|it| gaps.on_own_list.contains(&it.id));
+                self.class_of(action) == Some(BallotClass::Delistings)
+                    && self.consensus.read(is_on_list)
+                    && self.own_measure_left(action).is_none()
             }
             CommandAction::EndMeasure { entry, measure, command_id, .. } => {
                 gaps.on_own_list.contains(entry)

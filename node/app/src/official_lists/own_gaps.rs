@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use comity_core::action::{Action, SetKind};
 use comity_core::gaps::{Gap, GapKind, Remedy};
-use comity_core::list::{EntryId, ListState};
+use comity_core::list::{Choice, EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::approvals::ApprovalState;
@@ -44,13 +44,14 @@ impl OfficialLists {
         Ok(Some(OwnTasks { gaps: open.cloned().collect(), pairs }))
     }
 
-    /// The gaps that the approver of a waiting set of reviews, delistings or ends is shown. Empty for any other.
+    /// The gaps that the approver of a waiting set of reviews, delistings, votes for them, or ends is shown. Empty for
+    /// any other.
     ///
     /// # Errors
     /// The lists cannot be compared.
     #[boxed]
     pub async fn gaps_under_review(&self, person: &SpiffeId, view: &ApprovalView) -> Result<GapsOfEntries, AppError> {
-        let kinds = [SetKind::Review, SetKind::Delist, SetKind::EndMeasure];
+        let kinds = [SetKind::Review, SetKind::Delist, SetKind::DelistingVote(Choice::Yes), SetKind::EndMeasure];
         let needs_gaps = matches!(&view.action, Action::Set(set) if kinds.contains(&set.kind()));
         if !needs_gaps || view.approval.state != ApprovalState::Pending {
             return Ok(GapsOfEntries::default());

@@ -3,7 +3,7 @@
 use comity_core::action::CommandAction;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};
-use comity_core::list::EntryId;
+use comity_core::list::{Choice, EntryId};
 use comity_core::same_subject::Decision;
 use serde_json::json;
 
@@ -119,6 +119,26 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
     assert_eq!(to_look_at().await, 0);
     import(&node, &whole_record()).await;
     assert_eq!(to_look_at().await, 1);
+}
+
+#[tokio::test]
+async fn whoever_approves_a_vote_for_a_delisting_learns_that_the_list_has_the_subject_again() {
+    let node = TestNode::with_rules(4).await;
+    let entry = table_text(&node, drafted_text(&whole_record()), None).await;
+    let motion = json!({"delist": {"entry": entry, "ground": "criteria_no_longer_met"}}).to_string();
+    node.approve(node.ballots.ask_motion(&operator(), motion.as_bytes(), "Removed.".into()).await.unwrap()).await;
+    let ballot = node.agreed_list.consensus().read(|list| list.ballots().find(|it| it.is_open()).unwrap().id);
+    let to_look_at = async |choice| {
+        let command_id = crate::fresh::command_id().unwrap();
+        let vote = CommandAction::Vote { ballot, choice, reason: None, replaces: None, command_id };
+        let view = node.approvals.ask(node.ballots.ask_set(&operator(), vec![vote]).unwrap()).await.unwrap();
+        let gaps = node.official_lists.gaps_under_review(&operator(), &view).await.unwrap();
+        node.approvals.attention_count(&operator(), &view, &gaps).await.unwrap()
+    };
+    assert_eq!(to_look_at(Choice::Yes).await, 0);
+    import(&node, &whole_record()).await;
+    assert_eq!(to_look_at(Choice::Yes).await, 1);
+    assert_eq!(to_look_at(Choice::No).await, 0);
 }
 
 /// An entry with two records, and a measure on each. The second one is under this programme.

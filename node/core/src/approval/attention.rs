@@ -333,6 +333,7 @@ impl Attention {
                 | Self::NoMeasureLeft
                 | Self::NamesAnnulled { .. }
                 | Self::OwnMeasure { .. }
+                | Self::OnOwnList
                 | Self::MeasuresOfOthers { .. }
                 | Self::KeptBefore { .. }
         )
