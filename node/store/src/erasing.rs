@@ -16,7 +16,7 @@ use crate::columns;
 use crate::database::{Connection, Database, Dialect};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, ERASED_DRAFT, GAP_DRAFT, Judgement};
+use crate::judgements::{self, AMENDS, ERASED_DRAFT, GAP_DRAFT, Judgement};
 use crate::outbox::queue;
 use crate::records::{RecordError, Revision, rows};
 use crate::request_id::{self, ANSWER, NEVER_DELETED};
@@ -121,10 +121,13 @@ async fn erase(
         "UPDATE record SET request_id = NULL WHERE id = $1",
         "DELETE FROM record_link WHERE record = $1",
         "DELETE FROM lost_copy WHERE record = $1",
-        "DELETE FROM judgement WHERE matter LIKE $1 || '%'",
     ] {
         query(sql).bind(id.to_string()).execute(connection).await?;
     }
+    // INVARIANT: a draft stays in its entry's case, as a tabled proposal does. Otherwise an annulment would no longer
+    // pause the evidence that links to it.
+    let notes = query("DELETE FROM judgement WHERE matter LIKE $1 || '%' AND kind <> $2");
+    notes.bind(id.to_string()).bind(AMENDS).execute(connection).await?;
     let update =
         query("UPDATE record SET state = 'withdrawn', seal_key = $2, title = NULL, updated_at = $3 WHERE id = $1");
     update.bind(id.to_string()).bind(Vec::new()).bind(at.as_micros()).execute(connection).await?;

@@ -22,6 +22,9 @@ pub const GAP_DRAFT: &str = "draft";
 /// The kind of the note that dismisses a gap, because its draft was erased. Its document is empty.
 pub const ERASED_DRAFT: &str = "erased_draft";
 
+/// The kind of the note on the entry that a draft is meant to amend. Its document has only that entry's number.
+pub const AMENDS: &str = "amends";
+
 const DOCUMENT: &str = "document";
 
 /// Notes, by kind and matter. The store does not read their content.

@@ -120,6 +120,31 @@ async fn an_annulment_also_pauses_an_amendment_that_was_only_drafted() {
     assert!(again.warnings.cautions.contains(&Attention::DelistedBefore { entry, ground: Ground::MistakenIdentity }));
 }
 
+#[tokio::test]
+async fn the_evidence_for_a_drafted_amendment_stays_paused_when_that_is_erased() {
+    let node = TestNode::with_rules(3).await;
+    allow(&node, "DE", &["discover"]).await;
+    let listing = node.draft().await.id;
+    let entry = table(&node, listing, None).await;
+    let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
+    let marking = json!({"tier": "confidential", "releasable_to": ["DE"]});
+    let tape = json!({"title": "Tape", "marking": marking, "material": "audio", "links": [draft]}).to_string();
+    let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    node.approve(node.records.ask_share(&operator(), vec![(tape, None)], vec![member("DE")], None).await.unwrap())
+        .await;
+    assert_eq!(first_page(&node, "DE").await, [(1, tape, vec![ViewName::Discover])]);
+    delist(&node, &entry, "mistaken_identity").await;
+    let case = node.recalls.ids_that_lose_their_name(&operator(), draft).await.unwrap();
+    assert!(case.contains(&listing.to_string()), "{case:?}");
+    node.erase(draft).await;
+
+    allow(&node, "DE", &["discover", "read"]).await;
+    assert!(node.exchange.next_page(member("DE"), 1).await.unwrap().is_none());
+    let filter = TaskFilter { kind: Some("recall_annulled".into()), ..TaskFilter::default() };
+    let tasks = node.tasks.list(&operator(), &filter, None, 10).await.unwrap().tasks;
+    assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.about)), [tape.to_string()]);
+}
+
 /// A refusal to delist, and the request to share it with DE. It needs the second version.
 async fn refusal(node: &TestNode, about: RecordId) -> (RecordId, Asked) {
     let document = format!(

@@ -10,6 +10,7 @@ use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
 use comity_core::{MemberId, RecordId, RecordKind, canonical};
+use comity_store::judgements::AMENDS;
 use comity_store::outbox::Candidate;
 use serde::{Deserialize, Serialize};
 
@@ -38,10 +39,6 @@ pub(crate) struct Amends {
     pub(crate) entry: EntryId,
 }
 
-impl Amends {
-    pub(crate) const NOTE_KIND: &str = "amends";
-}
-
 impl Policies {
     /// The annulled entries and their proposals, each with its annulment. The list does not know the amendments that
     /// were only drafted, so they are looked for among `records`.
@@ -63,7 +60,7 @@ impl Policies {
             keyed.collect()
         });
         let keys: Vec<String> = drafts.keys().cloned().collect();
-        for note in self.store.judgements().last_of(Amends::NOTE_KIND, &keys).await.map_err(InternalError::Store)? {
+        for note in self.store.judgements().last_of(AMENDS, &keys).await.map_err(InternalError::Store)? {
             let Amends { entry } = canonical::from_slice(&note.document)
                 .map_err(|error| InternalError::Corrupt { what: "note on a draft", problem: error.to_string() })?;
             let annulment = origins.get(&LinkTarget::Entry(entry)).cloned();

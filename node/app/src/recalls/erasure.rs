@@ -87,7 +87,11 @@ impl Recalls {
         person: &SpiffeId,
         id: RecordId,
     ) -> Result<BTreeSet<String>, AppError> {
-        let case = CaseId::Proposal(id);
+        let is_tabled = self.consensus.read(|list| list.ballot_of(id).is_some());
+        let case = match self.records.amended(id).await? {
+            Some(entry) if !is_tabled => CaseId::Entry(entry),
+            Some(_) | None => CaseId::Proposal(id),
+        };
         let is_former = self
             .consensus
             .read(|list| Case::of(list, &case).entry.is_some_and(|entry| Delisting::of(list, &entry.id).is_some()));

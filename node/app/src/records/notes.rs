@@ -6,7 +6,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{AMENDS, Judgement};
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ pub(crate) trait Note: Serialize + DeserializeOwned {
 }
 
 impl Note for Amends {
-    const KIND: &'static str = Self::NOTE_KIND;
+    const KIND: &'static str = AMENDS;
 }
 
 /// The text of an entry from which an amendment was drafted, or with which a person has compared it.
