@@ -57,8 +57,10 @@ impl Compared for DateRange {
     /// screening would then clear those who were born in the other years.
     fn covers(known: &Self, other: &Self) -> bool {
         let (first, last) = other.span();
-        let is_one_year = first.0 == last.0 && !other.from.is_approximate();
-        known.span() == other.span() || (is_one_year && first <= known.span().0 && known.span().1 <= last)
+        if other.from.is_approximate() {
+            return known.from.is_approximate() && known.span() == other.span();
+        }
+        known.span() == other.span() || (first.0 == last.0 && first <= known.span().0 && known.span().1 <= last)
     }
 
     fn described(&self) -> (MissingDetail, String) {

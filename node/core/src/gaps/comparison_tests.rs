@@ -217,12 +217,18 @@ fn a_day_of_birth_stands_for_its_month_and_year_but_for_no_other_years() {
         record.subject.birth_dates = dates.iter().map(|date| date.parse().unwrap()).collect();
         record
     };
-    let day = "1966-05-20";
-    for (added, is_missing) in [("1966-05", false), ("1966", false), ("1966~", true), ("1958/1967", true)] {
-        let today = born(&[day, added]);
+    for (known, added, is_missing) in [
+        ("1966-05-20", "1966-05", false),
+        ("1966-05-20", "1966", false),
+        ("1966-05-20", "1966~", true),
+        ("1966-05-20", "1958/1967", true),
+        ("1966", "1966~", true),
+        ("1966~", "1966", false),
+    ] {
+        let today = born(&[known, added]);
         let scene =
-            Scene { histories: vec![history(&[(1, born(&[day])), (2, today.clone())], true)], ..Scene::default() };
-        let gaps: Vec<String> = scene.gaps(text_of(&born(&[day]))).into_iter().map(|gap| gap.what).collect();
+            Scene { histories: vec![history(&[(1, born(&[known])), (2, today.clone())], true)], ..Scene::default() };
+        let gaps: Vec<String> = scene.gaps(text_of(&born(&[known]))).into_iter().map(|gap| gap.what).collect();
         assert_eq!(gaps, Vec::from_iter(is_missing.then(|| format!("birth date: {added}"))));
         assert_eq!(scene.gaps(text_of(&today)), [], "a draft from the record with {added}");
     }
