@@ -118,6 +118,8 @@ impl OfficialLists {
         };
         let lists = whose.iter().filter(|(list, whose)| is_own(whose) && !retired.contains(*list));
         gaps.tasks.pairs = self.pairs_with_entries(lists.map(|(list, _)| list.clone()).collect()).await?;
+        // A subject often comes back under a new id, and nobody may have decided on that pair yet.
+        gaps.of_entries.on_own_list.extend(gaps.tasks.pairs.keys().cloned());
         Ok(gaps)
     }
 

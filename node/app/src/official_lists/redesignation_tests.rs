@@ -136,6 +136,11 @@ async fn whoever_approves_a_vote_for_a_delisting_learns_that_the_list_has_the_su
         node.approvals.attention_count(&operator(), &view, &gaps).await.unwrap()
     };
     assert_eq!(to_look_at(Choice::Yes).await, 0);
+    let mut unjoined = with_new_id();
+    unjoined.subject.identifiers.clear();
+    unjoined.subject.source_records.truncate(1);
+    import(&node, &unjoined).await;
+    assert_eq!(to_look_at(Choice::Yes).await, 1);
     import(&node, &whole_record()).await;
     assert_eq!(to_look_at(Choice::Yes).await, 1);
     assert_eq!(to_look_at(Choice::No).await, 0);

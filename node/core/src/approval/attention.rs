@@ -229,7 +229,7 @@ crate::code::codes! {
              the partners in another way"
         )]
         NotFetched = "NOT_FETCHED",
-        #[error("this member's own official list has the subject")]
+        #[error("this member's own official list seems to have the subject")]
         OnOwnList = "ON_OWN_LIST",
         #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
         MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String>, fields: Option<Vec<String>> },

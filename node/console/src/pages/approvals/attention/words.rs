@@ -203,8 +203,8 @@ texts! { pub(super) struct Words {
     not_fetched: "Your state is suspended, expelled or cut off", "Votre État est suspendu, exclu ou isolé";
     another_way: "While that lasts, no partner’s node learns of this: ask the partners in another way.",
         "Tant que cela dure, aucun nœud partenaire n’en est informé : contactez les partenaires autrement.";
-    on_own_list: "Your state’s own official list has this subject",
-        "La liste officielle de votre État comprend cette personne ou entité";
+    on_own_list: "Your state’s own official list seems to have this subject",
+        "La liste officielle de votre État semble comprendre cette personne ou entité";
     own_position: "Your national sanction may still be in force: check that before you approve.",
         "Votre sanction nationale est peut-être encore en vigueur : vérifiez-le avant d’approuver.";
     merger_loses: "The entry that stays lacks parts of the other",
