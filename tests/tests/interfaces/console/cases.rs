@@ -230,6 +230,11 @@ async fn the_case_of_a_delisted_person_begins_with_that_and_its_reason() {
     };
     let listing = adopt(setup.table("FR", &proposal).await).await;
     let entry = listing["entry"].as_str().unwrap();
+    let employer = adopt(setup.table("FR", &setup.draft_of("FR", "ORLO, Anna", "She paid.").await).await).await;
+    let link = format!("employed_by={}", employer["entry"].as_str().unwrap());
+    let link = ["proposal", "complete", "--entry", entry, "--link", &link, "--tier", "official"];
+    let drafted = setup.ok("FR", Operator, &link).await.to_string();
+    let amendment = drafted.split('"').find(|part| part.starts_with("FR-P-")).unwrap();
     let delist = ["list", "delist", entry, "--ground", "criteria_no_longer_met", "--statement", "She was acquitted."];
     adopt(setup.moved("FR", &delist).await).await;
     let visitor = Visitor::at(&setup).await;
@@ -243,4 +248,6 @@ async fn the_case_of_a_delisted_person_begins_with_that_and_its_reason() {
         assert!(!of_entry.contains("She mixed the agent."), "{page}");
         assert!(!page.contains("criteria_no_longer_met"), "{page}");
     }
+    let page = visitor.get(&format!("/cases/{amendment}")).text;
+    assert!(page.contains("No action is required of you."), "{page}");
 }

@@ -133,6 +133,16 @@ fn on_proposal(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
         return can_comment.then(|| NextStep::new(words.received, words.comment, "#questions"));
     }
     match status {
+        // An entry that has left the list cannot be amended.
+        ProposalStatus::Draft
+        | ProposalStatus::Shared
+        | ProposalStatus::Rejected { .. }
+        | ProposalStatus::BallotWithdrawn { .. }
+        | ProposalStatus::NotAdopted
+            if file.entry.as_ref().is_some_and(|entry| !entry.is_listed()) =>
+        {
+            None
+        }
         ProposalStatus::Draft => Some(NextStep::new(words.draft, words.edit, page("/edit"))),
         ProposalStatus::Shared => {
             visit.node().row().voting.then(|| NextStep::new(words.shared, words.table, page("/lay")))
