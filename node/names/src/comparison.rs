@@ -282,17 +282,29 @@ impl<'a> Comparison<'a> {
         if self.is_other_romanisation() { self.listed.rarity(self.listed.all()) } else { self.rarity_of_pairs() }
     }
 
+    /// The same, to tell whether a text has them by chance. By their consonants alone, most Arabic names are common.
+    pub(crate) fn rarity_in_text(&self) -> f32 {
+        if self.is_other_romanisation() {
+            return self.rarity();
+        }
+        self.main_pairs().map(|pair| self.rarity_by_spelling(pair, true)).sum()
+    }
+
     fn rarity_of_pairs(&self) -> f32 {
         self.main_pairs().map(|pair| self.rarity_of(pair)).sum()
     }
 
     fn rarity_of(&self, pair: &Pair) -> f32 {
+        self.rarity_by_spelling(pair, self.pairs.len() >= LONG_NAME_WORDS)
+    }
+
+    fn rarity_by_spelling(&self, pair: &Pair, counts_arabic_vowels: bool) -> f32 {
         let sides = [(self.asked, pair.asked), (self.listed, pair.listed)];
         let [asked, listed] = sides.map(|(name, places)| name.rarity(places));
         let is_either = |test: fn(&Term) -> bool| sides.iter().any(|(name, places)| name.words(*places).all(test));
         if is_either(|term| term.word.letters.len() == 1) {
             asked.min(listed).min(2.0)
-        } else if self.pairs.len() >= LONG_NAME_WORDS
+        } else if counts_arabic_vowels
             && pair.likeness == Likeness::Spelling
             && is_either(|term| term.word.script == Script::Arabic)
         {
@@ -433,7 +445,8 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
         Class::Person if short.is_contraction_of(long) => ABBREVIATED,
         Class::Organization if short.abbreviates(long) => ABBREVIATED,
         Class::Organization if short.has_stem_of(long) => return Some((Likeness::Similar, OTHER_ENDING)),
-        _ if asked.places == name.cut && a.is_beginning_of(b) => CUT,
+        // Shortened words alone are no hit, so a name's only word must be compared as a misspelt one.
+        _ if asked.places == name.cut && name.written.len() > 1 && a.is_beginning_of(b) => CUT,
         _ => return None,
     };
     Some((Likeness::Shortened, cost))

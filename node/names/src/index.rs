@@ -193,7 +193,7 @@ impl Index {
     pub(crate) fn read(&self, tokens: Vec<Token>, is_text: bool) -> Name {
         let word = |letters: &[u8], script, is_korean| {
             let new = || Arc::new(Word::new(letters, script, is_korean, self.class.counts()));
-            match has_number(letters) {
+            match has_number(letters, script) {
                 true => new(),
                 false => self.recent_words.get_or_insert_with((letters.into(), script, is_korean), new),
             }
@@ -252,7 +252,8 @@ impl Index {
             return self.alike(term, asked, 0);
         }
         // In a text, a number, and a word together with one, is only like its own spelling.
-        if asked.is_text && has_number(&term.word.letters) && (term.is_joined() || term.word.is_number()) {
+        let word = &term.word;
+        if asked.is_text && has_number(&word.letters, word.script) && (term.is_joined() || word.is_number()) {
             return self.alike_among(term, &[hash(Key::Spelling, &term.word.letters)]);
         }
         let key = (Arc::as_ptr(&term.word).addr(), term.is_joined(), needs_deletions(term, asked));
@@ -391,8 +392,9 @@ impl Index {
     }
 }
 
-fn has_number(letters: &[u8]) -> bool {
-    letters.iter().any(u8::is_ascii_digit)
+/// Some Arabic letters have the bytes of digits.
+fn has_number(letters: &[u8], script: Script) -> bool {
+    script != Script::Arabic && letters.iter().any(u8::is_ascii_digit)
 }
 
 /// Words that are written together need keys with a deleted letter only if the name has nothing else to be found by.

@@ -200,7 +200,7 @@ impl Piece<'_> {
                 let added = [(is_doubtful, CONTINUED_BITS), (lacks == Lacks::Last, LAST_WORD_BITS)];
                 let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
                 let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;
-                comparison.rarity() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
+                comparison.rarity_in_text() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
             }
         };
         is_enough.then(|| Inside {

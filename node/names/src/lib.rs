@@ -20,6 +20,7 @@ mod garbled;
 mod glued;
 mod holders;
 mod index;
+mod inflection;
 mod inside;
 mod kept_pairs;
 mod letters;

@@ -18,7 +18,7 @@ use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::minor_words::is_title;
 use crate::name::{Class, Name, WORDS_MAX, merged};
 use crate::verdict::{Finding, Hit, NotChecked, Reason};
-use crate::{birth, codes, dictionary, inside, number};
+use crate::{birth, codes, dictionary, inflection, inside, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
@@ -108,6 +108,9 @@ impl NameIndex {
         }
         if customer.is_text {
             let not_checked = self.find_text(&whole, least, &mut found);
+            if not_checked != Some(NotChecked::TooLong) {
+                self.find_inflected(&whole, least, &mut found);
+            }
             return Leads { found, min_score, not_checked };
         }
         let not_checked = self.find_name(&whole, least, &mut found);
@@ -155,13 +158,26 @@ impl NameIndex {
             _ if !whole.text.contains(char::is_alphabetic) => {}
             _ if tokens.len() > SHORT_TEXT_WORDS => self.find_equal(&tokens, found),
             [word] if word.script == Script::Latin && word.letters.len() < TEXT_LETTERS_MIN => {}
-            // One short word, such as `Rent`, is like too many names.
-            [word] if word.script != Script::Latin || word.letters.len() < UNMARKED_LETTERS => {
+            // One short word, such as `Rent`, is like too many names. A long one may lack a letter.
+            [word] if word.script != Script::Latin || word.letters.len() + 1 < UNMARKED_LETTERS => {
                 self.find_name(whole, OTHER_SPACES_SCORE, found);
             }
             _ => drop(self.find_name(whole, least, found)),
         }
         is_unreadable(&whole.text).then_some(NotChecked::UnknownLetters)
+    }
+
+    /// Adds only subjects that the text as it is does not name, so that other hits keep their words.
+    fn find_inflected(&self, whole: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
+        for reading in inflection::readings(&whole.text) {
+            let plain = Asked { text: reading.into(), ..*whole };
+            let mut more = BTreeMap::new();
+            self.find_inside(&plain, least, &mut more);
+            self.find_text(&plain, least, &mut more);
+            for (subject, evidence) in more {
+                found.entry(subject).or_default().add_unless_named(evidence);
+            }
+        }
     }
 
     fn find_equal(&self, tokens: &[Token], found: &mut BTreeMap<usize, Evidence>) {

@@ -2,7 +2,7 @@
 
 use super::{Comparison, Pair};
 use crate::dictionary;
-use crate::distance::one_edit;
+use crate::distance::{TYPO, between, one_edit};
 use crate::letters::Script;
 use crate::minor_words::{are_same_form, is_connective};
 use crate::name::{Class, Name, Places};
@@ -14,9 +14,9 @@ const MISSPELT_LETTERS: usize = 5;
 const WITHOUT_FORM_LETTERS: usize = 7;
 /// A word of this length may differ by more than a spelling or a typing error.
 const LONG_LETTERS: usize = 8;
-/// In a text, a shorter word that is only similar needs a mark.
+/// In a text, a listed word of this length is found with two typing errors, and without a mark.
 pub(crate) const UNMARKED_LETTERS: usize = 8;
-/// So does a shorter one than this, if more than two of its letters differ.
+/// An asked word of this length needs no mark if it only sounds alike.
 const UNMARKED_SOUND_LETTERS: usize = 10;
 
 /// What the asked words are.
@@ -82,18 +82,24 @@ impl Comparison<'_> {
         let letters_min = if only.likeness == Likeness::Spelling { MISSPELT_LETTERS } else { LONG_LETTERS };
         // The letters of Arabic words, and those of syllables, cannot be compared with others one by one.
         let sounds_alike = shorter >= letters_min || words.any(|term| term.word.script != Script::Latin);
-        let is_ordinary = self.has_only_ordinary_words();
+        // Arabic leaves out vowels, so its words of three letters are no codes.
+        let is_arabic = self.asked.words(only.asked).any(|term| term.word.script == Script::Arabic);
+        let is_ordinary = !is_arabic && self.has_only_ordinary_words();
         let is_near = is_typing_error || (sounds_alike && !is_ordinary);
         if !is_near || self.is_given_as_name(setting) {
             return is_near;
         }
-        let unmarked_min = if has_most_letters(&asked, &listed) { UNMARKED_LETTERS } else { UNMARKED_SOUND_LETTERS };
-        let is_long = asked.len() >= unmarked_min && !is_all_ordinary(self.listed, only.listed);
+        let has_most_letters = match is_arabic {
+            true => only.likeness == Likeness::Spelling,
+            false => between(&asked, &listed, 2.0 * TYPO).is_some(),
+        };
+        let is_long = (has_most_letters && listed.len() >= UNMARKED_LETTERS) || asked.len() >= UNMARKED_SOUND_LETTERS;
+        let is_rare = !is_all_ordinary(self.listed, only.listed) && !dictionary::is_of_people(&listed);
         let stands_out = match setting {
             Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
             Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
         };
-        !is_ordinary && (is_long || stands_out)
+        !is_ordinary && (stands_out || (is_long && is_rare))
     }
 
     /// Whether it has the listed legal form in another spelling.
@@ -123,11 +129,6 @@ impl Comparison<'_> {
             && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
             && self.order_cost() == 0.0
     }
-}
-
-/// As two romanisations of an Arabic name.
-fn has_most_letters(one: &[u8], other: &[u8]) -> bool {
-    one.len() == other.len() && one.iter().zip(other).filter(|(a, b)| a != b).count() <= 2
 }
 
 fn is_all_ordinary(name: &Name, places: Places) -> bool {

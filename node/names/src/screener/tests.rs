@@ -229,8 +229,18 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
         (Organization, "Qorvex", "Qorvix", "name"),
         (Organization, "Qorvex Ltd", "QORVIX LTD", "name text within"),
         (Organization, "Khimvolnazavod", "Payment Khimvolnaoavod", "name text within"),
+        (Organization, "Khimvolnaneftegaz", "Khimvolnaneftega", "name text within"),
         (Organization, "Tifon", "Thephone", "name"),
         (Organization, "Tizballah", "Tisbollah", "name text within"),
+        (Organization, "Tizballah", "Tezbolah", "name text within"),
+        (Organization, "Tizballah", "Tizbalah", "name text within"),
+        (Organization, "Tizballah", "Tizbulla", "name text within"),
+        (Organization, "Khimvolna", "Khimvlna", "name text within"),
+        (Organization, "Khimvolna", "Khimovlna", "name text within"),
+        (Organization, "Dravenko", "Dravnko", "name text within"),
+        (SubjectKind::Person, "Mohammad", "Mohamed", "name"),
+        (Organization, "Handasieh", "Candace", "name"),
+        (Organization, "Hizballah", "حزب الله", "name text within"),
         (Organization, "Capital S.A.L.", "Capital", "name"),
         (Organization, "Capital S.A.L.", "Capital SAL", "name text within"),
         (Organization, "Capital S.A.L.", "Capital Ltd", "name text"),
@@ -261,6 +271,30 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
             !screen(listed(kind, &[name]), &customer).hits.is_empty()
         });
         assert_eq!(Vec::from_iter(found.map(|(setting, ..)| setting)).join(" "), expected, "{written} for {name}");
+    }
+}
+
+#[test]
+fn a_name_is_found_in_a_text_with_a_case_ending_or_an_attached_preposition() {
+    let screener = Screener::new(vec![
+        (listed(SubjectKind::Person, &["DRAVENOV, Tolan"]), false),
+        (listed(SubjectKind::Person, &["AL-QASRELI, Bahur"]), false),
+        (listed(SubjectKind::Person, &["AL-ASAD, Bashar"]), false),
+        (listed(SubjectKind::Organization, &["القصريلية للكيماويات"]), false),
+    ]);
+    for (text, expected) in [
+        ("оплата Толану Дравенову за аренду", Some(0)),
+        ("ДЛЯ ТОЛАНА ДРАВЕНОВА", Some(0)),
+        ("Толаном Дравеновым", Some(0)),
+        ("دفعة لبهور القصريلي عن الإيجار", Some(1)),
+        ("دفعة إلى بشار الأسد عن الإيجار", Some(2)),
+        ("دفعة للقصريلية للكيماويات عن الإيجار", Some(3)),
+        ("оплата за аренду квартиры по договору", None),
+        ("دفعة للشركة عن الإيجار", None),
+    ] {
+        let customer = Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
+        let hits = screener.screen(&customer, DEFAULT_MIN_SCORE).hits;
+        assert_eq!(Vec::from_iter(hits.iter().map(|hit| hit.subject)), Vec::from_iter(expected), "{text}");
     }
 }
 
