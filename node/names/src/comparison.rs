@@ -31,6 +31,7 @@ const TWO_CLOSE_VOWELS: f32 = 2.0;
 const ALLOWANCE_MIN: f32 = 1.0;
 const ALLOWANCE_MAX: f32 = 16.0;
 
+const BASE_FORM: f32 = 0.25;
 const INITIAL: f32 = 1.0;
 const ABBREVIATED: f32 = 1.5;
 const OTHER_ENDING: f32 = 2.0;
@@ -74,6 +75,9 @@ const SAME_SYLLABLES_SCORE: u8 = DOUBTFUL_SCORE;
 const SAME_SOUNDS_SCORE: u8 = 95;
 /// The highest score with another syllable. That can be a misspelling, so a fitting date of birth still makes it a hit.
 const OTHER_SYLLABLE_SCORE: u8 = 75;
+
+/// A base form of this length counts as the listed word itself.
+const SURE_BASE_FORM_LETTERS: usize = 6;
 
 /// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
 const FULL_FIELD_CHARS: usize = 30;
@@ -431,7 +435,14 @@ fn alike(asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
         (true, true) => asked.outline.other_consonants(listed.outline) == 0,
         _ => asked.outline.other_consonants(listed.outline) <= 1 && asked.outline.may_be_like(listed.outline),
     };
-    may_be_alike.then(|| asked.word.likeness_joined(&listed.word, are_joined))?
+    match may_be_alike.then(|| asked.word.likeness_joined(&listed.word, are_joined))?? {
+        // A base form is a guess, which many short words allow: `летом` is not `LET`.
+        (Likeness::Equal, cost) if asked.is_base_form => {
+            let is_sure = asked.word.letters.len() >= SURE_BASE_FORM_LETTERS;
+            Some((if is_sure { Likeness::Equal } else { Likeness::Spelling }, cost.max(BASE_FORM)))
+        }
+        likeness => Some(likeness),
+    }
 }
 
 fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {

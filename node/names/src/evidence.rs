@@ -76,15 +76,6 @@ impl Evidence {
         self.names.entry(whose).or_default().push(name);
     }
 
-    /// Takes the names from another reading of the text, unless one of its own is a hit already.
-    pub(crate) fn add_unless_named(&mut self, other: Self) {
-        if self.names.values().flatten().all(|name| name.score < SCORE_AT_ALLOWANCE) {
-            for (whose, names) in other.names {
-                self.names.entry(whose).or_default().extend(names);
-            }
-        }
-    }
-
     pub(crate) fn add_identifier(&mut self, position: usize, is_own: bool) {
         self.has_own_identifier |= is_own;
         if !self.identifiers.contains(&position) {

@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use crate::customer::Customer;
-use crate::letters::{Letters, tokens};
+use crate::inflection;
+use crate::letters::{Letters, Token, tokens};
 use crate::name::{Class, Name, WORDS_MAX};
 
 const CONJUNCTIONS: [&str; 8] = ["&", "+", "and", "or", "und", "et", "и", "c/o"];
@@ -28,6 +29,11 @@ impl<'a> Asked<'a> {
     /// A name of the customer as a whole.
     pub(crate) fn own(text: &'a str, class: Option<Class>) -> Self {
         Self { text: text.into(), class, is_holder: false, has_kind: true, is_text: false }
+    }
+
+    /// The words of its text, or of another spelling of that. Only a sentence inflects a name.
+    pub(crate) fn words(&self, text: &str) -> Vec<Token> {
+        if self.is_text { inflection::words_of_sentence(text) } else { tokens(text) }
     }
 
     fn holder(text: impl Into<Cow<'a, str>>, class: Option<Class>) -> Self {

@@ -1,42 +1,54 @@
 //! Undoes what the grammar of a sentence does to a name.
 
-/// The endings of the oblique cases of Russian names.
-const CASE_ENDINGS: [&str; 8] = ["ым", "ом", "ем", "а", "у", "е", "и", "ы"];
+use crate::letters::{Letters, Script, Token, tokens};
+
+/// The endings of the oblique cases of Russian and Ukrainian names, each with those that the nominative can have in
+/// its place. `-` is none, or a soft sign. An ending stands before those in which it ends.
+#[rustfmt::skip]
+const CASE_ENDINGS: [(&str, &str); 20] = [
+    ("ого", "ий ой"), ("ому", "ий ой"), ("ові", "- о"), ("еві", "- й"), ("ым", "- ый"), ("им", "- ий"), ("ом", "- о ий"),
+    ("ем", "- й"), ("ой", "а ая"), ("ою", "а"), ("ей", "я а"), ("ую", "ая"), ("а", "- о"), ("я", "- й"), ("у", "- а о"),
+    ("ю", "- й я"), ("е", "- а я й"), ("и", "- а я й"), ("і", "- а я"), ("ы", "а"),
+];
+
+/// The Arabic words for “and” and “for”, which are written together with the next word, each with what may
+/// stand in its place. After “for”, the article loses its first letter.
+const ATTACHED_WORDS: [(&str, &str); 5] = [("ولل", "ال ل"), ("ول", "- ل"), ("لل", "ال ل"), ("ل", "-"), ("و", "-")];
+
 /// What is left of a shorter word is like too many others.
 const STEM_LETTERS_MIN: usize = 3;
-/// So many words of a text are tried without their preposition.
-const PREPOSITIONS_MAX: usize = 8;
 
-/// The other readings of a text: one without Russian case endings, and one for each word that may begin with the Arabic
-/// “for”. The later words of a firm's name often have that, too, so it is taken off one word at a time.
-pub(crate) fn readings(text: &str) -> Vec<String> {
-    if text.is_ascii() {
-        return Vec::new();
-    }
-    let letters: Vec<char> = text.chars().collect();
-    let runs = letters.chunk_by(|a, b| a.is_alphabetic() == b.is_alphabetic());
-    let parts: Vec<String> = runs.map(String::from_iter).collect();
-    let mut readings = Vec::new();
-    for (at, plain) in parts.iter().map(|part| without_preposition(part)).enumerate() {
-        if let Some(plain) = plain.filter(|_| readings.len() < PREPOSITIONS_MAX) {
-            let others = parts.iter().enumerate();
-            readings.push(others.map(|(other, part)| if other == at { &*plain } else { part }).collect());
-        }
-    }
-    let stems: String = parts.iter().map(|part| without_ending(part).unwrap_or(part)).collect();
-    readings.extend((stems != text).then_some(stems));
-    readings
+/// The words of a sentence, each with the forms that it may have in a list.
+pub(crate) fn words_of_sentence(text: &str) -> Vec<Token> {
+    tokens(text).into_iter().map(|word| Token { base_forms: base_forms(&word), ..word }).collect()
 }
 
-fn without_preposition(word: &str) -> Option<String> {
-    let rest = word.strip_prefix('ل').filter(|rest| is_long_enough(rest))?;
-    // The article loses its first letter after this preposition.
-    Some(if rest.starts_with('ل') { format!("ا{rest}") } else { rest.to_owned() })
+fn base_forms(word: &Token) -> Vec<Letters> {
+    let spellings = match word.script {
+        _ if word.written.is_ascii() => return Vec::new(),
+        Script::Arabic => without_attached_word(&word.written),
+        _ => in_nominative(&word.written.to_lowercase()),
+    };
+    let forms = spellings.into_iter().flatten().flat_map(|spelling| tokens(&spelling));
+    forms.map(|form| form.letters).collect()
 }
 
-fn without_ending(word: &str) -> Option<&str> {
-    let without = |ending: &str| word.strip_suffix(ending).or_else(|| word.strip_suffix(&ending.to_uppercase()));
-    CASE_ENDINGS.into_iter().find_map(without).filter(|stem| is_long_enough(stem))
+fn in_nominative(word: &str) -> Option<Vec<String>> {
+    let (stem, endings) = CASE_ENDINGS.iter().find_map(|(ending, others)| {
+        word.strip_suffix(ending).filter(|stem| is_long_enough(stem)).map(|stem| (stem, others))
+    })?;
+    Some(alternatives(endings).map(|ending| format!("{stem}{ending}")).collect())
+}
+
+fn without_attached_word(word: &str) -> Option<Vec<String>> {
+    let (stem, beginnings) = ATTACHED_WORDS.iter().find_map(|(attached, others)| {
+        word.strip_prefix(attached).filter(|stem| is_long_enough(stem)).map(|stem| (stem, others))
+    })?;
+    Some(alternatives(beginnings).map(|beginning| format!("{beginning}{stem}")).collect())
+}
+
+fn alternatives(row: &str) -> impl Iterator<Item = &str> {
+    row.split(' ').map(|letters| letters.trim_matches('-'))
 }
 
 fn is_long_enough(stem: &str) -> bool {

@@ -3,6 +3,10 @@
 //! The index says which words of the text each listed name has. Where they stand together, that run of words is
 //! compared like a customer's name. It must be rare enough not to occur by chance, and have all of the listed
 //! name. Only a person may lack a patronymic or a second surname.
+//!
+//! Where the text itself shows how far a name goes, that [phrase](crate::phrases) may differ as much as a customer's name.
+
+use std::ops::Range;
 
 use rustc_hash::FxHashMap;
 
@@ -13,7 +17,8 @@ use crate::index::Index;
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
 use crate::minor_words;
-use crate::name::{Class, Name, Places, WORDS_MAX, merged};
+use crate::name::{Class, Name, Places, Term, WORDS_MAX, merged};
+use crate::phrases::{self, SYLLABLE_LETTERS, is_of_people, is_of_sentences, may_be_in_name};
 use crate::verdict::Reason;
 
 /// A long text is read in pieces of [`WORDS_MAX`] words, which begin so far apart.
@@ -39,10 +44,7 @@ const BITS_PER_COST: f32 = 1.5;
 const SPELLING_COST: f32 = 0.75;
 /// A word of this rarity is a person's own.
 const ONE_WORD_BITS: f32 = 9.0;
-/// The longest word that may be one syllable of a name.
-const SYLLABLE_LETTERS: usize = 5;
-/// A longer word is hardly a part of a person's name.
-const NAME_PART_LETTERS: usize = 14;
+const PATRONYMIC_ENDINGS: [&str; 2] = ["vich", "vna"];
 
 /// What is known of the text that is searched. Whatever is found in any text is found in a name without a kind, too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -106,7 +108,41 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
             }
         }
     }
+    if sort != Sort::NameOfKind {
+        found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
+    }
     found
+}
+
+/// The names that are like a phrase of a text.
+fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>) -> Vec<Inside> {
+    let Some(words) = text.get(phrase).filter(|words| words.len() < text.len()) else { return Vec::new() };
+    // Only a comma within the phrase says which word is the surname.
+    let word = |(word, at): (&Token, u32)| Token {
+        is_bracketed: false,
+        follows_comma: word.follows_comma && at > 0,
+        ..word.clone()
+    };
+    let asked = names.index.read(words.iter().zip(0..).map(word).collect(), false);
+    let inside = |at: usize| {
+        let listed = names.name(at);
+        let comparison = Comparison::new(&asked, &listed);
+        // A firm's name may go on in ordinary words, unlike a person's.
+        let score = match listed.class {
+            Class::Person => comparison.score().min(100 - OTHER_WORDS),
+            Class::Organization | Class::Craft => comparison.score().saturating_sub(OTHER_WORDS),
+        };
+        let place = names.place(at).filter(|_| score > 0 && !comparison.is_by_chance(Setting::Phrase))?;
+        let run = Vec::from_iter(words.iter().map(|word| word.written.as_str())).join(" ");
+        Some(Inside {
+            place,
+            score,
+            reasons: comparison.reasons(),
+            run,
+            other_words: (text.len() - words.len()) as u32,
+        })
+    };
+    names.index.candidates(&asked).into_iter().filter_map(inside).collect()
 }
 
 fn places(first: usize, last: usize) -> Places {
@@ -149,6 +185,9 @@ impl Piece<'_> {
         let first = (0..first).rev().take_while(is_listed).last().unwrap_or(first);
         let last = (last + 1..self.words.len()).take_while(is_listed).last().unwrap_or(last);
         let words = self.words.get(first..=last)?;
+        if listed.class == Class::Person && has_two_scripts(words) {
+            return None;
+        }
         let other_words = (self.name.main & !places(first, last)).count_ones();
         // A name and a short text are compared as a whole.
         if other_words == 0 && (self.sort != Sort::Text || self.words.len() <= SHORT_TEXT_WORDS) {
@@ -176,11 +215,14 @@ impl Piece<'_> {
         let has_own_word = || {
             run.words(run.main).any(|it| it.word.letters.len() > SYLLABLE_LETTERS && it.word.rarity >= ONE_WORD_BITS)
         };
-        // With one more word, the whole text may be the name of somebody else.
+        // With one more word, the whole text may be the name of somebody else. But `Rent Oskar Dravenne` is a text,
+        // unless the other word is known from names.
         let other = self.words.get((self.name.main & !places(first, last)).trailing_zeros() as usize);
-        let may_be_one_name = other_words == 1 && other.is_some_and(may_be_in_name);
+        let may_be_one_name = other_words == 1
+            && other.is_some_and(|word| may_be_in_name(word) && (self.sort == Sort::NameOfKind || is_of_people(word)));
         let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
-            (class, _) if !is_whole && (class != Class::Person || is_continued || may_be_one_name) => false,
+            (class, _) if !is_whole && (class != Class::Person || is_continued) => false,
+            _ if lacks == Lacks::Last && ends_with_only_surname(listed) => false,
             _ if (lacks == Lacks::Last || (!is_whole && is_of_syllables(listed))) && !has_own_word() => false,
             (Class::Person, ..=1) => false,
             // Even an ordinary word is a name in `CARGO HORIZON`. A number is none.
@@ -192,11 +234,7 @@ impl Piece<'_> {
             (_, ..=1) => !may_be_other_name,
             (class, _) => {
                 let is_person = class == Class::Person;
-                // `Rent Oskar Dravenne` is a text, unless the other word is known from names, or the name differs.
-                let is_text =
-                    self.sort != Sort::NameOfKind && is_whole && cost == 0.0 && !other.is_some_and(is_of_people);
-                let is_doubtful =
-                    (is_continued || (may_be_one_name && !is_text)) && (is_person || words.iter().all(is_of_people));
+                let is_doubtful = (is_continued || may_be_one_name) && (is_person || words.iter().all(is_of_people));
                 let added = [(is_doubtful, CONTINUED_BITS), (lacks == Lacks::Last, LAST_WORD_BITS)];
                 let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
                 let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;
@@ -241,14 +279,11 @@ fn is_of_syllables(name: &Name) -> bool {
     name.words(name.main).all(|term| term.word.letters.len() <= SYLLABLE_LETTERS)
 }
 
-/// Whether it is a usual word in the names of people.
-fn is_of_people(word: &Token) -> bool {
-    dictionary::is_of_people(&word.letters) || matches!(word.script, Script::Han | Script::Hangul)
-}
-
-/// Whether it is a number or an English word.
-fn is_of_sentences(word: &Token) -> bool {
-    word.written.contains(char::is_numeric) || dictionary::is_english(&word.letters)
+/// Whether its last word is the only surname, because a patronymic stands before it.
+fn ends_with_only_surname(name: &Name) -> bool {
+    let is_patronymic =
+        |term: &Term| PATRONYMIC_ENDINGS.iter().any(|ending| term.word.letters.ends_with(ending.as_bytes()));
+    matches!(*Vec::from_iter(name.words(name.core()).map(is_patronymic)), [false, true, false])
 }
 
 fn is_long_and_rare(word: &Token) -> bool {
@@ -257,10 +292,8 @@ fn is_long_and_rare(word: &Token) -> bool {
         && !dictionary::is_ordinary(&word.letters, Class::Craft)
 }
 
-/// Whether a word can be a part of a person's name, unlike `for`, `Trust` and `Erbengemeinschaft`.
-fn may_be_in_name(word: &Token) -> bool {
-    let is_of_firms = word.letters.len() > SYLLABLE_LETTERS && Class::Organization.counts().is_frequent(&word.letters);
-    let is_long = word.script == Script::Latin && word.letters.len() > NAME_PART_LETTERS;
-    let is_of_texts = is_of_sentences(word) || minor_words::OF_ESTATES.has(word);
-    !minor_words::BEFORE_PAYEES.has(word) && (is_of_people(word) || !(is_of_firms || is_long || is_of_texts))
+/// Whether it has Arabic words beside others. Those fit too many Latin spellings to be a part of such a name.
+fn has_two_scripts(words: &[Token]) -> bool {
+    let arabic = words.iter().filter(|word| word.script == Script::Arabic).count();
+    (1..words.len()).contains(&arabic)
 }

@@ -27,6 +27,8 @@ pub(crate) enum Script {
 pub(crate) struct Token {
     pub(crate) written: String,
     pub(crate) letters: Letters,
+    /// What it may be without the [inflection](crate::inflection) of a sentence.
+    pub(crate) base_forms: Vec<Letters>,
     pub(crate) script: Script,
     pub(crate) is_bracketed: bool,
     pub(crate) follows_comma: bool,
@@ -78,7 +80,14 @@ fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
         match (script, word, c) {
             (Some(script), Some(word), _) if word.script == script => word.written.push(c),
             (Some(script), ..) => {
-                tokens.push(Token { written: c.into(), letters: Letters::new(), script, is_bracketed, follows_comma });
+                tokens.push(Token {
+                    written: c.into(),
+                    letters: Letters::new(),
+                    base_forms: Vec::new(),
+                    script,
+                    is_bracketed,
+                    follows_comma,
+                });
                 follows_comma = false;
             }
             (None, _, '(' | '[') => is_bracketed = true,

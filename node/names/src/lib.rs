@@ -5,8 +5,9 @@
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
 //! their differences and the rarity of their common words (`comparison`), or from their Korean or Chinese `syllables`.
 //! The `index` chooses the few names that are worth comparing, and
-//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text or
-//! `glued` to it, and identifiers among its `codes`. A `search` and the `pairs` of records that may be one subject use the same index.
+//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text,
+//! among its `phrases`, with the `inflection` of a sentence, or `glued` to it, and identifiers among its `codes`.
+//! A `search` and the `pairs` of records that may be one subject use the same index.
 
 mod arabic;
 mod birth;
@@ -30,6 +31,7 @@ mod minor_words;
 mod name;
 mod number;
 mod pairs;
+mod phrases;
 mod prose;
 mod rarity;
 mod recent;

@@ -47,8 +47,9 @@ const SHIPPING_WORDS: &str = "cargo, freight, voyage, voy, vsl, charter, hire, b
 const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
     succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
 
-const PAYEE_WORDS: &str =
-    "for, from, to, by, via, with, fbo, attn, für, fuer, pour, par, para, per, voor, miete, loyer";
+/// What stands beside a payee and is in no name. Longer English words are known from the dictionary.
+const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, fbo, attn, ref, inv, für, fuer, pour, par, para, per, voor, \
+    miete, loyer, для, от, за, перевод, оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
 
 pub(crate) static BEFORE_PAYEES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PAYEE_WORDS]));
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
@@ -73,6 +74,12 @@ pub(crate) fn are_same_form(one: &[u8], other: &[u8]) -> bool {
 pub(crate) fn is_title(word: &Token) -> bool {
     static NO_NAMES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, "al, el"]));
     NO_NAMES.has(word)
+}
+
+/// As `al` and `van`, which stand in lower case within a name.
+pub(crate) fn is_particle(word: &Token) -> bool {
+    static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PARTICLES]));
+    WORDS.has(word)
 }
 
 /// Sequences of words, by their first word.

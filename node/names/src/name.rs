@@ -46,7 +46,7 @@ pub(crate) struct Name {
     pub(crate) class: Class,
     /// Its words as they are written. A family name that stood before a comma is at the end.
     pub(crate) written: Vec<String>,
-    /// Each word, and then neighbouring words written together.
+    /// Each word, then neighbouring words written together, and then other forms of both.
     pub(crate) terms: Vec<Term>,
     /// All words but titles, particles and legal forms.
     pub(crate) main: Places,
@@ -68,6 +68,8 @@ pub(crate) struct Term {
     pub(crate) places: Places,
     pub(crate) word: Arc<Word>,
     pub(crate) outline: Outline,
+    /// Whether it is only what the written word may be without its inflection.
+    pub(crate) is_base_form: bool,
 }
 
 impl Term {
@@ -113,6 +115,7 @@ impl Name {
         let is_korean = readings.is_only_korean() || is_korean(&tokens, main, class);
 
         let mut terms = Vec::with_capacity(2 * count + 1);
+        let mut base_terms = Vec::new();
         for length in 1..=count.min(3) {
             // The family name can also be written together with the given name after it.
             let starts = if comma > 0 && length == 2 { count } else { count + 1 - length };
@@ -122,12 +125,22 @@ impl Name {
                 let script = words().next().map_or(Script::Latin, |token| token.script);
                 let is_usual = length < 3 || main & (2 << start) == 0 || words().all(|token| token.letters.len() < 5);
                 if is_usual && words().all(|token| token.script == script) {
-                    let letters: Letters = words().flat_map(|token| token.letters.iter().copied()).collect();
-                    let word = word(&letters, script, is_korean);
-                    terms.push(Term { places, outline: word.outline, word });
+                    let mut term = |first: &Letters, is_base_form| {
+                        let rest = words().skip(1).flat_map(|token| &token.letters);
+                        let letters: Letters = first.iter().chain(rest).copied().collect();
+                        let word = word(&letters, script, is_korean);
+                        Term { places, outline: word.outline, word, is_base_form }
+                    };
+                    let Some(first) = words().next() else { continue };
+                    terms.push(term(&first.letters, false));
+                    // Only Arabic inflects the beginning of a word, which is also that of joined words.
+                    if length == 1 || script == Script::Arabic {
+                        base_terms.extend(first.base_forms.iter().map(|form| term(form, true)));
+                    }
                 }
             }
         }
+        terms.append(&mut base_terms);
         let bracketed = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(token.is_bracketed));
         let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
         let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };

@@ -30,7 +30,7 @@ pub(crate) fn typed_name(text: &str, class: Class) -> Name {
                 && let [token] = tokens(&any_ascii::any_ascii(&english)).as_slice()
             {
                 let word = Arc::new(Word::new(&token.letters, token.script, is_korean, class.counts()));
-                name.terms.push(Term { places: 1 << at, outline: word.outline, word });
+                name.terms.push(Term { places: 1 << at, outline: word.outline, word, is_base_form: false });
             }
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use comity_core::subject::{self, Subject};
 
-use crate::comparison::chance::{Setting, UNMARKED_LETTERS};
+use crate::comparison::chance::Setting;
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
@@ -18,7 +18,7 @@ use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::minor_words::is_title;
 use crate::name::{Class, Name, WORDS_MAX, merged};
 use crate::verdict::{Finding, Hit, NotChecked, Reason};
-use crate::{birth, codes, dictionary, inflection, inside, number};
+use crate::{birth, codes, dictionary, inside, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
@@ -108,9 +108,6 @@ impl NameIndex {
         }
         if customer.is_text {
             let not_checked = self.find_text(&whole, least, &mut found);
-            if not_checked != Some(NotChecked::TooLong) {
-                self.find_inflected(&whole, least, &mut found);
-            }
             return Leads { found, min_score, not_checked };
         }
         let not_checked = self.find_name(&whole, least, &mut found);
@@ -158,26 +155,9 @@ impl NameIndex {
             _ if !whole.text.contains(char::is_alphabetic) => {}
             _ if tokens.len() > SHORT_TEXT_WORDS => self.find_equal(&tokens, found),
             [word] if word.script == Script::Latin && word.letters.len() < TEXT_LETTERS_MIN => {}
-            // One short word, such as `Rent`, is like too many names. A long one may lack a letter.
-            [word] if word.script != Script::Latin || word.letters.len() + 1 < UNMARKED_LETTERS => {
-                self.find_name(whole, OTHER_SPACES_SCORE, found);
-            }
             _ => drop(self.find_name(whole, least, found)),
         }
         is_unreadable(&whole.text).then_some(NotChecked::UnknownLetters)
-    }
-
-    /// Adds only subjects that the text as it is does not name, so that other hits keep their words.
-    fn find_inflected(&self, whole: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
-        for reading in inflection::readings(&whole.text) {
-            let plain = Asked { text: reading.into(), ..*whole };
-            let mut more = BTreeMap::new();
-            self.find_inside(&plain, least, &mut more);
-            self.find_text(&plain, least, &mut more);
-            for (subject, evidence) in more {
-                found.entry(subject).or_default().add_unless_named(evidence);
-            }
-        }
     }
 
     fn find_equal(&self, tokens: &[Token], found: &mut BTreeMap<usize, Evidence>) {
@@ -221,7 +201,7 @@ impl NameIndex {
             None => Sort::Name,
             Some(_) => Sort::NameOfKind,
         };
-        let tokens = tokens(&inside::set_apart(text));
+        let tokens = asked.words(&inside::set_apart(text));
         // Numbers with a letter before or after them are no name.
         let is_word = |word: &Token| word.letters.iter().filter(|letter| !letter.is_ascii_digit()).count() > 1;
         if !tokens.iter().any(|word| word.script != Script::Latin || is_word(word)) {
@@ -233,8 +213,9 @@ impl NameIndex {
         let may_be_there = |other: Class| match tokens.len() {
             0 | 1 => false,
             _ if is_ship_as_firm(&tokens, class, other) => true,
+            2 if other == Class::Person => class.is_none(),
             3 if other == Class::Person => class != Some(Class::Person),
-            2 | 3 => other != Class::Person && class.is_none_or(|class| class == other),
+            2 | 3 => class.is_none_or(|class| class == other),
             4 if is_plain => class.is_none_or(|class| class == other || other == Class::Person),
             _ => true,
         };
@@ -257,7 +238,7 @@ impl NameIndex {
             let name = NameMatch { position, score, reasons, has_kind, has_other_syllable };
             found.entry(subject).or_default().add(whose, name);
         };
-        let tokens = tokens(text);
+        let tokens = name.words(text);
         // An equal name is found under any kind, because banks and authorities can have that wrong.
         let is_no_ship =
             name.is_text && matches!(&*tokens, [word] if dictionary::is_ordinary(&word.letters, Class::Craft));

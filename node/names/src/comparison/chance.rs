@@ -1,23 +1,29 @@
 //! Decides whether two names have their one or two common words by chance.
 
-use super::{Comparison, Pair};
+use super::{Comparison, Pair, USUAL_SPELLING};
 use crate::dictionary;
 use crate::distance::{TYPO, between, one_edit};
-use crate::letters::Script;
+use crate::letters::{ARTICLE, Script};
 use crate::minor_words::{are_same_form, is_connective};
 use crate::name::{Class, Name, Places};
-use crate::word::Likeness;
+use crate::word::{Likeness, Word};
 
 /// So many shorter words are alike that only their letters count.
 const MISSPELT_LETTERS: usize = 5;
+/// A shorter word in another script has too many Latin spellings.
+const OTHER_SCRIPT_LETTERS: usize = 4;
 /// Within a text, a shorter word needs the legal form of the listed name.
 const WITHOUT_FORM_LETTERS: usize = 7;
 /// A word of this length may differ by more than a spelling or a typing error.
 const LONG_LETTERS: usize = 8;
 /// In a text, a listed word of this length is found with two typing errors, and without a mark.
-pub(crate) const UNMARKED_LETTERS: usize = 8;
+const UNMARKED_LETTERS: usize = 8;
+/// So many Arabic letters say as much, because they leave out the short vowels.
+const UNMARKED_ARABIC_LETTERS: usize = 6;
 /// An asked word of this length needs no mark if it only sounds alike.
 const UNMARKED_SOUND_LETTERS: usize = 10;
+/// From this score on, a short word is as good as equal.
+const ONE_WORD_SCORE: u8 = 97;
 
 /// What the asked words are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,6 +32,8 @@ pub(crate) enum Setting {
     Name,
     /// They are all of a text.
     Text,
+    /// They are a [phrase](crate::phrases) of a text.
+    Phrase,
     /// They are a part of a text, or of a longer name. Its other words may mark them as the name of a ship.
     Within { is_ship: bool },
 }
@@ -33,6 +41,9 @@ pub(crate) enum Setting {
 impl Comparison<'_> {
     /// Whether it is no hit, whatever its score.
     pub(crate) fn is_by_chance(&self, setting: Setting) -> bool {
+        // One short word, such as `Rent`, is like too many names to be taken for one because it fills a cell.
+        let is_loose = setting == Setting::Text && is_one_short_word(self.asked) && self.score() < ONE_WORD_SCORE;
+        let setting = if is_loose { Setting::Phrase } else { setting };
         let mut pairs = self.main_pairs();
         match (pairs.next(), pairs.next(), pairs.next()) {
             _ if self.is_other_romanisation() => false,
@@ -66,7 +77,11 @@ impl Comparison<'_> {
             _ if self.is_given_as_name(setting) => true,
             _ if self.has_only_ordinary_words() => self.is_marked(setting) && !lacks_form,
             Setting::Name | Setting::Text => true,
-            Setting::Within { .. } => {
+            Setting::Phrase if self.asked.class == Class::Person => {
+                let letters = self.asked.letters(only.asked);
+                letters.len() >= WITHOUT_FORM_LETTERS && !dictionary::is_known(&letters)
+            }
+            Setting::Phrase | Setting::Within { .. } => {
                 !lacks_form || self.is_marked(setting) || self.asked.letters(only.asked).len() >= WITHOUT_FORM_LETTERS
             }
         }
@@ -90,16 +105,31 @@ impl Comparison<'_> {
             return is_near;
         }
         let has_most_letters = match is_arabic {
-            true => only.likeness == Likeness::Spelling,
+            true => only.likeness == Likeness::Spelling && asked.len() >= UNMARKED_ARABIC_LETTERS,
+            // People rarely get the first letter wrong, and another one as well.
+            false if asked.first() != listed.first() => between(&asked, &listed, TYPO).is_some(),
             false => between(&asked, &listed, 2.0 * TYPO).is_some(),
         };
         let is_long = (has_most_letters && listed.len() >= UNMARKED_LETTERS) || asked.len() >= UNMARKED_SOUND_LETTERS;
         let is_rare = !is_all_ordinary(self.listed, only.listed) && !dictionary::is_of_people(&listed);
         let stands_out = match setting {
             Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
-            Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
+            Setting::Phrase if self.asked.class == Class::Person => return false,
+            Setting::Phrase if is_rare && self.is_firm_in_other_script(only) => true,
+            Setting::Phrase | Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
         };
         !is_ordinary && (stands_out || (is_long && is_rare))
+    }
+
+    /// Whether it spells an organisation's whole name as well as another script can, in which nothing is equal to it.
+    fn is_firm_in_other_script(&self, only: &Pair) -> bool {
+        let letters = self.asked.letters(only.asked).iter().filter(|letter| **letter != ARTICLE).count();
+        self.asked.class == Class::Organization
+            && !is_in_latin(self.asked)
+            && only.cost <= USUAL_SPELLING
+            && self.missing == 0
+            && letters >= OTHER_SCRIPT_LETTERS
+            && self.listed.letters(only.listed).len() >= MISSPELT_LETTERS
     }
 
     /// Whether it has the listed legal form in another spelling.
@@ -129,6 +159,12 @@ impl Comparison<'_> {
             && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
             && self.order_cost() == 0.0
     }
+}
+
+/// A long word may lack a letter.
+fn is_one_short_word(name: &Name) -> bool {
+    let is_short = |word: &Word| word.script != Script::Latin || word.letters.len() + 1 < UNMARKED_LETTERS;
+    name.written.len() == 1 && name.words(name.all()).all(|term| is_short(&term.word))
 }
 
 fn is_all_ordinary(name: &Name, places: Places) -> bool {

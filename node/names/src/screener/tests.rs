@@ -188,7 +188,7 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("Write to oskar.dravenne@example.org today", "oskar dravenne"),
         ("Invoice 4711 steel pipes for HORIZON", ""),
         ("Horizon project of a general trading firm", ""),
-        ("Rent for Ibrahim Yusuf Abbas in May", ""),
+        ("Miete Mai Ibrahim Yusuf Abbas Wohnung", ""),
         ("Rent from Oskar Brandt to Helga Dravenne", ""),
         ("Rent for Ivo Halden in May", ""),
     ] {
@@ -281,6 +281,7 @@ fn a_name_is_found_in_a_text_with_a_case_ending_or_an_attached_preposition() {
         (listed(SubjectKind::Person, &["AL-QASRELI, Bahur"]), false),
         (listed(SubjectKind::Person, &["AL-ASAD, Bashar"]), false),
         (listed(SubjectKind::Organization, &["القصريلية للكيماويات"]), false),
+        (listed(SubjectKind::Organization, &["Zamas", "Tizballah", "Let", "Concern Dravenkov"]), false),
     ]);
     for (text, expected) in [
         ("оплата Толану Дравенову за аренду", Some(0)),
@@ -289,12 +290,85 @@ fn a_name_is_found_in_a_text_with_a_case_ending_or_an_attached_preposition() {
         ("دفعة لبهور القصريلي عن الإيجار", Some(1)),
         ("دفعة إلى بشار الأسد عن الإيجار", Some(2)),
         ("دفعة للقصريلية للكيماويات عن الإيجار", Some(3)),
+        ("دفعة لبشار الأسد", Some(2)),
+        ("حوالة من سمير وبشار الأسد", Some(2)),
+        ("تبرع لزماس", Some(4)),
+        ("تبرع لتزب الله عن رمضان", Some(4)),
+        ("تزبالله", Some(4)),
+        ("Перевод Замасу", Some(4)),
+        ("Оплата Концерну Дравенков", Some(4)),
+        ("оплата летом", None),
         ("оплата за аренду квартиры по договору", None),
         ("دفعة للشركة عن الإيجار", None),
     ] {
         let customer = Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
         let hits = screener.screen(&customer, DEFAULT_MIN_SCORE).hits;
         assert_eq!(Vec::from_iter(hits.iter().map(|hit| hit.subject)), Vec::from_iter(expected), "{text}");
+    }
+}
+
+#[test]
+fn each_declension_is_found_in_each_case() {
+    // The genitive, dative, accusative, instrumental and prepositional.
+    for (name, cases) in [
+        ("DRAVENOV, Igor", "Игоря Дравенова|Игорю Дравенову|Игоря Дравенова|Игорем Дравеновым|Игоре Дравенове"),
+        ("TERNASKA, Oleg", "Олега Тернаски|Олегу Тернаске|Олега Тернаску|Олегом Тернаской|Олеге Тернаске"),
+        ("VERITSKY, Yury", "Юрия Верицкого|Юрию Верицкому|Юрия Верицкого|Юрием Верицким|Юрии Верицком"),
+        ("DRAVENOVA, Anna", "Анны Дравеновой|Анне Дравеновой|Анну Дравенову|Анной Дравеновой|Анне Дравеновой"),
+        ("VERITSKAYA, Maria", "Марии Верицкой|Марии Верицкой|Марию Верицкую|Марией Верицкой|Марии Верицкой"),
+        ("TERNENKO, Petro", "Петра Терненка|Петрові Терненку|Петра Терненка|Петром Терненком|Петрові Терненкові"),
+    ] {
+        let screener = Screener::new(vec![(listed(SubjectKind::Person, &[name]), false)]);
+        for (inflected, form) in
+            cases.split('|').flat_map(|it| ["{}", "Аванс {}", "ЗАЕМ {} БЕЗ НДС"].map(|form| (it, form)))
+        {
+            let text = Customer { name: form.replace("{}", inflected), is_text: true, ..Customer::default() };
+            assert_eq!(screener.screen(&text, DEFAULT_MIN_SCORE).verdict(), Verdict::Possible, "{}", text.name);
+        }
+    }
+}
+
+#[test]
+fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
+    use SubjectKind::{Organization, Person};
+    for (kind, name, written, is_hit) in [
+        (Person, "JOVA MILANO, Elias Jose", "Elias Jova", true),
+        (Person, "DRAVENNE, Oleg Vladimirovich", "Oleg Dravnne", true),
+        (Person, "DRAVENNE, Oskar", "O. Dravenne", true),
+        (Person, "DRAVENNE, Oskar", "Oskar Daniel Dravenne", true),
+        (Person, "DRAVENNE, Oskar", "Dravnne, Oskar", true),
+        (Person, "MAMLUK, Ali", "Ali Mmluk", true),
+        (Person, "Zulvarnaen", "Zulvarnaen", true),
+        (Person, "ДРАВЕНОВ Толан Эмирович", "Дравенов Т.Э.", true),
+        (Person, "ABBAS, Yusuf", "Ibrahim Yusuf Abbas", true),
+        (Person, "DRAVENNE, Oskar", "Helga Dravenne", false),
+        (Person, "LYUBIMOVA, Olga Borisovna", "Olga Borisovna KORMUKHINA", false),
+        (Organization, "Zarvand Industrial Group", "Zarvand Industrial Grp", true),
+        (Organization, "Zarvand Industrial Group", "Nordlicht Industrial Grp", false),
+    ] {
+        for form in
+            ["{}", "for {}", "consulting {} fee", "Invoice 4711 by order of {} ref 2026/114", "RENT {}, MAY 2026"]
+        {
+            let asked = Customer { name: form.replace("{}", written), is_text: form != "{}", ..Customer::default() };
+            assert_eq!(!screen(listed(kind, &[name]), &asked).hits.is_empty(), is_hit, "{}", asked.name);
+        }
+    }
+}
+
+#[test]
+fn one_unknown_word_hides_no_name_and_a_place_is_nobody() {
+    for (name, text, is_hit) in [
+        ("DRAVENNE, Oleg Vladimirovich", "Oleg Dravenne Darlehen", true),
+        ("DRAVENNE, Oskar", "Darlehen Oskar Dravnne", true),
+        ("DRAVENOVICH Roman Arkadyevich", "Darlehen Dravenovich Roman Wohnung", true),
+        ("DRAVENNE, Oskar", "Sent from Dravenne", false),
+        ("KANG, Hong-Mun", "Sent from Hong Kong", false),
+        ("ASHRAF, Haji M.", "fee for M.A. course", false),
+        ("Mohammad", "gift for Mohammad", false),
+        ("DARWISH, Sajee", "ON BEHALF OF مريم زياد درويش, SEA FREIGHT", false),
+    ] {
+        let asked = Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
+        assert_eq!(!screen(listed(SubjectKind::Person, &[name]), &asked).hits.is_empty(), is_hit, "{text}");
     }
 }
 
