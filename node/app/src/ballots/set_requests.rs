@@ -20,7 +20,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::plan::changed;
-use crate::records::notes::Amends;
+use crate::policies::annulled::Amends;
 
 /// A requested set.
 #[derive(Debug, Clone)]

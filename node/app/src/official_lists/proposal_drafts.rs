@@ -18,7 +18,8 @@ use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::judgements::judgement;
 use crate::official_lists::open_drafts::{KIND, StoredDraft};
-use crate::records::notes::{Amends, Base, JoinedByName};
+use crate::policies::annulled::Amends;
+use crate::records::notes::{Base, JoinedByName};
 
 impl OfficialLists {
     /// Drafts at most `max` proposals for missing entries and details, and adds the result to `done`.

@@ -10,8 +10,9 @@ use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::policies::annulled::Amends;
 use crate::records::Records;
-use crate::records::notes::{Amends, Base};
+use crate::records::notes::Base;
 use crate::records::shown::ShownRecord;
 
 impl Records {

@@ -16,7 +16,8 @@ use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::{Amends, Base};
+use crate::policies::annulled::Amends;
+use crate::records::notes::Base;
 use crate::records::{Records, ensure_not_taken_back};
 
 /// How often a draft can be withdrawn and created again for one key.

@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
-pub(crate) use crate::policies::annulled::Amends;
+use crate::policies::annulled::Amends;
 use crate::records::Records;
 
 /// The document of a stored judgement. Its key is a proposal's id, unless its type names another.

@@ -7,7 +7,7 @@ use comity_core::list::{Case, CaseId};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
-use crate::records::notes::Amends;
+use crate::policies::annulled::Amends;
 use crate::records::view::{RecordFilter, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
