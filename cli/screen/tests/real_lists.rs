@@ -116,6 +116,55 @@ fn listed_names_are_found_in_the_texts_of_payments() {
     }
 }
 
+/// The texts are model-written. The names in them are those of the cases.
+#[test]
+#[ignore = "slow; needs outside test data"]
+fn listed_names_are_found_with_the_grammar_of_russian_and_arabic_texts() {
+    let cases = need(Need::Data("data/screening/cases.csv"));
+    let cases = Grid::read(Path::new(&cases), &Hints::default(), &|header| header == "name").unwrap();
+    let files = files(&need(Need::Data("data/lists")), &[US, UN, AU]);
+    let lists = map_in_parallel(&files, |file| List::read(file, Timestamp::MAX)).unwrap();
+    let screening = Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX);
+    let mut results = BTreeMap::<(&str, &str), Vec<bool>>::new();
+    for row in &cases.rows {
+        let cell = |header| row.cells[cases.header.iter().position(|it| it == header).unwrap()].as_str();
+        let text = match cell("script") {
+            "cyrillic" => format!("Оплата {} за услуги", Vec::from_iter(cell("name").split(' ').map(dative)).join(" ")),
+            "arabic" => format!("دفعة ل{} عن الإيجار", cell("name")).replace(" لال", " لل"),
+            _ => continue,
+        };
+        let hits = screening.answer(CustomerRow { parties: vec![Party::text(text)], ..CustomerRow::default() }).hits;
+        let is_found = hits.iter().any(|hit| format!("{}:{}", hit.entry.list, hit.entry.record) == cell("record"));
+        let is_right = if cell("group") == "clean" { hits.is_empty() } else { is_found };
+        results.entry((cell("group"), cell("script"))).or_default().push(is_right);
+    }
+    for group in ["other-script", "clean"].into_iter().flat_map(|group| [(group, "cyrillic"), (group, "arabic")]) {
+        let (right, all) = (results[&group].iter().filter(|is_right| **is_right).count(), results[&group].len());
+        println!("{group:?}: {right} of {all} are right");
+        assert!(right * 100 >= all * 94, "{group:?}");
+    }
+}
+
+/// A word of a Russian name in the dative. Some surnames stay as they are.
+fn dative(word: &str) -> String {
+    const ENDINGS: [(&str, &str); 11] = [
+        ("ова", "овой"),
+        ("ева", "евой"),
+        ("кий", "кому"),
+        ("ая", "ой"),
+        ("ия", "ии"),
+        ("а", "е"),
+        ("я", "е"),
+        ("й", "ю"),
+        ("ь", "ю"),
+        ("о", "о"),
+        ("", "у"),
+    ];
+    let mut letters = word.chars();
+    let word = String::from_iter(letters.next()) + &letters.as_str().to_lowercase();
+    ENDINGS.iter().find_map(|(from, to)| Some(format!("{}{to}", word.strip_suffix(from)?))).unwrap()
+}
+
 /// The forms are model-written, after those of SEPA, PayPal and SWIFT.
 #[test]
 #[ignore = "slow; needs outside test data"]
