@@ -31,6 +31,7 @@ const TWO_CLOSE_VOWELS: f32 = 2.0;
 const ALLOWANCE_MIN: f32 = 1.0;
 const ALLOWANCE_MAX: f32 = 16.0;
 
+/// The word is equal without its case ending or its attached preposition.
 const BASE_FORM: f32 = 0.25;
 const INITIAL: f32 = 1.0;
 const ABBREVIATED: f32 = 1.5;
@@ -75,9 +76,6 @@ const SAME_SYLLABLES_SCORE: u8 = DOUBTFUL_SCORE;
 const SAME_SOUNDS_SCORE: u8 = 95;
 /// The highest score with another syllable. That can be a misspelling, so a fitting date of birth still makes it a hit.
 const OTHER_SYLLABLE_SCORE: u8 = 75;
-
-/// A base form of this length counts as the listed word itself.
-const SURE_BASE_FORM_LETTERS: usize = 6;
 
 /// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
 const FULL_FIELD_CHARS: usize = 30;
@@ -436,11 +434,8 @@ fn alike(asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
         _ => asked.outline.other_consonants(listed.outline) <= 1 && asked.outline.may_be_like(listed.outline),
     };
     match may_be_alike.then(|| asked.word.likeness_joined(&listed.word, are_joined))?? {
-        // A base form is a guess, which many short words allow: `летом` is not `LET`.
-        (Likeness::Equal, cost) if asked.is_base_form => {
-            let is_sure = asked.word.letters.len() >= SURE_BASE_FORM_LETTERS;
-            Some((if is_sure { Likeness::Equal } else { Likeness::Spelling }, cost.max(BASE_FORM)))
-        }
+        // A base form is a guess, so alone it is no equal name: `летом` is not `LET`.
+        (Likeness::Equal, cost) if asked.is_base_form => Some((Likeness::Spelling, cost.max(BASE_FORM))),
         likeness => Some(likeness),
     }
 }

@@ -5,10 +5,11 @@ use crate::letters::{Letters, Script, Token, tokens};
 /// The endings of the oblique cases of Russian and Ukrainian names, each with those that the nominative can have in
 /// its place. `-` is none, or a soft sign. An ending stands before those in which it ends.
 #[rustfmt::skip]
-const CASE_ENDINGS: [(&str, &str); 20] = [
-    ("ого", "ий ой"), ("ому", "ий ой"), ("ові", "- о"), ("еві", "- й"), ("ым", "- ый"), ("им", "- ий"), ("ом", "- о ий"),
-    ("ем", "- й"), ("ой", "а ая"), ("ою", "а"), ("ей", "я а"), ("ую", "ая"), ("а", "- о"), ("я", "- й"), ("у", "- а о"),
-    ("ю", "- й я"), ("е", "- а я й"), ("и", "- а я й"), ("і", "- а я"), ("ы", "а"),
+const CASE_ENDINGS: [(&str, &str); 21] = [
+    ("ого", "ий ой"), ("ому", "ий ой"), ("ові", "- о"), ("еві", "- й"), ("ым", "- ый"), ("им", "- ий"),
+    ("ом", "- о ий"), ("ем", "- й"), ("ой", "а ая"), ("ою", "а"), ("ей", "я а"), ("ую", "ая"),
+    ("ці", "ка ц"), ("а", "- о"), ("я", "- й"), ("у", "- а о"), ("ю", "- й я"), ("е", "- а я й"),
+    ("и", "- а я й"), ("і", "- а я"), ("ы", "а"),
 ];
 
 /// The Arabic words for “and” and “for”, which are written together with the next word, each with what may

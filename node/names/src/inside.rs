@@ -4,7 +4,8 @@
 //! compared like a customer's name. It must be rare enough not to occur by chance, and have all of the listed
 //! name. Only a person may lack a patronymic or a second surname.
 //!
-//! Where the text itself shows how far a name goes, that [phrase](crate::phrases) may differ as much as a customer's name.
+//! Where the text itself shows how far a name goes, that [phrase](crate::phrases) may differ as much as a customer's
+//! name.
 
 use std::ops::Range;
 

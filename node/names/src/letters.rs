@@ -32,7 +32,12 @@ pub(crate) struct Token {
     pub(crate) script: Script,
     pub(crate) is_bracketed: bool,
     pub(crate) follows_comma: bool,
+    /// Whether a sign stands before it that no name has within it, such as a colon or the end of a sentence.
+    pub(crate) follows_break: bool,
 }
+
+/// A full stop after a longer word mostly ends a sentence.
+const ABBREVIATION_CHARS: usize = 4;
 
 /// Stands for `ال` at the beginning of a word, which Latin spellings assimilate or leave out.
 pub(crate) const ARTICLE: u8 = 1;
@@ -61,6 +66,10 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
             Script::Arabic => arabic_letters(&token.written),
             _ => latin_letters(meant.as_ref().unwrap_or(&token.written)),
         };
+        // An initial is one letter in every alphabet, although `Ю` is `Yu` within a word.
+        if token.written.chars().count() == 1 && token.written.starts_with(is_greek_or_cyrillic) {
+            token.letters.truncate(1);
+        }
     }
     tokens.retain(|token| !token.letters.is_empty());
     tokens
@@ -69,6 +78,7 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
 fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
     let mut tokens: Vec<Token> = Vec::new();
     let (mut is_in_word, mut is_bracketed, mut follows_comma) = (false, false, false);
+    let mut follows_break = false;
     for c in text.filter(|c| !is_ignored(*c)) {
         let word = tokens.last_mut().filter(|_| is_in_word);
         if !c.is_ascii() && is_combining_mark(c) {
@@ -76,6 +86,7 @@ fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
             continue;
         }
         let script = script_of(c);
+        follows_break |= is_break(c, word.as_deref());
         is_in_word = matches!(script, Some(Script::Latin | Script::Arabic | Script::Other));
         match (script, word, c) {
             (Some(script), Some(word), _) if word.script == script => word.written.push(c),
@@ -87,8 +98,10 @@ fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
                     script,
                     is_bracketed,
                     follows_comma,
+                    follows_break,
                 });
                 follows_comma = false;
+                follows_break = false;
             }
             (None, _, '(' | '[') => is_bracketed = true,
             (None, _, ')' | ']') => is_bracketed = false,
@@ -97,6 +110,16 @@ fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
         }
     }
     tokens
+}
+
+/// `word` is the one that the sign follows without a space.
+fn is_break(sign: char, word: Option<&Token>) -> bool {
+    match sign {
+        ':' | ';' | '؛' | '/' | '|' | '*' | '+' | '\n' => true,
+        '-' | '–' | '—' => word.is_none(),
+        '.' => word.is_some_and(|word| word.written.chars().count() > ABBREVIATION_CHARS),
+        _ => false,
+    }
 }
 
 /// Apostrophes, which stand for ayn, hamza or a soft sign, signs for lost letters, and invisible characters. They do not end a word.

@@ -19,7 +19,8 @@ const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, lt
     private joint stock, jsc, ojsc, cjsc, pjsc, pjs, ooo, oao, zao, pao, ao, too, tov, fgup, gup, eood, ood, doo, sro, sp zoo, sia, uab, \
     unitary enterprise, private unitary enterprise, state enterprise, slu, sociedad limitada unipersonal, \
     federal state unitary enterprise, state unitary enterprise, общество с ограниченной ответственностью, акционерное общество, \
-    obshchestvo s ogranichennoy otvetstvennostyu, открытое, закрытое, публичное, gmbh, mbh, ag, kg, ev, aktiengesellschaft, \
+    obshchestvo s ogranichennoy otvetstvennostyu, открытое, закрытое, публичное, государственная корпорация, гк, \
+    gmbh, mbh, ag, kg, ev, aktiengesellschaft, \
     gesellschaft mit beschränkter haftung, sa, sas, sarl, sprl, bvba, bv, nv, ab, as, oy, spa, srl, sl, sal, sac, scs, ca, cv, rl, eu, s de rl, \
     s en c, s en cs, ltda, lda, limitada, cia, cie, compania, compagnie, sociedad anonima, sociedad limitada, capital variable, \
     sociedad de responsabilidad limitada, société anonyme, société à responsabilité limitée, società per azioni, anonim şirketi, \
@@ -48,10 +49,10 @@ const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erbe
     succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
 
 /// What stands beside a payee and is in no name. Longer English words are known from the dictionary.
-const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, fbo, attn, ref, inv, für, fuer, pour, par, para, per, voor, \
-    miete, loyer, для, от, за, перевод, оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
+const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, on, in, mr, mrs, fbo, attn, ref, inv, iban, bic, vat, \
+    usd, eur, gbp, chf, für, fuer, pour, par, para, per, voor, miete, loyer, для, от, за, без, ндс, перевод, \
+    оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
 
-pub(crate) static BEFORE_PAYEES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PAYEE_WORDS]));
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
@@ -61,6 +62,12 @@ pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[S
 /// Whether a word only joins others. Any other minor word of a firm or a ship is a legal form or a prefix.
 pub(crate) fn is_connective(letters: &[u8]) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CONNECTIVES, "my, no"]));
+    WORDS.0.contains_key(letters)
+}
+
+/// Whether it is a usual word beside a payee, such as `for`.
+pub(crate) fn is_payee_word(letters: &[u8]) -> bool {
+    static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PAYEE_WORDS]));
     WORDS.0.contains_key(letters)
 }
 

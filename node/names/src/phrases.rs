@@ -10,26 +10,46 @@ use crate::{dictionary, minor_words};
 pub(crate) const SYLLABLE_LETTERS: usize = 5;
 /// More words in a row are hardly one name.
 const WORDS_MAX: usize = 9;
+/// Those of a given name and a patronymic. A further letter is mostly a word of the sentence.
+const INITIALS_MAX: usize = 2;
 /// A longer word is hardly a part of a person's name.
 const NAME_PART_LETTERS: usize = 14;
 
-/// Where a text has words that may be a name of this class, and whose neighbours cannot belong to it. Ships have any
-/// words as their names.
+/// Where a text has words that may be a name of this class, and whose neighbours need not belong to it.
 pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
-    let has_capitals = words.iter().any(is_capitalised);
-    let is_part = |word: &Token| match class {
+    let mut phrases = between_other_words(words, class);
+    if class == Class::Person {
+        let with_surnames = phrases.iter().zip(phrases.iter().skip(1)).filter_map(|pair| with_surname(words, pair));
+        phrases.extend(Vec::from_iter(with_surnames));
+        phrases.extend((0..words.len()).flat_map(|at| with_initials(words, at)));
+        phrases.retain(|phrase| !is_middle_initial(words, phrase.start) && !is_middle_initial(words, phrase.end - 1));
+    }
+    phrases.retain(|phrase| words.get(phrase.clone()).is_some_and(may_be_name));
+    phrases.sort_by_key(|phrase| (phrase.start, phrase.end));
+    phrases.dedup();
+    phrases
+}
+
+/// The longest rows of words that may be in a name, without a sign or a change of script among them.
+fn between_other_words(words: &[Token], class: Class) -> Vec<Range<usize>> {
+    let has_both_cases = words.iter().any(is_capitalised) && words.iter().any(is_lower_case);
+    let is_part = |at: usize, word: &Token| match class {
+        // Ships have any words as their names.
         Class::Craft => false,
         _ if minor_words::is_particle(word) => true,
-        _ if has_capitals && word.written.starts_with(char::is_lowercase) => false,
+        Class::Organization if matches!(word.letters.as_slice(), b"of" | b"and") => true,
+        _ if has_both_cases && is_lower_case(word) => false,
         Class::Person => may_be_in_name(word),
-        Class::Organization => may_be_in_name(word) || (is_of_firms(word) && !minor_words::BEFORE_PAYEES.has(word)),
+        Class::Organization if has_both_cases && is_capitalised(word) && at > 0 => true,
+        Class::Organization => {
+            may_be_in_name(word) || (is_of_firms(word) && !minor_words::is_payee_word(&word.letters))
+        }
     };
     let mut phrases: Vec<Range<usize>> = Vec::new();
-    for (at, word) in words.iter().enumerate().filter(|(_, word)| is_part(word)) {
-        // Only a surname stands before the comma of a name.
+    for (at, word) in words.iter().enumerate().filter(|(at, word)| is_part(*at, word)) {
         let goes_on = |phrase: &&mut Range<usize>| {
             phrase.end == at
-                && (!word.follows_comma || phrase.len() == 1)
+                && !follows_sign(word)
                 && words.get(phrase.start).is_some_and(|first| first.script == word.script)
         };
         match phrases.last_mut().filter(goes_on) {
@@ -37,16 +57,55 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
             None => phrases.push(at..at + 1),
         }
     }
-    phrases.retain(|phrase| words.get(phrase.clone()).is_some_and(may_be_name));
     phrases
+}
+
+/// Both phrases of `Dravenne, Oskar`.
+fn with_surname(words: &[Token], (first, second): (&Range<usize>, &Range<usize>)) -> Option<Range<usize>> {
+    let is_after_comma = first.end == second.start && words.get(second.start)?.follows_comma;
+    (first.len() == 1 && is_after_comma).then_some(first.start..second.end)
+}
+
+/// A word with the initials before it, and with those after it. They mark it as a surname, whatever else stands there.
+fn with_initials(words: &[Token], at: usize) -> impl Iterator<Item = Range<usize>> {
+    let may_be_surname =
+        words.get(at).is_some_and(|word| is_capitalised(word) && !minor_words::is_payee_word(&word.letters));
+    let is_initial_at = |at: &usize| words.get(*at).is_some_and(|word| is_initial(word) && is_capitalised(word));
+    let first = (0..at).rev().take(INITIALS_MAX).take_while(is_initial_at).last();
+    let last = (at + 1..words.len()).take(INITIALS_MAX).take_while(is_initial_at).last();
+    let phrases = first.map(|first| first..at + 1).into_iter().chain(last.map(|last| at..last + 1));
+    phrases
+        .filter(move |phrase| may_be_surname && !words.iter().take(phrase.end).skip(phrase.start + 1).any(follows_sign))
+}
+
+/// As in `Helga M Brandt`, who is neither `Helga M` nor `M Brandt`.
+fn is_middle_initial(words: &[Token], at: usize) -> bool {
+    let Some([given, initial, surname]) = at.checked_sub(1).and_then(|before| words.get(before..=at + 1)) else {
+        return false;
+    };
+    let may_be_surname =
+        is_capitalised(surname) && !is_initial(surname) && !minor_words::is_payee_word(&surname.letters);
+    let is_in_one_row = !follows_sign(initial) && !follows_sign(surname);
+    is_initial(initial) && dictionary::is_name(&given.letters) && may_be_surname && is_in_one_row
 }
 
 /// Unlike `M.A.` and `Hong Kong`.
 fn may_be_name(words: &[Token]) -> bool {
-    let is_initial = |word: &Token| word.script == Script::Latin && word.letters.len() == 1;
     let mut main = words.iter().filter(|word| !is_initial(word) && !minor_words::is_particle(word));
     let is_place = main.clone().all(|word| dictionary::is_place(&word.letters)) && !main.clone().all(is_of_people);
     words.len() <= WORDS_MAX && !is_place && main.next().is_some()
+}
+
+fn follows_sign(word: &Token) -> bool {
+    word.follows_comma || word.follows_break
+}
+
+fn is_initial(word: &Token) -> bool {
+    word.script == Script::Latin && word.letters.len() == 1
+}
+
+fn is_lower_case(word: &Token) -> bool {
+    word.written.starts_with(char::is_lowercase)
 }
 
 /// Whether it is a usual word in the names of listed firms.
@@ -74,5 +133,5 @@ pub(crate) fn may_be_in_name(word: &Token) -> bool {
         is_of_firms(word) && word.letters.len() > SYLLABLE_LETTERS && !dictionary::is_place(&word.letters);
     let is_long = word.script == Script::Latin && word.letters.len() > NAME_PART_LETTERS;
     let is_of_texts = is_of_sentences(word) || minor_words::OF_ESTATES.has(word);
-    !minor_words::BEFORE_PAYEES.has(word) && (is_of_people(word) || !(is_of_firms || is_long || is_of_texts))
+    !minor_words::is_payee_word(&word.letters) && (is_of_people(word) || !(is_of_firms || is_long || is_of_texts))
 }

@@ -28,7 +28,7 @@ const SHORT: f32 = 1.5;
 const USUAL_LETTERS: f32 = 6.0;
 /// Up to this cost, a search takes two words for one. In a word of more than [`USUAL_LETTERS`], it also allows a typing error
 /// after the first letter.
-const CLOSE_MAX: f32 = 3.5;
+pub(crate) const CLOSE_MAX: f32 = 3.5;
 
 #[derive(Debug, PartialEq)]
 pub(crate) struct Word {

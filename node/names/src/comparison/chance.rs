@@ -4,9 +4,9 @@ use super::{Comparison, Pair, USUAL_SPELLING};
 use crate::dictionary;
 use crate::distance::{TYPO, between, one_edit};
 use crate::letters::{ARTICLE, Script};
-use crate::minor_words::{are_same_form, is_connective};
+use crate::minor_words::{are_same_form, is_connective, is_payee_word};
 use crate::name::{Class, Name, Places};
-use crate::word::{Likeness, Word};
+use crate::word::{CLOSE_MAX, Likeness, Word};
 
 /// So many shorter words are alike that only their letters count.
 const MISSPELT_LETTERS: usize = 5;
@@ -22,6 +22,10 @@ const UNMARKED_LETTERS: usize = 8;
 const UNMARKED_ARABIC_LETTERS: usize = 6;
 /// An asked word of this length needs no mark if it only sounds alike.
 const UNMARKED_SOUND_LETTERS: usize = 10;
+/// In a text, a surname with initials must be so rare. Very many payees are `M. Ali`.
+const INITIALS_BITS: f32 = 9.0;
+/// The most that it may differ, which is one close vowel.
+const SURNAME_COST: f32 = 1.0;
 /// From this score on, a short word is as good as equal.
 const ONE_WORD_SCORE: u8 = 97;
 
@@ -47,6 +51,7 @@ impl Comparison<'_> {
         let mut pairs = self.main_pairs();
         match (pairs.next(), pairs.next(), pairs.next()) {
             _ if self.is_other_romanisation() => false,
+            _ if setting == Setting::Phrase && self.has_weak_surname() => true,
             (Some(only), None, _) if only.likeness == Likeness::Equal => !self.is_equal_word_meant(only, setting),
             (Some(only), None, _) => !self.is_similar_word_meant(only, setting),
             (Some(_), Some(_), None) => {
@@ -73,16 +78,17 @@ impl Comparison<'_> {
     fn is_equal_word_meant(&self, only: &Pair, setting: Setting) -> bool {
         // Many firms end in an ordinary word and some legal form, so within a text that must be the listed one.
         let lacks_form = self.asked.class == Class::Organization && self.missing != 0 && !self.has_same_form();
+        let letters = self.asked.letters(only.asked);
+        let is_unknown = !dictionary::is_known(&letters);
+        let has_all_words = self.missing & self.listed.main == 0;
         match setting {
             _ if self.is_given_as_name(setting) => true,
             _ if self.has_only_ordinary_words() => self.is_marked(setting) && !lacks_form,
             Setting::Name | Setting::Text => true,
-            Setting::Phrase if self.asked.class == Class::Person => {
-                let letters = self.asked.letters(only.asked);
-                letters.len() >= WITHOUT_FORM_LETTERS && !dictionary::is_known(&letters)
-            }
+            Setting::Phrase if self.asked.class == Class::Person => is_unknown && letters.len() >= WITHOUT_FORM_LETTERS,
+            Setting::Phrase if is_unknown && has_all_words && letters.len() >= MISSPELT_LETTERS => true,
             Setting::Phrase | Setting::Within { .. } => {
-                !lacks_form || self.is_marked(setting) || self.asked.letters(only.asked).len() >= WITHOUT_FORM_LETTERS
+                !lacks_form || self.is_marked(setting) || letters.len() >= WITHOUT_FORM_LETTERS
             }
         }
     }
@@ -92,14 +98,14 @@ impl Comparison<'_> {
         let asked = self.asked.letters(only.asked);
         let listed = self.listed.letters(only.listed);
         let shorter = asked.len().min(listed.len());
-        let mut words = self.asked.words(only.asked).chain(self.listed.words(only.listed));
         let is_typing_error = asked.len().max(listed.len()) >= MISSPELT_LETTERS && one_edit(&asked, &listed).is_some();
-        let letters_min = if only.likeness == Likeness::Spelling { MISSPELT_LETTERS } else { LONG_LETTERS };
+        let is_spelling = only.likeness == Likeness::Spelling || self.is_close_transliteration(only);
+        let letters_min = if is_spelling { MISSPELT_LETTERS } else { LONG_LETTERS };
         // The letters of Arabic words, and those of syllables, cannot be compared with others one by one.
-        let sounds_alike = shorter >= letters_min || words.any(|term| term.word.script != Script::Latin);
+        let sounds_alike = shorter >= letters_min || !self.has_vowels(only);
         // Arabic leaves out vowels, so its words of three letters are no codes.
         let is_arabic = self.asked.words(only.asked).any(|term| term.word.script == Script::Arabic);
-        let is_ordinary = !is_arabic && self.has_only_ordinary_words();
+        let is_ordinary = (!is_arabic && self.has_only_ordinary_words()) || is_payee_word(&asked);
         let is_near = is_typing_error || (sounds_alike && !is_ordinary);
         if !is_near || self.is_given_as_name(setting) {
             return is_near;
@@ -126,10 +132,34 @@ impl Comparison<'_> {
         let letters = self.asked.letters(only.asked).iter().filter(|letter| **letter != ARTICLE).count();
         self.asked.class == Class::Organization
             && !is_in_latin(self.asked)
-            && only.cost <= USUAL_SPELLING
-            && self.missing == 0
+            && (only.cost <= USUAL_SPELLING || self.is_close_transliteration(only))
+            && (self.missing == 0 || (self.has_vowels(only) && self.missing & self.listed.main == 0))
             && letters >= OTHER_SCRIPT_LETTERS
             && self.listed.letters(only.listed).len() >= MISSPELT_LETTERS
+    }
+
+    /// Another alphabet has no exact letter for many sounds: `Ростех` is `Rostec`.
+    fn is_close_transliteration(&self, only: &Pair) -> bool {
+        let is_long = self.listed.letters(only.listed).len() > MISSPELT_LETTERS;
+        !is_in_latin(self.asked) && self.has_vowels(only) && is_long && only.cost <= CLOSE_MAX
+    }
+
+    /// Whether both words are in an alphabet that writes its vowels.
+    fn has_vowels(&self, pair: &Pair) -> bool {
+        self.asked.words(pair.asked).chain(self.listed.words(pair.listed)).all(|term| term.word.script == Script::Latin)
+    }
+
+    /// Whether a person's only whole word says too little beside initials: it is very common, spelt otherwise, or only
+    /// a given name.
+    fn has_weak_surname(&self) -> bool {
+        let (initials, whole): (Vec<&Pair>, Vec<&Pair>) =
+            self.main_pairs().partition(|pair| pair.likeness == Likeness::Shortened);
+        let is_last = |pair: &Pair| pair.listed.leading_zeros() == self.listed.main.leading_zeros();
+        match (self.asked.class, &*initials, &*whole) {
+            (Class::Person, [initial], [_]) if is_last(initial) => true,
+            (Class::Person, [_, ..], [surname]) => surname.cost > SURNAME_COST || self.rarity() < INITIALS_BITS,
+            _ => false,
+        }
     }
 
     /// Whether it has the listed legal form in another spelling.

@@ -224,7 +224,12 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
     // Whether it is found as a name, as all of a text, and within a text.
     for (kind, name, written, expected) in [
         (Organization, "Qorvex", "QORVEX", "name text within"),
-        (Organization, "Qorvex S.A.", "Qorvex", "name text"),
+        (Organization, "Qorvex S.A.", "Qorvex", "name text within"),
+        (Organization, "Qorvex S.A.", "Qorvex Wartung", ""),
+        (Organization, "Zostec", "Зостех", "name text within"),
+        (Organization, "Zostec", "ГК Зостех", "name text within"),
+        (Organization, "Oplot", "Оплата", ""),
+        (Organization, "القاعدة", "года", "name"),
         (Organization, "Khimvolna S.A.", "Khimvolna", "name text within"),
         (Organization, "Qorvex", "Qorvix", "name"),
         (Organization, "Qorvex Ltd", "QORVIX LTD", "name text within"),
@@ -281,7 +286,7 @@ fn a_name_is_found_in_a_text_with_a_case_ending_or_an_attached_preposition() {
         (listed(SubjectKind::Person, &["AL-QASRELI, Bahur"]), false),
         (listed(SubjectKind::Person, &["AL-ASAD, Bashar"]), false),
         (listed(SubjectKind::Organization, &["القصريلية للكيماويات"]), false),
-        (listed(SubjectKind::Organization, &["Zamas", "Tizballah", "Let", "Concern Dravenkov"]), false),
+        (listed(SubjectKind::Organization, &["Zamas", "Tizballah", "Let", "Concern Dravenkov", "AB Rossiya"]), false),
     ]);
     for (text, expected) in [
         ("оплата Толану Дравенову за аренду", Some(0)),
@@ -298,6 +303,7 @@ fn a_name_is_found_in_a_text_with_a_case_ending_or_an_attached_preposition() {
         ("Перевод Замасу", Some(4)),
         ("Оплата Концерну Дравенков", Some(4)),
         ("оплата летом", None),
+        ("Услуги АО Почта России", None),
         ("оплата за аренду квартиры по договору", None),
         ("دفعة للشركة عن الإيجار", None),
     ] {
@@ -313,6 +319,7 @@ fn each_declension_is_found_in_each_case() {
     for (name, cases) in [
         ("DRAVENOV, Igor", "Игоря Дравенова|Игорю Дравенову|Игоря Дравенова|Игорем Дравеновым|Игоре Дравенове"),
         ("TERNASKA, Oleg", "Олега Тернаски|Олегу Тернаске|Олега Тернаску|Олегом Тернаской|Олеге Тернаске"),
+        ("TERNASKA, Oleg", "Олега Тернаски|Олегові Тернасці|Олега Тернаску|Олегом Тернаскою|Олегові Тернасці"),
         ("VERITSKY, Yury", "Юрия Верицкого|Юрию Верицкому|Юрия Верицкого|Юрием Верицким|Юрии Верицком"),
         ("DRAVENOVA, Anna", "Анны Дравеновой|Анне Дравеновой|Анну Дравенову|Анной Дравеновой|Анне Дравеновой"),
         ("VERITSKAYA, Maria", "Марии Верицкой|Марии Верицкой|Марию Верицкую|Марией Верицкой|Марии Верицкой"),
@@ -341,13 +348,17 @@ fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
         (Person, "Zulvarnaen", "Zulvarnaen", true),
         (Person, "ДРАВЕНОВ Толан Эмирович", "Дравенов Т.Э.", true),
         (Person, "ABBAS, Yusuf", "Ibrahim Yusuf Abbas", true),
+        (Person, "DRAVENOV, Yury Yakovlevich", "Дравенов Ю.Я.", true),
+        (Person, "DRAVENNE, Oskar", "Mr Oskar Dravnne", true),
+        (Organization, "Republic of Zarvand Shipping Lines", "Rep of Zarvand Shipping Lines", true),
+        (Organization, "Monsoon Shipping Ltd", "Monsoon Shpg Ltd", true),
         (Person, "DRAVENNE, Oskar", "Helga Dravenne", false),
         (Person, "LYUBIMOVA, Olga Borisovna", "Olga Borisovna KORMUKHINA", false),
         (Organization, "Zarvand Industrial Group", "Zarvand Industrial Grp", true),
         (Organization, "Zarvand Industrial Group", "Nordlicht Industrial Grp", false),
     ] {
         for form in
-            ["{}", "for {}", "consulting {} fee", "Invoice 4711 by order of {} ref 2026/114", "RENT {}, MAY 2026"]
+            ["{}", "for {}", "consulting {} fee", "Invoice 4711 by order of {} ref 2026/114", "Rent, {}, in May"]
         {
             let asked = Customer { name: form.replace("{}", written), is_text: form != "{}", ..Customer::default() };
             assert_eq!(!screen(listed(kind, &[name]), &asked).hits.is_empty(), is_hit, "{}", asked.name);
@@ -356,11 +367,22 @@ fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
 }
 
 #[test]
-fn one_unknown_word_hides_no_name_and_a_place_is_nobody() {
+fn unknown_words_hide_no_name_and_a_place_is_nobody() {
     for (name, text, is_hit) in [
         ("DRAVENNE, Oleg Vladimirovich", "Oleg Dravenne Darlehen", true),
         ("DRAVENNE, Oskar", "Darlehen Oskar Dravnne", true),
         ("DRAVENOVICH Roman Arkadyevich", "Darlehen Dravenovich Roman Wohnung", true),
+        ("DRAVENOV, Igor Ivanovich", "Оплата услуг Дравенова И.И. В т.ч. НДС", true),
+        ("DRAVENNE, Oskar", "Honorar O. Dravenne Vielen Dank", true),
+        ("DRAVENNE, Oskar", "PAYMENT TO O. DRAVENNE ON ACCOUNT", true),
+        ("Zulvarnaen", "Honorar, Zulvarnaen, Jakarta", true),
+        ("Zulvarnaen", "Zweck: Zulvarnaen. Vielen Dank", true),
+        ("Zulvarnaen", "/BNF/ZULVARNAEN USD 400", true),
+        ("ALI, Muhammad", "Payment to M. Ali for rent", false),
+        ("HARIS, Muhammad", "Paid to Andrew M Harris today", false),
+        ("DRAVENNE, Tolan", "Paid to Tolan D Baker today", false),
+        ("HUANG, Manchi", "Paid to Warren M Huang today", false),
+        ("AYUPOV, Rinat", "Rent A. Danilov", false),
         ("DRAVENNE, Oskar", "Sent from Dravenne", false),
         ("KANG, Hong-Mun", "Sent from Hong Kong", false),
         ("ASHRAF, Haji M.", "fee for M.A. course", false),
