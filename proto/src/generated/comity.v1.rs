@@ -240,7 +240,9 @@ pub struct Caution {
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
     /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
     /// For the admission of an expelled party: SHARES_RETURN (party).
-    /// For an item that delists an entry or ends a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
+    /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
+    /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
+    /// For that, or the end of a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
     /// For a merger or an amendment: SCREENING_GOES_ON and SCREENING_ENDS (entry, details).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
@@ -23170,9 +23172,7 @@ pub struct ItemAttention {
     /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
     /// STRUCK (if the caller may not see that approval),
     /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
-    /// For reviews: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
-    /// For tablings: LEFT_OUT_BEFORE. For delistings: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members),
-    /// KEPT_BEFORE (ballot).
+    /// For tablings: LEFT_OUT_BEFORE.
     /// The codes of a `Caution` can be here, too.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]

@@ -83,10 +83,17 @@ async fn changed_clearances(node: &Node, done: &ApprovalView) -> Vec<Touched> {
     })
 }
 
-/// How many items of a set need attention.
-pub(super) async fn attention_count(node: &Node, person: &SpiffeId, view: &ApprovalView) -> Result<usize, Status> {
-    // The request is stored by now. If the lists cannot be compared, the approver is told when the items are read.
+/// Adds what the official lists say against a single command, and returns how many items of a set need attention.
+pub(super) async fn compare_with_lists(
+    node: &Node,
+    person: &SpiffeId,
+    view: &mut ApprovalView,
+) -> Result<usize, Status> {
+    // The request is stored by now, and must stay open to a refusal. A failed comparison is logged, and the approver of
+    // a set is told when its items are read.
     let gaps = node.official_lists.gaps_under_review(person, view).await.unwrap_or_default();
+    let caution = node.approvals.caution_of_lists(view, &gaps).await.map_err(status::of)?;
+    view.warnings.cautions.extend(caution);
     node.approvals.attention_count(person, view, &gaps).await.map_err(status::of)
 }
 
@@ -114,7 +121,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let (caller, scope) = context(&request)?;
         let v1::GetApprovalRequest { id, page } = request.into_inner();
         let id = approval_id(&id, &scope)?;
-        let found = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
+        let mut found = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
         let ApprovalDetails { details, etag, pages, documents, is_superseded, gone } =
             self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
         // Each page has the conditions of all records.
@@ -124,7 +131,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         scope.touch_all(documents);
         let grants = found.warnings.cautions.iter().filter_map(|caution| caution.grant());
         scope.touch_all(grants.map(|grant| Touched::record(grant, None).by("purpose")));
-        let attention = attention_count(&self.node, &caller.peer.id, &found).await?;
+        let attention = compare_with_lists(&self.node, &caller.peer.id, &mut found).await?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.
         let tabled =

@@ -16,7 +16,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
-use crate::services::approvals::{approval_id, attention_count};
+use crate::services::approvals::{approval_id, compare_with_lists};
 use crate::services::service::service;
 use crate::status;
 use crate::typed_id::is_id;
@@ -36,10 +36,11 @@ impl Sets {
     ) -> Result<Response<v1::RequestedSet>, Status> {
         let (view, left_out) = call.ask_set_once(set).await.map_err(status::of)?;
         let mut approval = None;
-        if let Some(view) = view {
+        if let Some(mut view) = view {
             scope.touch(Touched::resource(&view.approval.id));
             scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
-            let attention = attention_count(&self.node, &view.approval.author, &view).await?;
+            let author = view.approval.author.clone();
+            let attention = compare_with_lists(&self.node, &author, &mut view).await?;
             approval = Some(convert::with_attention(convert::approval(view, true, scope), attention));
         }
         let view = |reason| if reason == Reason::NotFound { NOTHING_SHOWN } else { "left_out" };

@@ -1,6 +1,7 @@
 //! Lists and shows the approvals that a person may see.
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::approval::Attention;
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
@@ -8,6 +9,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided, ballot_due};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
+use crate::ballots::entry_attention::GapsOfEntries;
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
@@ -229,6 +231,20 @@ impl Approvals {
             Some(instead) => instead.clone(),
             None => self.ballots.consequences_of_action(&view.action).await,
         }
+    }
+
+    /// What the official lists say against a command that waits alone. A set has that with its items.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn caution_of_lists(
+        &self,
+        view: &ApprovalView,
+        gaps: &GapsOfEntries,
+    ) -> Result<Option<Attention>, AppError> {
+        let Action::Command(command) = &view.action else { return Ok(None) };
+        self.ballots.against_official_lists(command, gaps).await
     }
 
     /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same

@@ -34,11 +34,6 @@ impl Ballots {
         if let Some(motion) = self.supported_by(action) {
             found.extend(self.cautions_of_motion(&motion).await?);
         }
-        if let CommandAction::Review { entry, .. } = action
-            && let Some(annulled) = self.naming_annulled(false).await?.remove(entry)
-        {
-            found.push(Attention::NamesAnnulled { entries: annulled.into_iter().collect() });
-        }
         let part = if let CommandAction::Table { proposal, amends, .. } = action {
             if let Some(entry) = amends {
                 found.extend(self.outdated_base(*proposal, entry).await?);
@@ -113,6 +108,7 @@ impl Ballots {
         let mut found = self.undone_by(reader, &supported).await?;
         self.add_other_spellings(&supported, &mut found).await?;
         self.add_lost_versions(commands, &mut found).await?;
+        self.add_against_entries(reader, commands, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
         if commands.iter().any(|(action, _)| matches!(action, CommandAction::AttachMeasure { .. })) {
             for (approval, item) in self.waiting_measures().await? {

@@ -1,4 +1,4 @@
-//! What an approver should know of an entry before a set keeps or delists it.
+//! What an approver should know of an entry before a command keeps or delists it, alone or in a set.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,8 @@ use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
 use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
-use crate::ballots::set_items::{SetItem, entry_of};
+use crate::ballots::cautions::WithText;
+use crate::ballots::set_items::entry_of;
 use crate::delistings::DelistingState;
 use crate::error::AppError;
 
@@ -23,49 +24,68 @@ pub struct GapsOfEntries {
     pub(crate) on_own_list: BTreeSet<EntryId>,
 }
 
+impl GapsOfEntries {
+    /// Whether they can say anything of a command. Comparing the lists takes long.
+    pub(crate) fn may_concern(list: &ListState, action: &CommandAction) -> bool {
+        match action {
+            CommandAction::Review { .. }
+            | CommandAction::EndMeasure { .. }
+            | CommandAction::Motion { motion: Motion::Delist { .. }, .. } => true,
+            CommandAction::Vote { ballot, choice: Choice::Yes, .. } => {
+                list.ballot(ballot).is_some_and(|ballot| ballot.motion.ground().is_some())
+            }
+            _ => false,
+        }
+    }
+}
+
 impl Ballots {
-    /// What speaks against the review that each item records, by its number.
-    pub(super) async fn against_reviews(
+    /// Adds what speaks against each review or delisting, without the official lists.
+    pub(super) async fn add_against_entries(
         &self,
         reader: &SpiffeId,
-        items: &[SetItem],
-        gaps: &GapsOfEntries,
-    ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
-        let reviews = Vec::from_iter(items.iter().filter_map(|item| match &item.action {
-            CommandAction::Review { entry, .. } => Some((item.number, entry)),
-            _ => None,
-        }));
+        commands: &[WithText<'_>],
+        found: &mut [Vec<Attention>],
+    ) -> Result<(), AppError> {
+        let mut reviews = Vec::new();
+        for ((action, _), found) in commands.iter().zip(found) {
+            found.extend(self.own_measure_left(action));
+            found.extend(self.against_delisting(action));
+            if let CommandAction::Review { entry, .. } = action {
+                reviews.push((entry, found));
+            }
+        }
         if reviews.is_empty() {
-            return Ok(BTreeMap::new());
+            return Ok(());
         }
         let requests = self.delistings.delisting_requests(reader).await?.into_iter();
         let requests = requests.filter(|it| !matches!(it.state, DelistingState::Refused(_)));
         let requested = BTreeSet::from_iter(requests.map(|it| it.entry));
         let naming = self.naming_annulled(false).await?;
-        let against = |entry: &EntryId| {
+        for (entry, found) in reviews {
             let is_bare = self
                 .consensus
                 .read(|list| list.entry(entry).is_some_and(|it| it.has_no_measure_left(list.list_time())));
-            let found = [
-                requested.contains(entry).then_some(Attention::DelistingRequested),
-                is_bare.then_some(Attention::NoMeasureLeft),
-                naming.get(entry).map(|it| Attention::NamesAnnulled { entries: it.iter().cloned().collect() }),
-                gaps.for_reviews
-                    .get(entry)
-                    .map(|it| Attention::OpenGaps { entry: entry.clone(), kinds: it.iter().copied().collect() }),
-            ];
-            found.into_iter().flatten().collect()
-        };
-        Ok(reviews.into_iter().map(|(number, entry)| (number, against(entry))).collect())
+            found.extend(requested.contains(entry).then_some(Attention::DelistingRequested));
+            found.extend(is_bare.then_some(Attention::NoMeasureLeft));
+            found
+                .extend(naming.get(entry).map(|it| Attention::NamesAnnulled { entries: it.iter().cloned().collect() }));
+        }
+        Ok(())
     }
 
-    /// A list can take a subject back after the request, or after its measure has ended.
-    pub(super) async fn against_own_list(
+    /// What the official lists say against a command. One can take a subject back after the request, or after its
+    /// measure has ended.
+    pub(crate) async fn against_official_lists(
         &self,
         action: &CommandAction,
         gaps: &GapsOfEntries,
     ) -> Result<Option<Attention>, AppError> {
         let is_contradicted = match action {
+            CommandAction::Review { entry, .. } => {
+                let kinds = gaps.for_reviews.get(entry).map(|kinds| kinds.iter().copied().collect());
+                return Ok(kinds.map(|kinds| Attention::OpenGaps { entry: entry.clone(), kinds }));
+            }
             CommandAction::Motion { motion: Motion::Delist { .. }, .. }
             | CommandAction::Vote { choice: Choice::Yes, .. } => {
                 let is_on_list =
@@ -84,7 +104,7 @@ impl Ballots {
     }
 
     /// What speaks against the delisting that a command tables or votes for.
-    pub(super) fn against_delisting(&self, action: &CommandAction) -> Vec<Attention> {
+    fn against_delisting(&self, action: &CommandAction) -> Vec<Attention> {
         if let CommandAction::Vote { ballot, choice: Choice::Yes, .. } = action {
             return Vec::from_iter(self.measures_since(ballot));
         }
@@ -115,7 +135,7 @@ impl Ballots {
     }
 
     /// This member's measure on the entry whose delisting a command tables or answers.
-    pub(super) fn own_measure_left(&self, action: &CommandAction) -> Option<Attention> {
+    fn own_measure_left(&self, action: &CommandAction) -> Option<Attention> {
         self.class_of(action).filter(|class| *class == BallotClass::Delistings)?;
         self.consensus.read(|list| {
             let mut own = entry_of(list, action)?.unended().filter(|it| it.member == self.members.member());

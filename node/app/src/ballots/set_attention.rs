@@ -39,7 +39,6 @@ impl Ballots {
         Comparison { duplicates, usual }: &Comparison,
         gaps: &GapsOfEntries,
     ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
-        let mut reviews = self.against_reviews(reader, items, gaps).await?;
         let mut on_drafts = self.draft_notes(items).await?;
         let submitted = items.iter().filter(|item| item.prepared().is_some());
         let submitted = Vec::from_iter(submitted.map(|item| (&item.action, item.part.as_ref())));
@@ -53,17 +52,14 @@ impl Ballots {
                     let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
                     let by_mistake = taken_along(item, requester, usual);
                     let notes = self.notes_on(item, &mut on_drafts).await?;
-                    let own_list = self.against_own_list(&item.action, gaps).await?;
+                    let of_lists = self.against_official_lists(&item.action, gaps).await?;
                     let found = changed
                         .into_iter()
-                        .chain(own_list)
+                        .chain(of_lists)
                         .chain(by_mistake)
                         .chain(secret)
                         .chain(duplicates)
                         .chain(notes);
-                    let found = found.chain(reviews.remove(&item.number).into_iter().flatten());
-                    let found =
-                        found.chain(self.own_measure_left(&item.action)).chain(self.against_delisting(&item.action));
                     cautions.next().into_iter().flatten().chain(found).chain(no_own_reasons(item)).collect()
                 }
                 Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],

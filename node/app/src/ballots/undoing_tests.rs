@@ -241,7 +241,8 @@ async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
     assert_eq!(cautions, [Attention::MeasureAttached { measure: "M-2".into() }]);
 
     let delisting = json!({"delist": {"entry": entry, "ground": "death"}});
-    assert_eq!(request(&node, motion(&node, delisting, "Tolan Verik died.").await).await.1, [Attention::NamesSubject]);
+    let (_, cautions) = request(&node, motion(&node, delisting, "Tolan Verik died.").await).await;
+    assert_eq!(cautions, [Attention::OwnMeasure { legal_act: "Act 7".into() }, Attention::NamesSubject]);
     node.approve(node.ballots.ask_table(&author, node.draft().await.id, None, None).await.unwrap()).await;
     let (ballot, reason) = (open_ballot(&node).await.0, Some("Ada Doe is innocent.".into()));
     let vote = node.ballots.ask_vote(&author, &ballot, Choice::No, reason, false).await;

@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::action::{Action, SetKind};
 use comity_core::gaps::{Gap, GapKind, Remedy};
-use comity_core::list::{Choice, EntryId, ListState};
+use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::approvals::ApprovalState;
@@ -44,15 +43,15 @@ impl OfficialLists {
         Ok(Some(OwnTasks { gaps: open.cloned().collect(), pairs }))
     }
 
-    /// The gaps that the approver of a waiting set of reviews, delistings, votes for them, or ends is shown. Empty for
-    /// any other.
+    /// The gaps that the approver of waiting reviews, delistings, votes for them, or ends is shown. Empty for any other
+    /// approval.
     ///
     /// # Errors
     /// The lists cannot be compared.
     #[boxed]
     pub async fn gaps_under_review(&self, person: &SpiffeId, view: &ApprovalView) -> Result<GapsOfEntries, AppError> {
-        let kinds = [SetKind::Review, SetKind::Delist, SetKind::DelistingVote(Choice::Yes), SetKind::EndMeasure];
-        let needs_gaps = matches!(&view.action, Action::Set(set) if kinds.contains(&set.kind()));
+        let commands = view.action.commands();
+        let needs_gaps = self.consensus.read(|list| commands.iter().any(|it| GapsOfEntries::may_concern(list, it)));
         if !needs_gaps || view.approval.state != ApprovalState::Pending {
             return Ok(GapsOfEntries::default());
         }

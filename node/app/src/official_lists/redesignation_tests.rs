@@ -1,6 +1,7 @@
 //! A list designates a subject anew: beside its record, under a new id, or with more than before.
 
 use comity_core::action::CommandAction;
+use comity_core::code::Code as _;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};
 use comity_core::list::{Choice, EntryId};
@@ -12,7 +13,9 @@ use super::every_change_tests::{
     table_text, whole_record,
 };
 use super::following_tests::{drafted, gaps};
+use crate::action::Asked;
 use crate::approvals::link_tests::merge;
+use crate::approvals::set_items::ItemQuery;
 use crate::official_lists::gap_drafts::Drafting;
 use crate::test_node::{TestNode, operator};
 
@@ -119,6 +122,45 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
     assert_eq!(to_look_at().await, 0);
     import(&node, &whole_record()).await;
     assert_eq!(to_look_at().await, 1);
+}
+
+/// The codes of the warnings of a command, which must be the same alone and in a set.
+async fn warnings_both_ways(node: &TestNode, asked: Asked) -> Vec<&'static str> {
+    let in_set = node.ballots.ask_set(&operator(), asked.action.commands().to_vec()).unwrap();
+    let alone = node.approvals.ask(asked).await.unwrap();
+    let gaps = node.official_lists.gaps_under_review(&operator(), &alone).await.unwrap();
+    let of_lists = node.approvals.caution_of_lists(&alone, &gaps).await.unwrap();
+    let warnings = Vec::from_iter(alone.warnings.cautions.into_iter().chain(of_lists));
+    let set = node.approvals.ask(in_set).await.unwrap();
+    let gaps = node.official_lists.gaps_under_review(&operator(), &set).await.unwrap();
+    let query = ItemQuery { size: 1, gaps, ..ItemQuery::default() };
+    let (items, _) = node.approvals.approval_items(&operator(), &set.approval.id, &query).await.unwrap();
+    assert_eq!(items[0].attention, warnings);
+    warnings.iter().map(|warning| warning.code()).collect()
+}
+
+#[tokio::test]
+async fn a_command_about_an_entry_has_the_same_warnings_alone_and_in_a_set() {
+    let (node, entry) = listed_by("FR", &whole_record()).await;
+    let author = operator();
+    let motion = json!({"delist": {"entry": entry, "ground": "criteria_no_longer_met"}}).to_string();
+    let delisting = async || node.ballots.ask_motion(&author, motion.as_bytes(), "Removed.".into()).await.unwrap();
+    assert_eq!(warnings_both_ways(&node, delisting().await).await, ["OWN_MEASURE"]);
+
+    let measure = measures(&node, &entry).remove(0).id;
+    let end = async || {
+        node.ballots.ask_end_measure(&author, entry.clone(), measure.clone(), read(json!("2026-06-02"))).await.unwrap()
+    };
+    assert_eq!(warnings_both_ways(&node, end().await).await, ["ON_OWN_LIST"]);
+    node.approve(end().await).await;
+    let review = node.ballots.ask_review(&author, entry.clone()).await.unwrap();
+    assert_eq!(warnings_both_ways(&node, review).await[0], "NO_MEASURE_LEFT");
+    assert_eq!(warnings_both_ways(&node, delisting().await).await, ["ON_OWN_LIST"]);
+
+    node.approve(delisting().await).await;
+    let ballot = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
+    let vote = async |choice| node.ballots.ask_vote(&author, &ballot, choice, None, false).await.unwrap();
+    assert_eq!(warnings_both_ways(&node, vote(Choice::Yes).await).await, ["ON_OWN_LIST"]);
 }
 
 #[tokio::test]
