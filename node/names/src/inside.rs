@@ -110,6 +110,8 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
         }
     }
     if sort != Sort::NameOfKind {
+        // Here every comma counts.
+        let words = merged(text.to_vec(), class);
         found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
     }
     found

@@ -22,7 +22,7 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
         let with_surnames = phrases.iter().zip(phrases.iter().skip(1)).filter_map(|pair| with_surname(words, pair));
         phrases.extend(Vec::from_iter(with_surnames));
         phrases.extend((0..words.len()).flat_map(|at| with_initials(words, at)));
-        phrases.retain(|phrase| !is_middle_initial(words, phrase.start) && !is_middle_initial(words, phrase.end - 1));
+        phrases.retain(|phrase| !is_middle_initial(words, phrase.start));
     }
     phrases.retain(|phrase| words.get(phrase.clone()).is_some_and(may_be_name));
     phrases.sort_by_key(|phrase| (phrase.start, phrase.end));
@@ -78,15 +78,14 @@ fn with_initials(words: &[Token], at: usize) -> impl Iterator<Item = Range<usize
         .filter(move |phrase| may_be_surname && !words.iter().take(phrase.end).skip(phrase.start + 1).any(follows_sign))
 }
 
-/// As in `Helga M Brandt`, who is neither `Helga M` nor `M Brandt`.
+/// As in `Andrew M Harris`, who is not `M Harris`. A surname that is not well known is looked for nevertheless.
 fn is_middle_initial(words: &[Token], at: usize) -> bool {
     let Some([given, initial, surname]) = at.checked_sub(1).and_then(|before| words.get(before..=at + 1)) else {
         return false;
     };
-    let may_be_surname =
-        is_capitalised(surname) && !is_initial(surname) && !minor_words::is_payee_word(&surname.letters);
-    let is_in_one_row = !follows_sign(initial) && !follows_sign(surname);
-    is_initial(initial) && dictionary::is_name(&given.letters) && may_be_surname && is_in_one_row
+    let is_given_name =
+        (dictionary::is_proper_noun(&given.letters) || is_of_people(given)) && !minor_words::MONTHS.has(given);
+    is_given_name && is_initial(initial) && !follows_sign(initial) && dictionary::is_proper_noun(&surname.letters)
 }
 
 /// Unlike `M.A.` and `Hong Kong`.
