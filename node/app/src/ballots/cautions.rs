@@ -108,7 +108,8 @@ impl Ballots {
         let mut found = self.undone_by(reader, &supported).await?;
         self.add_other_spellings(&supported, &mut found).await?;
         self.add_lost_versions(commands, &mut found).await?;
-        self.add_against_entries(reader, commands, &mut found).await?;
+        let actions = Vec::from_iter(commands.iter().map(|(action, _)| *action));
+        self.add_against_entries(reader, &actions, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
         if commands.iter().any(|(action, _)| matches!(action, CommandAction::AttachMeasure { .. })) {
             for (approval, item) in self.waiting_measures().await? {

@@ -10,7 +10,6 @@ use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
 use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
-use crate::ballots::cautions::WithText;
 use crate::ballots::set_items::entry_of;
 use crate::delistings::DelistingState;
 use crate::error::AppError;
@@ -44,11 +43,11 @@ impl Ballots {
     pub(super) async fn add_against_entries(
         &self,
         reader: &SpiffeId,
-        commands: &[WithText<'_>],
+        actions: &[&CommandAction],
         found: &mut [Vec<Attention>],
     ) -> Result<(), AppError> {
         let mut reviews = Vec::new();
-        for ((action, _), found) in commands.iter().zip(found) {
+        for (action, found) in actions.iter().zip(found) {
             found.extend(self.own_measure_left(action));
             found.extend(self.against_delisting(action));
             if let CommandAction::Review { entry, .. } = action {
