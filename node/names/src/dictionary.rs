@@ -43,12 +43,12 @@ pub(crate) fn is_ordinary(letters: &[u8], class: Class) -> bool {
 
 /// Whether it is a word, a place or a name of any of the lists.
 pub(crate) fn is_known(letters: &[u8]) -> bool {
-    is_english(letters) || PLACES.contains(letters) || is_proper_noun(letters) || is_of_people(letters)
+    is_english(letters) || PLACES.contains(letters) || is_name(letters)
 }
 
-/// Whether it is a name that English texts often have.
-pub(crate) fn is_proper_noun(letters: &[u8]) -> bool {
-    PROPER_NOUNS.contains(letters)
+/// Whether it is a well-known proper noun, or usual in the names of listed people.
+pub(crate) fn is_name(letters: &[u8]) -> bool {
+    PROPER_NOUNS.contains(letters) || is_of_people(letters)
 }
 
 fn read(words: &str) -> FxHashSet<&[u8]> {

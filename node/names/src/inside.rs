@@ -47,7 +47,8 @@ const SPELLING_COST: f32 = 0.75;
 const ONE_WORD_BITS: f32 = 9.0;
 const PATRONYMIC_ENDINGS: [&str; 2] = ["vich", "vna"];
 
-/// What is known of the text that is searched. Whatever is found in any text is found in a name without a kind, too.
+/// What is known of the text that is searched. Whatever is found in any text is found in a name without a kind, too,
+/// except for what begins with a middle initial.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Sort {
     Text,
@@ -112,7 +113,10 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
     if sort != Sort::NameOfKind {
         // Here every comma counts.
         let words = merged(text.to_vec(), class);
-        found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
+        let mut phrases = phrases::of(&words, class);
+        // A customer `Andrew M Harris` is not `M Harris`. In a text, the first word may as well be a month or a town.
+        phrases.retain(|phrase| sort == Sort::Text || !phrases::is_middle_initial(&words, phrase.start));
+        found.extend(phrases.into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
     }
     found
 }
@@ -234,6 +238,7 @@ impl Piece<'_> {
             }
             _ if comparison.is_by_chance(Setting::Within { is_ship }) => false,
             (_, 2..) if is_of_fleet && cost == 0.0 => true,
+            (Class::Organization, 2..) if cost == 0.0 && comparison.has_listed_form() => true,
             (_, ..=1) => !may_be_other_name,
             (class, _) => {
                 let is_person = class == Class::Person;

@@ -53,10 +53,6 @@ const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, on, in, mr, mrs, fb
     usd, eur, gbp, chf, rub, aed, cny, jpy, für, fuer, pour, par, para, per, voor, miete, loyer, для, от, за, без, \
     ндс, перевод, оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
 
-const MONTH_NAMES: &str =
-    "january, february, march, april, may, june, july, august, september, october, november, december";
-
-pub(crate) static MONTHS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[MONTH_NAMES]));
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));

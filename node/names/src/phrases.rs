@@ -12,6 +12,8 @@ pub(crate) const SYLLABLE_LETTERS: usize = 5;
 const WORDS_MAX: usize = 9;
 /// Those of a given name and a patronymic. A further letter is mostly a word of the sentence.
 const INITIALS_MAX: usize = 2;
+/// Those of the father and the mother.
+const SURNAME_WORDS_MAX: usize = 2;
 /// A longer word is hardly a part of a person's name.
 const NAME_PART_LETTERS: usize = 14;
 
@@ -21,8 +23,7 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
     if class == Class::Person {
         let with_surnames = phrases.iter().zip(phrases.iter().skip(1)).filter_map(|pair| with_surname(words, pair));
         phrases.extend(Vec::from_iter(with_surnames));
-        phrases.extend((0..words.len()).flat_map(|at| with_initials(words, at)));
-        phrases.retain(|phrase| !is_middle_initial(words, phrase.start));
+        phrases.extend(surnames(words).flat_map(|surname| with_initials(words, surname)));
     }
     phrases.retain(|phrase| words.get(phrase.clone()).is_some_and(may_be_name));
     phrases.sort_by_key(|phrase| (phrase.start, phrase.end));
@@ -66,32 +67,50 @@ fn with_surname(words: &[Token], (first, second): (&Range<usize>, &Range<usize>)
     (first.len() == 1 && is_after_comma).then_some(first.start..second.end)
 }
 
-/// A word with the initials before it, and with those after it. They mark it as a surname, whatever else stands there.
-fn with_initials(words: &[Token], at: usize) -> impl Iterator<Item = Range<usize>> {
-    let may_be_surname =
-        words.get(at).is_some_and(|word| is_capitalised(word) && !minor_words::is_payee_word(&word.letters));
-    let is_initial_at = |at: &usize| words.get(*at).is_some_and(|word| is_initial(word) && is_capitalised(word));
-    let first = (0..at).rev().take(INITIALS_MAX).take_while(is_initial_at).last();
-    let last = (at + 1..words.len()).take(INITIALS_MAX).take_while(is_initial_at).last();
-    let phrases = first.map(|first| first..at + 1).into_iter().chain(last.map(|last| at..last + 1));
-    phrases
-        .filter(move |phrase| may_be_surname && !words.iter().take(phrase.end).skip(phrase.start + 1).any(follows_sign))
+/// Whatever may be a surname of one word or two, with its particles.
+fn surnames(words: &[Token]) -> impl Iterator<Item = Range<usize>> {
+    let is_particle_at = |at: &usize| words.get(*at).is_some_and(|it| minor_words::is_particle(it) && !is_initial(it));
+    (0..words.len()).flat_map(move |last| {
+        let firsts =
+            (0..=last).rev().take(SURNAME_WORDS_MAX).take_while(|at| words.get(*at).is_some_and(may_be_surname));
+        firsts.map(move |first| (0..first).rev().take_while(is_particle_at).last().unwrap_or(first)..last + 1)
+    })
 }
 
-/// As in `Andrew M Harris`, who is not `M Harris`. A surname that is not well known is looked for nevertheless.
-fn is_middle_initial(words: &[Token], at: usize) -> bool {
+/// In lower case, most words beside a single letter are words of a sentence.
+fn may_be_surname(word: &Token) -> bool {
+    let is_unusual = word.letters.len() > SYLLABLE_LETTERS && !is_of_sentences(word);
+    (is_capitalised(word) || is_unusual) && !is_initial(word) && !minor_words::is_payee_word(&word.letters)
+}
+
+/// A surname with each number of the initials before it, and of those after it. They mark it as one, whatever else
+/// stands there.
+fn with_initials(words: &[Token], Range { start, end }: Range<usize>) -> impl Iterator<Item = Range<usize>> {
+    let has_capital = words.get(end - 1).is_some_and(is_capitalised);
+    let is_initial_at =
+        move |at: &usize| words.get(*at).is_some_and(|word| is_initial(word) && is_capitalised(word) == has_capital);
+    let before = (0..start).rev().take(INITIALS_MAX).take_while(is_initial_at).map(move |first| first..end);
+    let after = (end..words.len()).take(INITIALS_MAX).take_while(is_initial_at).map(move |last| start..last + 1);
+    // Only the surname may end in a comma: `Dravenne, O.`.
+    let is_joined =
+        move |at: usize| words.get(at).is_some_and(|it| !it.follows_break && (!it.follows_comma || at == end));
+    before.chain(after).filter(move |phrase| (phrase.start + 1..phrase.end).all(is_joined))
+}
+
+/// Whether a word stands between a usual given name and a usual surname, as in `Andrew M Harris`.
+pub(crate) fn is_middle_initial(words: &[Token], at: usize) -> bool {
     let Some([given, initial, surname]) = at.checked_sub(1).and_then(|before| words.get(before..=at + 1)) else {
         return false;
     };
-    let is_given_name =
-        (dictionary::is_proper_noun(&given.letters) || is_of_people(given)) && !minor_words::MONTHS.has(given);
-    is_given_name && is_initial(initial) && !follows_sign(initial) && dictionary::is_proper_noun(&surname.letters)
+    let are_names = dictionary::is_name(&given.letters) && dictionary::is_name(&surname.letters);
+    are_names && is_initial(initial) && !follows_sign(initial)
 }
 
 /// Unlike `M.A.` and `Hong Kong`.
 fn may_be_name(words: &[Token]) -> bool {
     let mut main = words.iter().filter(|word| !is_initial(word) && !minor_words::is_particle(word));
-    let is_place = main.clone().all(|word| dictionary::is_place(&word.letters)) && !main.clone().all(is_of_people);
+    let is_of_person = main.clone().all(is_of_people) || words.iter().any(is_initial);
+    let is_place = main.clone().all(|word| dictionary::is_place(&word.letters)) && !is_of_person;
     words.len() <= WORDS_MAX && !is_place && main.next().is_some()
 }
 

@@ -162,6 +162,11 @@ impl Comparison<'_> {
         }
     }
 
+    /// Whether it has the listed legal form, which marks even ordinary words as the name of a firm.
+    pub(crate) fn has_listed_form(&self) -> bool {
+        self.is_marked(Setting::Text) && (self.missing == 0 || self.has_same_form())
+    }
+
     /// Whether it has the listed legal form in another spelling.
     fn has_same_form(&self) -> bool {
         let is_listed = |own: &[u8]| self.listed.words(self.missing).any(|it| are_same_form(own, &it.word.letters));

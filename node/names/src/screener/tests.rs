@@ -379,13 +379,7 @@ fn unknown_words_hide_no_name_and_a_place_is_nobody() {
         ("Zulvarnaen", "Zweck: Zulvarnaen. Vielen Dank", true),
         ("Zulvarnaen", "/BNF/ZULVARNAEN USD 400", true),
         ("ALI, Muhammad", "Payment to M. Ali for rent", false),
-        ("HARIS, Muhammad", "Paid to Andrew M Harris today", false),
         ("DRAVENNE, Tolan", "Paid to Tolan D Baker today", false),
-        ("HUANG, Manchi", "Paid to Warren M Huang today", false),
-        ("HARRIS, Muhammad", "Salary March M. Harris", true),
-        ("HARRIS, Muhammad", "Paid to Smith, M. Harris", true),
-        ("DRAVENNE, Oskar", "Grant O. Dravenne 2026", true),
-        ("DRAVENNE, Oskar", "Paid to Dravenne O. March rent", true),
         ("AYUPOV, Rinat", "Rent A. Danilov", false),
         ("DRAVENNE, Oskar", "Sent from Dravenne", false),
         ("KANG, Hong-Mun", "Sent from Hong Kong", false),
@@ -395,6 +389,55 @@ fn unknown_words_hide_no_name_and_a_place_is_nobody() {
     ] {
         let asked = Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
         assert_eq!(!screen(listed(SubjectKind::Person, &[name]), &asked).hits.is_empty(), is_hit, "{text}");
+    }
+}
+
+#[test]
+fn a_surname_with_initials_is_found_beside_any_words() {
+    let before = ["", "Payment to", "Salary March", "Salaire mars", "Rent Jan", "Virement à M.", "Smith J.", "London"];
+    let after = ["", "October instalment", "Anna Weber", "A CONTO"];
+    for (name, spellings) in [
+        ("DRAVENNE, Oskar Nikolaus", "O. Dravenne|O.N. Dravenne|Dravenne O.|Dravenne, O.|Dravenne, O.N.|dravenne o.n."),
+        ("HARRIS, Osric", "O. Harris|Harris O.|Harris, O."),
+        ("AL-VERIKADZE, Tolan", "T. Al-Verikadze|Al-Verikadze T.|Al-Verikadze, T."),
+        ("QUILLON ARIAS, Dora Ines", "D. Quillon Arias|Quillon Arias D.|Quillon Arias, D.I."),
+        ("KUZNETSOV, Gleb", "g. kuznetsov|kuznetsov g."),
+        ("DRAVENOV, Yury", "Ю. Дравенов|С Ю. ДРАВЕНОВЫМ|Дравенов, Ю."),
+    ] {
+        let screener = Screener::new(vec![(listed(SubjectKind::Person, &[name]), false)]);
+        let beside = Vec::from_iter(before.iter().flat_map(|before| after.map(|after| (before, after))));
+        for (written, (before, after)) in spellings.split('|').flat_map(|it| beside.iter().map(move |by| (it, by))) {
+            let text = Customer { name: format!("{before} {written} {after}"), is_text: true, ..Customer::default() };
+            assert_eq!(screener.screen(&text, DEFAULT_MIN_SCORE).verdict(), Verdict::Possible, "{}", text.name);
+        }
+    }
+}
+
+#[test]
+fn a_middle_initial_belongs_to_a_customers_name() {
+    for (name, customer, is_hit) in [
+        ("HARIS, Muhammad", "Andrew M Harris", false),
+        ("HUANG, Manchi", "Warren M Huang", false),
+        ("DIAZ, Rosa Isabel", "Jesse R Diaz", false),
+        ("HARRIS, Osric", "Smith, O. Harris", true),
+        ("DRAVENNE, Oskar", "Grant O. Dravenne", true),
+    ] {
+        let asked = Customer { name: customer.to_owned(), ..Customer::default() };
+        assert_eq!(!screen(listed(SubjectKind::Person, &[name]), &asked).hits.is_empty(), is_hit, "{customer}");
+    }
+}
+
+#[test]
+fn a_firm_of_ordinary_words_is_found_by_its_legal_form() {
+    for (text, is_hit) in [
+        ("Zahlung an B-Finance Ltd Rechnung 7", true),
+        ("Pago B-Finance Limited Factura", true),
+        ("Zahlung an B-Finance Rechnung 7", false),
+        ("Zahlung an B-Finance GmbH Rechnung 7", false),
+    ] {
+        let asked = Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
+        let hits = screen(listed(SubjectKind::Organization, &["B-Finance Ltd"]), &asked).hits;
+        assert_eq!(!hits.is_empty(), is_hit, "{text}");
     }
 }
 
