@@ -10,8 +10,10 @@ use crate::{dictionary, minor_words};
 pub(crate) const SYLLABLE_LETTERS: usize = 5;
 /// More words in a row are hardly one name.
 const WORDS_MAX: usize = 9;
-/// Those of a given name and a patronymic. A further letter is mostly a word of the sentence.
-const INITIALS_MAX: usize = 2;
+/// More single letters in a row are hardly initials.
+const INITIALS_MAX: usize = 3;
+/// As in `de la Cruz`.
+const PARTICLES_MAX: usize = 2;
 /// Those of the father and the mother.
 const SURNAME_WORDS_MAX: usize = 2;
 /// A longer word is hardly a part of a person's name.
@@ -23,7 +25,7 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
     if class == Class::Person {
         let with_surnames = phrases.iter().zip(phrases.iter().skip(1)).filter_map(|pair| with_surname(words, pair));
         phrases.extend(Vec::from_iter(with_surnames));
-        phrases.extend(surnames(words).flat_map(|surname| with_initials(words, surname)));
+        phrases.extend(surnames(words).into_iter().flat_map(|surname| with_initials(words, surname)));
     }
     phrases.retain(|phrase| words.get(phrase.clone()).is_some_and(may_be_name));
     phrases.sort_by_key(|phrase| (phrase.start, phrase.end));
@@ -67,34 +69,42 @@ fn with_surname(words: &[Token], (first, second): (&Range<usize>, &Range<usize>)
     (first.len() == 1 && is_after_comma).then_some(first.start..second.end)
 }
 
-/// Whatever may be a surname of one word or two, with its particles.
-fn surnames(words: &[Token]) -> impl Iterator<Item = Range<usize>> {
+/// Whatever may be a surname of one word or two, with its particles and without: `von` is also a word of sentences.
+fn surnames(words: &[Token]) -> Vec<Range<usize>> {
+    let is_word_at = |at: &usize| words.get(*at).is_some_and(may_stand_by_initial);
     let is_particle_at = |at: &usize| words.get(*at).is_some_and(|it| minor_words::is_particle(it) && !is_initial(it));
-    (0..words.len()).flat_map(move |last| {
-        let firsts =
-            (0..=last).rev().take(SURNAME_WORDS_MAX).take_while(|at| words.get(*at).is_some_and(may_be_surname));
-        firsts.map(move |first| (0..first).rev().take_while(is_particle_at).last().unwrap_or(first)..last + 1)
-    })
+    let mut surnames = Vec::new();
+    for end in 1..=words.len() {
+        for first in (0..end).rev().take(SURNAME_WORDS_MAX).take_while(is_word_at) {
+            let particles = (0..first).rev().take(PARTICLES_MAX).take_while(is_particle_at);
+            surnames.extend(particles.chain([first]).map(|start| start..end));
+        }
+    }
+    surnames
 }
 
 /// In lower case, most words beside a single letter are words of a sentence.
-fn may_be_surname(word: &Token) -> bool {
+fn may_stand_by_initial(word: &Token) -> bool {
     let is_unusual = word.letters.len() > SYLLABLE_LETTERS && !is_of_sentences(word);
     (is_capitalised(word) || is_unusual) && !is_initial(word) && !minor_words::is_payee_word(&word.letters)
 }
 
-/// A surname with each number of the initials before it, and of those after it. They mark it as one, whatever else
-/// stands there.
+/// A surname with each number of the initials after it, and of those before it, which may follow a given name. They
+/// mark it as a surname, whatever else stands there.
 fn with_initials(words: &[Token], Range { start, end }: Range<usize>) -> impl Iterator<Item = Range<usize>> {
     let has_capital = words.get(end - 1).is_some_and(is_capitalised);
     let is_initial_at =
         move |at: &usize| words.get(*at).is_some_and(|word| is_initial(word) && is_capitalised(word) == has_capital);
     let before = (0..start).rev().take(INITIALS_MAX).take_while(is_initial_at).map(move |first| first..end);
+    let with_given_name = before.clone().filter_map(|phrase| {
+        let given = phrase.start.checked_sub(1)?;
+        may_stand_by_initial(words.get(given)?).then_some(given..phrase.end)
+    });
     let after = (end..words.len()).take(INITIALS_MAX).take_while(is_initial_at).map(move |last| start..last + 1);
     // Only the surname may end in a comma: `Dravenne, O.`.
     let is_joined =
         move |at: usize| words.get(at).is_some_and(|it| !it.follows_break && (!it.follows_comma || at == end));
-    before.chain(after).filter(move |phrase| (phrase.start + 1..phrase.end).all(is_joined))
+    before.chain(with_given_name).chain(after).filter(move |phrase| (phrase.start + 1..phrase.end).all(is_joined))
 }
 
 /// Whether a word stands between a usual given name and a usual surname, as in `Andrew M Harris`.

@@ -229,7 +229,7 @@ impl NameIndex {
 
     fn find_name(&self, name: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
         let (text, class) = (&*name.text, name.class);
-        if text.trim().chars().count() > subject::Name::MAX_CHARS {
+        if !name.is_text && text.trim().chars().count() > subject::Name::MAX_CHARS {
             return Some(NotChecked::TooLong);
         }
         let mut add = |(subject, position): Place, score, reasons, has_other_syllable| {

@@ -394,13 +394,25 @@ fn unknown_words_hide_no_name_and_a_place_is_nobody() {
 
 #[test]
 fn a_surname_with_initials_is_found_beside_any_words() {
-    let before = ["", "Payment to", "Salary March", "Salaire mars", "Rent Jan", "Virement à M.", "Smith J.", "London"];
+    let before = [
+        "",
+        "Payment to",
+        "Salary March",
+        "Salaire mars",
+        "Rent Jan",
+        "Virement à M.",
+        "Smith J.",
+        "London",
+        "Zahlung von",
+    ];
     let after = ["", "October instalment", "Anna Weber", "A CONTO"];
     for (name, spellings) in [
         ("DRAVENNE, Oskar Nikolaus", "O. Dravenne|O.N. Dravenne|Dravenne O.|Dravenne, O.|Dravenne, O.N.|dravenne o.n."),
         ("HARRIS, Osric", "O. Harris|Harris O.|Harris, O."),
         ("AL-VERIKADZE, Tolan", "T. Al-Verikadze|Al-Verikadze T.|Al-Verikadze, T."),
         ("QUILLON ARIAS, Dora Ines", "D. Quillon Arias|Quillon Arias D.|Quillon Arias, D.I."),
+        ("IVANOV, Sergei Borisovich", "Sergei B. Ivanov|Sergei B Ivanov"),
+        ("TABRANE, Abdul Salam Mahdi", "A.S.M. Tabrane|Tabrane A.S.M."),
         ("KUZNETSOV, Gleb", "g. kuznetsov|kuznetsov g."),
         ("DRAVENOV, Yury", "Ю. Дравенов|С Ю. ДРАВЕНОВЫМ|Дравенов, Ю."),
     ] {
@@ -410,6 +422,15 @@ fn a_surname_with_initials_is_found_beside_any_words() {
             let text = Customer { name: format!("{before} {written} {after}"), is_text: true, ..Customer::default() };
             assert_eq!(screener.screen(&text, DEFAULT_MIN_SCORE).verdict(), Verdict::Possible, "{}", text.name);
         }
+    }
+}
+
+#[test]
+fn signs_that_fill_a_text_hide_no_name() {
+    let signs = "-".repeat(TEXT_MAX_CHARS - 20);
+    for (text, is_hit) in [(format!("{signs} Ada Tern"), true), ("a".repeat(TEXT_MAX_CHARS), false)] {
+        let asked = Customer { name: text, is_text: true, ..Customer::default() };
+        assert_eq!(!screen(listed(SubjectKind::Person, &["TERN, Ada"]), &asked).hits.is_empty(), is_hit);
     }
 }
 
