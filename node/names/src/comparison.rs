@@ -5,7 +5,7 @@ pub(crate) mod chance;
 use smallvec::SmallVec;
 
 use crate::distance;
-use crate::letters::Script;
+use crate::letters::{Script, may_be_initial};
 use crate::name::{Class, Name, Places, Term};
 use crate::syllables::Syllables;
 use crate::verdict::Reason;
@@ -47,6 +47,9 @@ const BRACKETED_WORD: f32 = 1.0;
 const MISSING_MIDDLE: f32 = 1.5;
 const MISSING_FIRST: f32 = 5.0;
 const MISSING_LAST: f32 = 4.0;
+/// People go by their first surname, which is enough if it has this rarity.
+const MISSING_SECOND_SURNAME: f32 = 2.5;
+const FIRST_SURNAME_BITS: f32 = 9.0;
 const EXTRA_MIDDLE: f32 = 2.25;
 const EXTRA_FIRST: f32 = 6.0;
 const EXTRA_LAST: f32 = 5.0;
@@ -127,7 +130,7 @@ impl<'a> Comparison<'a> {
             pairs.iter().filter(is_only).fold((0, 0), |done, it| (done.0 | it.asked, done.1 | it.listed));
         for a in asked.terms.iter().filter(|term| term.places & asked_done == 0) {
             for b in listed.terms.iter().filter(|term| term.places & listed_done == 0) {
-                let ways = alike(a, b).into_iter().chain(shortened(asked, a, b));
+                let ways = alike(a, b).into_iter().chain(shortened(asked, a, b)).chain(initials(asked, a, listed, b));
                 let Some((likeness, cost)) = ways.min_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
                 if (a.places & asked.main) | (b.places & listed.main) != 0 {
                     pairs.push(Pair { asked: a.places, listed: b.places, likeness, cost });
@@ -304,7 +307,8 @@ impl<'a> Comparison<'a> {
         let sides = [(self.asked, pair.asked), (self.listed, pair.listed)];
         let [asked, listed] = sides.map(|(name, places)| name.rarity(places));
         let is_either = |test: fn(&Term) -> bool| sides.iter().any(|(name, places)| name.words(*places).all(test));
-        if is_either(|term| term.word.letters.len() == 1) {
+        let is_long_initial = pair.likeness == Likeness::Shortened && is_either(|it| may_be_initial(&it.word.letters));
+        if is_long_initial || is_either(|term| term.word.letters.len() == 1) {
             asked.min(listed).min(2.0)
         } else if counts_arabic_vowels
             && pair.likeness == Likeness::Spelling
@@ -378,10 +382,19 @@ impl<'a> Comparison<'a> {
             true => OTHER_CONFLICT,
             false => 0.0,
         };
+        let missing_last = if self.has_rare_first_surname() { MISSING_SECOND_SURNAME } else { MISSING_LAST };
         conflict
             + unpaired(asked, self.extra, [EXTRA_FIRST, EXTRA_MIDDLE, EXTRA_LAST], EXTRA_PER_BIT)
             + if missing == self.missing { 0.0 } else { CUT }
-            + unpaired(listed, missing, [MISSING_FIRST, MISSING_MIDDLE, MISSING_LAST], MISSING_PER_BIT)
+            + unpaired(listed, missing, [MISSING_FIRST, MISSING_MIDDLE, missing_last], MISSING_PER_BIT)
+    }
+
+    /// Whether it has the first of two surnames that the list sets apart by a comma, and few others have that.
+    fn has_rare_first_surname(&self) -> bool {
+        let surnames = self.listed.surname & self.listed.main;
+        let is_first = |pair: &Pair| pair.listed.trailing_zeros() == surnames.trailing_zeros();
+        surnames.count_ones() == 2
+            && self.pairs.iter().any(|pair| is_first(pair) && self.rarity_of(pair) >= FIRST_SURNAME_BITS)
     }
 
     /// The listed words after the end of the customer's name, if a field seems to have cut that.
@@ -447,7 +460,7 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
     }
     let (short, long) = if a.letters.len() < b.letters.len() { (a, b) } else { (b, a) };
     let cost = match name.class {
-        Class::Person if short.letters.len() == 1 && short.is_beginning_of(long) => INITIAL,
+        Class::Person if may_be_initial(&short.letters) && short.is_beginning_of(long) => INITIAL,
         Class::Person if short.is_contraction_of(long) => ABBREVIATED,
         Class::Organization if short.abbreviates(long) => ABBREVIATED,
         Class::Organization if short.has_stem_of(long) => return Some((Likeness::Similar, OTHER_ENDING)),
@@ -456,6 +469,18 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
         _ => return None,
     };
     Some((Likeness::Shortened, cost))
+}
+
+/// `ON` for `Oskar Nikolaus`. A particle such as `Al` is no such pair.
+fn initials(name: &Name, asked: &Term, listed_name: &Name, listed: &Term) -> Option<(Likeness, f32)> {
+    let may_be_pair = name.class == Class::Person
+        && asked.outline.initial == listed.outline.initial
+        && listed.places.count_ones() == 2
+        && !asked.is_joined()
+        && asked.places & name.needed != 0
+        && asked.word.script == Script::Latin;
+    let first_letters = listed_name.words(listed.places & listed_name.main).map(|term| &term.outline.initial);
+    (may_be_pair && first_letters.eq(&asked.word.letters)).then_some((Likeness::Shortened, 2.0 * INITIAL))
 }
 
 /// The cost of words that only this name has. For a person it depends on their places, and otherwise on their rarity.

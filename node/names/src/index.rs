@@ -12,7 +12,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 
 use crate::arabic;
-use crate::letters::{Letters, Script, Token};
+use crate::letters::{Letters, Script, Token, may_be_initials};
 use crate::name::{Class, Name, Places, Term};
 use crate::recent::{Recent, SharedRecent};
 use crate::sound::{consonants, skeleton};
@@ -332,10 +332,9 @@ impl Index {
     /// The names that a customer's is compared with.
     pub(crate) fn candidates(&self, asked: &Name) -> Vec<usize> {
         let outside_brackets = asked.main & !asked.bracketed;
-        let long_words = asked
-            .words(outside_brackets)
-            .filter(|term| term.word.letters.len() > 1 && term.word.value.is_none())
-            .count();
+        let is_short = |letters: &[u8]| letters.len() == 1 || (self.class == Class::Person && may_be_initials(letters));
+        let is_long = |term: &&Term| !is_short(&term.word.letters) && term.word.value.is_none();
+        let long_words = asked.words(outside_brackets).filter(is_long).count();
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));
         let is_enough_alone = |word: &Alike| word.is_rare || words_min < 2;
         let common = self.holders(asked, usize::MAX, is_enough_alone, |term| self.recently_alike(term, asked));

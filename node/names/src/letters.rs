@@ -34,6 +34,7 @@ pub(crate) struct Token {
     pub(crate) follows_comma: bool,
     /// Whether a sign stands before it that no name has within it, such as a colon or the end of a sentence.
     pub(crate) follows_break: bool,
+    pub(crate) has_full_stop: bool,
 }
 
 /// A full stop after a longer word mostly ends a sentence.
@@ -50,6 +51,19 @@ pub(crate) const fn arabic_byte(letter: char) -> u8 {
 /// Cyrillic, then Greek letters, and the Latin ones that they look like.
 const LOOK_ALIKES: (&str, &str) =
     ("авекмнорстухіјѕԁһԛԝӏΑΒΕΖΗΙΚΜΝΟΡΤΥΧαβεικνορτυχ", "abekmhopctyxijsdhqwlabezhikmnoptyxabeikvoptux");
+
+/// What one Cyrillic or Greek capital becomes in Latin letters, if that is more than one.
+const LONG_INITIALS: [&str; 11] = ["ya", "ye", "yu", "kh", "zh", "sh", "ch", "ts", "th", "ph", "shch"];
+
+/// Whether these letters may be one initial: `O` or `Yu`.
+pub(crate) fn may_be_initial(letters: &[u8]) -> bool {
+    matches!(letters, [b'a'..=b'z']) || LONG_INITIALS.iter().any(|initial| initial.as_bytes() == letters)
+}
+
+/// Whether they may be one initial, or two that are written together: `ON`.
+pub(crate) fn may_be_initials(letters: &[u8]) -> bool {
+    letters.len() == 2 || may_be_initial(letters)
+}
 
 pub(crate) fn tokens(text: &str) -> Vec<Token> {
     let mut tokens =
@@ -99,12 +113,14 @@ fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
                     is_bracketed,
                     follows_comma,
                     follows_break,
+                    has_full_stop: false,
                 });
                 follows_comma = false;
                 follows_break = false;
             }
             (None, _, '(' | '[') => is_bracketed = true,
             (None, _, ')' | ']') => is_bracketed = false,
+            (None, Some(word), '.') => word.has_full_stop = true,
             (None, _, ',' | '،') => follows_comma = true,
             (None, ..) => {}
         }

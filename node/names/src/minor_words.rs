@@ -26,6 +26,9 @@ const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, lt
     sociedad de responsabilidad limitada, société anonyme, société à responsabilité limitée, società per azioni, anonim şirketi, \
     şirketi, sti, fze, fzc, fzco, fz, fzllc, free zone establishment, dmcc, wll, est, establishment, sdn, bhd, berhad, شركة, شرکت, 有限公司";
 
+/// What Arabic and Russian put before the name of a group, as they put a legal form before that of a firm.
+const GROUP_WORDS: &str = "حركة, تنظيم, منظمة, جماعة, движение, организация, группировка";
+
 /// Each has the spellings and translations of one legal form.
 const SAME_FORMS: [&str; 4] = [
     "co, company, cia, cie, compania, compagnie",
@@ -56,7 +59,8 @@ const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, on, in, mr, mrs, fb
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
-pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, CONNECTIVES]));
+pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> =
+    LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, GROUP_WORDS, CONNECTIVES]));
 pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIP_PREFIXES]));
 
 /// Whether a word only joins others. Any other minor word of a firm or a ship is a legal form or a prefix.

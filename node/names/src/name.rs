@@ -53,6 +53,8 @@ pub(crate) struct Name {
     /// The words that a search must find. Unlike `main`, this can be one word of a person's two.
     pub(crate) needed: Places,
     pub(crate) bracketed: Places,
+    /// The words of a person's name that stood before a comma.
+    pub(crate) surname: Places,
     /// The word that a short field may have cut, if the name is long enough for that.
     pub(crate) cut: Places,
     pub(crate) is_korean: bool,
@@ -152,6 +154,7 @@ impl Name {
             main,
             needed,
             bracketed,
+            surname: ((1 << comma) - 1) << (count - comma),
             cut,
             is_korean,
             readings,

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::letters::{Script, Token};
+use crate::letters::{Script, Token, may_be_initial, may_be_initials};
 use crate::name::Class;
 use crate::{dictionary, minor_words};
 
@@ -21,7 +21,11 @@ const NAME_PART_LETTERS: usize = 14;
 
 /// Where a text has words that may be a name of this class, and whose neighbours need not belong to it.
 pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
-    let mut phrases = between_other_words(words, class);
+    let mut phrases = between_other_words(words, class, follows_sign);
+    if class == Class::Organization {
+        // A full stop may also end an abbreviation: `Zarvand Shipp. Lines`.
+        phrases.extend(between_other_words(words, class, |word| word.follows_comma));
+    }
     if class == Class::Person {
         let with_surnames = phrases.iter().zip(phrases.iter().skip(1)).filter_map(|pair| with_surname(words, pair));
         phrases.extend(Vec::from_iter(with_surnames));
@@ -33,8 +37,8 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
     phrases
 }
 
-/// The longest rows of words that may be in a name, without a sign or a change of script among them.
-fn between_other_words(words: &[Token], class: Class) -> Vec<Range<usize>> {
+/// The longest rows of words that may be in a name, in one script. A word that `is_apart` begins a new one.
+fn between_other_words(words: &[Token], class: Class, is_apart: fn(&Token) -> bool) -> Vec<Range<usize>> {
     let has_both_cases = words.iter().any(is_capitalised) && words.iter().any(is_lower_case);
     let is_part = |at: usize, word: &Token| match class {
         // Ships have any words as their names.
@@ -52,7 +56,7 @@ fn between_other_words(words: &[Token], class: Class) -> Vec<Range<usize>> {
     for (at, word) in words.iter().enumerate().filter(|(at, word)| is_part(*at, word)) {
         let goes_on = |phrase: &&mut Range<usize>| {
             phrase.end == at
-                && !follows_sign(word)
+                && !is_apart(word)
                 && words.get(phrase.start).is_some_and(|first| first.script == word.script)
         };
         match phrases.last_mut().filter(goes_on) {
@@ -85,16 +89,15 @@ fn surnames(words: &[Token]) -> Vec<Range<usize>> {
 
 /// In lower case, most words beside a single letter are words of a sentence.
 fn may_stand_by_initial(word: &Token) -> bool {
-    let is_unusual = word.letters.len() > SYLLABLE_LETTERS && !is_of_sentences(word);
+    let is_unusual = word.letters.len() >= SYLLABLE_LETTERS && !is_of_sentences(word);
     (is_capitalised(word) || is_unusual) && !is_initial(word) && !minor_words::is_payee_word(&word.letters)
 }
 
 /// A surname with each number of the initials after it, and of those before it, which may follow a given name. They
 /// mark it as a surname, whatever else stands there.
 fn with_initials(words: &[Token], Range { start, end }: Range<usize>) -> impl Iterator<Item = Range<usize>> {
-    let has_capital = words.get(end - 1).is_some_and(is_capitalised);
     let is_initial_at =
-        move |at: &usize| words.get(*at).is_some_and(|word| is_initial(word) && is_capitalised(word) == has_capital);
+        move |at: &usize| words.get(*at).zip(words.get(end - 1)).is_some_and(|(word, last)| is_initial_of(word, last));
     let before = (0..start).rev().take(INITIALS_MAX).take_while(is_initial_at).map(move |first| first..end);
     let with_given_name = before.clone().filter_map(|phrase| {
         let given = phrase.start.checked_sub(1)?;
@@ -105,6 +108,20 @@ fn with_initials(words: &[Token], Range { start, end }: Range<usize>) -> impl It
     let is_joined =
         move |at: usize| words.get(at).is_some_and(|it| !it.follows_break && (!it.follows_comma || at == end));
     before.chain(with_given_name).chain(after).filter(move |phrase| (phrase.start + 1..phrase.end).all(is_joined))
+}
+
+/// Without a full stop, a short word may as well be one of the sentence, or a syllable of a name.
+fn is_initial_of(word: &Token, surname: &Token) -> bool {
+    match word.letters.as_slice() {
+        _ if word.script != Script::Latin => false,
+        letters if word.has_full_stop && may_be_initial(letters) => true,
+        [_] => is_capitalised(word) == is_capitalised(surname),
+        letters => {
+            let is_in_capitals = word.written.chars().all(char::is_uppercase);
+            let is_word = minor_words::is_payee_word(letters) || minor_words::OF_PEOPLE.has(word);
+            may_be_initials(letters) && is_in_capitals && !is_word && surname.letters.len() >= SYLLABLE_LETTERS
+        }
+    }
 }
 
 /// Whether a word stands between a usual given name and a usual surname, as in `Andrew M Harris`.

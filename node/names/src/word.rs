@@ -248,16 +248,19 @@ impl Word {
         self.is_frequent && other.is_frequent && same >= 4 + ending.min(2) && ending <= 3
     }
 
-    /// `Dev` for `Development`, `Intl` for `International`.
+    /// `Dev` for `Development`, `Intl` for `International`, `Bk` for `Bank`.
     pub(crate) fn abbreviates(&self, whole: &Self) -> bool {
-        if !whole.is_frequent || !(3..=6).contains(&self.letters.len()) || self.letters.len() + 2 > whole.letters.len()
+        if !whole.is_frequent || !(2..=6).contains(&self.letters.len()) || self.letters.len() + 2 > whole.letters.len()
         {
             return false;
         }
         let same = self.letters.iter().zip(&whole.letters).take_while(|(a, b)| a == b).count();
         let mut rest = whole.letters.iter().skip(same);
         let is_contraction = same + 1 != self.letters.len() || self.letters.last() == whole.letters.last();
+        // Two letters are the beginning of too many words.
+        let is_too_short = self.letters.len() == 2 && same == 2;
         same > 0
+            && !is_too_short
             && is_contraction
             && self.letters.iter().skip(same).all(|letter| !is_vowel(*letter) && rest.any(|it| it == letter))
     }

@@ -338,6 +338,7 @@ fn each_declension_is_found_in_each_case() {
 #[test]
 fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
     use SubjectKind::{Organization, Person};
+    let mut wrong = Vec::new();
     for (kind, name, written, is_hit) in [
         (Person, "JOVA MILANO, Elias Jose", "Elias Jova", true),
         (Person, "DRAVENNE, Oleg Vladimirovich", "Oleg Dravnne", true),
@@ -352,6 +353,20 @@ fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
         (Person, "DRAVENNE, Oskar", "Mr Oskar Dravnne", true),
         (Organization, "Republic of Zarvand Shipping Lines", "Rep of Zarvand Shipping Lines", true),
         (Organization, "Monsoon Shipping Ltd", "Monsoon Shpg Ltd", true),
+        (Person, "DRAVENOV, Yury Yakovlevich", "Yu. Dravenov", true),
+        (Person, "DRAVENOV, Khalid Zhanovich", "Dravenov Kh.Zh.", true),
+        (Person, "DRAVENOV, Gleb Nikolayevich", "DRAVENOV GN", true),
+        (Person, "DRAVENOV, Gleb Nikolayevich", "Dravenov g.n.", true),
+        (Person, "TULIN, Gleb Nikolayevich", "tulin g.n.", true),
+        (Person, "DRAVENNE MOROS, Nicolas", "N. Dravenne", true),
+        (Organization, "Central Bank of Zarvand", "Central Bk of Zarvand", true),
+        (Organization, "Republic of Zarvand Shipping Lines", "Repub. of Zarvand Shipp. Lines", true),
+        (Organization, "Zarvand", "حركة زروند", true),
+        (Organization, "Zarvand", "Движение ЗАРВАНД", true),
+        (Person, "DRAVENOV, Gleb Nikolayevich", "DRAVENOV GM", false),
+        (Person, "DRAVENOV, Yakov", "Yu. Dravenov", false),
+        (Person, "DRAVENOV, Anton Lvovich", "Al Dravenov", false),
+        (Person, "GARCIA MOROS, Nicolas", "N. Garcia", false),
         (Person, "DRAVENNE, Oskar", "Helga Dravenne", false),
         (Person, "LYUBIMOVA, Olga Borisovna", "Olga Borisovna KORMUKHINA", false),
         (Organization, "Zarvand Industrial Group", "Zarvand Industrial Grp", true),
@@ -361,9 +376,12 @@ fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
             ["{}", "for {}", "consulting {} fee", "Invoice 4711 by order of {} ref 2026/114", "Rent, {}, in May"]
         {
             let asked = Customer { name: form.replace("{}", written), is_text: form != "{}", ..Customer::default() };
-            assert_eq!(!screen(listed(kind, &[name]), &asked).hits.is_empty(), is_hit, "{}", asked.name);
+            if screen(listed(kind, &[name]), &asked).hits.is_empty() == is_hit {
+                wrong.push(asked.name);
+            }
         }
     }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]
@@ -381,6 +399,7 @@ fn unknown_words_hide_no_name_and_a_place_is_nobody() {
         ("ALI, Muhammad", "Payment to M. Ali for rent", false),
         ("DRAVENNE, Tolan", "Paid to Tolan D Baker today", false),
         ("AYUPOV, Rinat", "Rent A. Danilov", false),
+        ("CHEN, Mei Hsiang", "Rechnung vom 3. Mai Chen Fan Ersatzteile", false),
         ("DRAVENNE, Oskar", "Sent from Dravenne", false),
         ("KANG, Hong-Mun", "Sent from Hong Kong", false),
         ("ASHRAF, Haji M.", "fee for M.A. course", false),
