@@ -471,13 +471,13 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
     Some((Likeness::Shortened, cost))
 }
 
-/// `ON` for `Oskar Nikolaus`. A particle such as `Al` is no such pair.
+/// `ON` for `Oskar Nikolaus`. A title or a particle such as `Al` is no such pair, unless it ends the name.
 fn initials(name: &Name, asked: &Term, listed_name: &Name, listed: &Term) -> Option<(Likeness, f32)> {
     let may_be_pair = name.class == Class::Person
         && asked.outline.initial == listed.outline.initial
         && listed.places.count_ones() == 2
         && !asked.is_joined()
-        && asked.places & name.needed != 0
+        && (asked.places & name.needed != 0 || asked.places.leading_zeros() == name.all().leading_zeros())
         && asked.word.script == Script::Latin;
     let first_letters = listed_name.words(listed.places & listed_name.main).map(|term| &term.outline.initial);
     (may_be_pair && first_letters.eq(&asked.word.letters)).then_some((Likeness::Shortened, 2.0 * INITIAL))

@@ -27,7 +27,8 @@ const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, lt
     şirketi, sti, fze, fzc, fzco, fz, fzllc, free zone establishment, dmcc, wll, est, establishment, sdn, bhd, berhad, شركة, شرکت, 有限公司";
 
 /// What Arabic and Russian put before the name of a group, as they put a legal form before that of a firm.
-const GROUP_WORDS: &str = "حركة, تنظيم, منظمة, جماعة, движение, организация, группировка";
+const GROUP_WORDS: &str = "حركة, تنظيم, منظمة, جماعة, لحركة, لتنظيم, لمنظمة, لجماعة, движение, движения, движению, \
+    организация, организации, группировка, группировки, группировке";
 
 /// Each has the spellings and translations of one legal form.
 const SAME_FORMS: [&str; 4] = [
@@ -57,6 +58,7 @@ const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, on, in, mr, mrs, fb
     ндс, перевод, оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
 
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
+pub(crate) static OF_GROUPS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[GROUP_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
 pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> =

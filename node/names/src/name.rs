@@ -239,8 +239,10 @@ pub(crate) fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
     let main = minor.fold(all, |main, minor: Places| main & !minor);
     // `Ben Smith` and `Li Bin` have no particle.
     let least = if class == Class::Person { 2 } else { 1 };
-    let numbers = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(is_number(token)));
-    (if main.count_ones() < least { all } else { main }, if main == 0 { all } else { main | numbers })
+    // A list may have the word for a movement in Latin letters, as a main word: `Harakat`.
+    let is_needed = |token: &Token| is_number(token) || minor_words::OF_GROUPS.has(token);
+    let needed = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(is_needed(token)));
+    (if main.count_ones() < least { all } else { main }, if main == 0 { all } else { main | needed })
 }
 
 /// Only titles are left out: `Bin` and `De` are syllables, too.

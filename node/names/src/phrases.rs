@@ -16,6 +16,8 @@ const INITIALS_MAX: usize = 3;
 const PARTICLES_MAX: usize = 2;
 /// Those of the father and the mother.
 const SURNAME_WORDS_MAX: usize = 2;
+/// A group's longer name is rare enough to be found without a mark.
+const GROUP_WORDS_MAX: usize = 2;
 /// A longer word is hardly a part of a person's name.
 const NAME_PART_LETTERS: usize = 14;
 
@@ -25,6 +27,7 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
     if class == Class::Organization {
         // A full stop may also end an abbreviation: `Zarvand Shipp. Lines`.
         phrases.extend(between_other_words(words, class, |word| word.follows_comma));
+        phrases.extend(groups(words));
     }
     if class == Class::Person {
         let with_surnames = phrases.iter().zip(phrases.iter().skip(1)).filter_map(|pair| with_surname(words, pair));
@@ -67,6 +70,12 @@ fn between_other_words(words: &[Token], class: Class, is_apart: fn(&Token) -> bo
     phrases
 }
 
+/// The word for a movement, with each number of the words after it that may be its name.
+fn groups(words: &[Token]) -> impl Iterator<Item = Range<usize>> {
+    let starts = words.iter().enumerate().filter(|(_, word)| minor_words::OF_GROUPS.has(word));
+    starts.flat_map(|(start, _)| (start + 1..words.len()).take(GROUP_WORDS_MAX).map(move |last| start..last + 1))
+}
+
 /// Both phrases of `Dravenne, Oskar`.
 fn with_surname(words: &[Token], (first, second): (&Range<usize>, &Range<usize>)) -> Option<Range<usize>> {
     let is_after_comma = first.end == second.start && words.get(second.start)?.follows_comma;
@@ -98,7 +107,9 @@ fn may_stand_by_initial(word: &Token) -> bool {
 fn with_initials(words: &[Token], Range { start, end }: Range<usize>) -> impl Iterator<Item = Range<usize>> {
     let is_initial_at =
         move |at: &usize| words.get(*at).zip(words.get(end - 1)).is_some_and(|(word, last)| is_initial_of(word, last));
-    let before = (0..start).rev().take(INITIALS_MAX).take_while(is_initial_at).map(move |first| first..end);
+    // Before a surname, `MS` and `AL` are a title and a particle.
+    let is_before = move |at: &usize| is_initial_at(at) && !words.get(*at).is_some_and(is_title_or_particle);
+    let before = (0..start).rev().take(INITIALS_MAX).take_while(is_before).map(move |first| first..end);
     let with_given_name = before.clone().filter_map(|phrase| {
         let given = phrase.start.checked_sub(1)?;
         may_stand_by_initial(words.get(given)?).then_some(given..phrase.end)
@@ -107,7 +118,22 @@ fn with_initials(words: &[Token], Range { start, end }: Range<usize>) -> impl It
     // Only the surname may end in a comma: `Dravenne, O.`.
     let is_joined =
         move |at: usize| words.get(at).is_some_and(|it| !it.follows_break && (!it.follows_comma || at == end));
-    before.chain(with_given_name).chain(after).filter(move |phrase| (phrase.start + 1..phrase.end).all(is_joined))
+    let phrases = before.chain(with_given_name).chain(after);
+    phrases.filter(move |phrase| (phrase.start + 1..phrase.end).all(is_joined) && !cuts_abbreviation(words, phrase))
+}
+
+/// Whether a capitalised surname has only some of the small letters of `s.r.l.` or `u.a.`.
+fn cuts_abbreviation(words: &[Token], phrase: &Range<usize>) -> bool {
+    let is_cut_before = |at: usize, own: usize| {
+        let Some([before, after]) = at.checked_sub(1).and_then(|before| words.get(before..=at)) else { return false };
+        before.has_full_stop && is_initial(before) && is_initial(after) && words.get(own).is_some_and(is_lower_case)
+    };
+    words.get(phrase.clone()).is_some_and(|own| own.iter().any(is_capitalised))
+        && (is_cut_before(phrase.start, phrase.start) || is_cut_before(phrase.end, phrase.end - 1))
+}
+
+fn is_title_or_particle(word: &Token) -> bool {
+    minor_words::OF_PEOPLE.has(word)
 }
 
 /// Without a full stop, a short word may as well be one of the sentence, or a syllable of a name.
@@ -118,7 +144,7 @@ fn is_initial_of(word: &Token, surname: &Token) -> bool {
         [_] => is_capitalised(word) == is_capitalised(surname),
         letters => {
             let is_in_capitals = word.written.chars().all(char::is_uppercase);
-            let is_word = minor_words::is_payee_word(letters) || minor_words::OF_PEOPLE.has(word);
+            let is_word = minor_words::is_payee_word(letters);
             may_be_initials(letters) && is_in_capitals && !is_word && surname.letters.len() >= SYLLABLE_LETTERS
         }
     }

@@ -398,6 +398,9 @@ fn unknown_words_hide_no_name_and_a_place_is_nobody() {
         ("Zulvarnaen", "/BNF/ZULVARNAEN USD 400", true),
         ("ALI, Muhammad", "Payment to M. Ali for rent", false),
         ("DRAVENNE, Tolan", "Paid to Tolan D Baker today", false),
+        ("DRAVENOV, Matvei Sergeyevich", "Honorar DRAVENOV MS Vielen Dank", true),
+        ("DRAVENNE, Sergio David", "Fattura 12 Dravenne s.r.l.", false),
+        ("DRAVENNE, Andre Leon", "Miete u.a. Dravenne Strom", false),
         ("AYUPOV, Rinat", "Rent A. Danilov", false),
         ("CHEN, Mei Hsiang", "Rechnung vom 3. Mai Chen Fan Ersatzteile", false),
         ("DRAVENNE, Oskar", "Sent from Dravenne", false),
@@ -440,6 +443,17 @@ fn a_surname_with_initials_is_found_beside_any_words() {
         for (written, (before, after)) in spellings.split('|').flat_map(|it| beside.iter().map(move |by| (it, by))) {
             let text = Customer { name: format!("{before} {written} {after}"), is_text: true, ..Customer::default() };
             assert_eq!(screener.screen(&text, DEFAULT_MIN_SCORE).verdict(), Verdict::Possible, "{}", text.name);
+        }
+    }
+}
+
+#[test]
+fn a_group_is_found_after_the_word_for_a_movement() {
+    for name in ["Zarvand", "Harakat Zarvand"] {
+        for text in ["حركة زروند", "تبرع حركة زروند شهر رمضان", "دعم لحركة زروند بغداد"]
+        {
+            let asked = Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
+            assert_eq!(screen(listed(SubjectKind::Organization, &[name]), &asked).hits.len(), 1, "{name}: {text}");
         }
     }
 }
