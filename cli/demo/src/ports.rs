@@ -1,5 +1,6 @@
 //! Ports of 127.0.0.1 for nodes. No port is given out twice, even by two processes, so that a node keeps its port while it is stopped.
 
+use std::collections::BTreeSet;
 use std::hash::{BuildHasher as _, RandomState};
 use std::io;
 use std::net::TcpListener;
@@ -22,6 +23,15 @@ pub fn free_ports(count: usize) -> io::Result<Vec<u16>> {
     static OWN: Mutex<Reserved> = Mutex::new(Reserved { blocks: Vec::new(), unused: 0..0 });
     let mut own = OWN.lock().unwrap_or_else(PoisonError::into_inner);
     (0..count).map(|_| own.take()).collect()
+}
+
+/// Reserves ports that a process which has ended got from [`free_ports`], for as long as the result is kept.
+///
+/// # Errors
+/// Another process has reserved one of them.
+pub fn reserve_again(ports: impl IntoIterator<Item = u16>) -> io::Result<Vec<TcpListener>> {
+    let firsts = BTreeSet::from_iter(ports.into_iter().map(|port| port - port % BLOCK));
+    firsts.into_iter().map(|first| listen(first).ok_or_else(|| io::ErrorKind::AddrInUse.into())).collect()
 }
 
 /// A process reserves a block of ports by listening on the first one until it ends.
@@ -65,8 +75,6 @@ fn listen(port: u16) -> Option<TcpListener> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
 
     #[test]
@@ -74,6 +82,15 @@ mod tests {
         let mut processes: [Reserved; 30] = Default::default();
         let ports = processes.iter_mut().flat_map(|process| (0..60).map(|_| process.take().unwrap()));
         assert_eq!(ports.collect::<BTreeSet<_>>().len(), 30 * 60);
+    }
+
+    #[test]
+    fn a_port_is_reserved_again_only_if_nobody_has_its_block() {
+        assert!(reserve_again(free_ports(1).unwrap()).is_err());
+        // No process takes a kept block by chance.
+        let [first, ..] = KEPT;
+        let _reserved = reserve_again([first + 1, first + BLOCK - 1]).unwrap();
+        assert!(listen(first).is_none());
     }
 
     #[test]

@@ -9,12 +9,14 @@ mod repeat;
 mod shell;
 
 use std::fs;
+use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
 use comity_cli::NODE_PROCESS;
 use comity_demo::federation::{Federation, NodeProgram};
+use comity_demo::ports::reserve_again;
 use comity_testkit::{PATIENCE, try_wait_until_blocking, wait_until_blocking};
 use comity_tests::manual::{all_pages, checkout, pages_in};
 use comity_tests::mentions::Programs;
@@ -65,7 +67,9 @@ fn pages_for_the_demonstration_show_the_real_output() {
     if let Err(why) = follow(&set_up, room.path()) {
         panic!("without the demonstration no page can be tried\n{why}");
     }
-    try_pages(&pages, Some(&shell::tmp(room.path()).join("comity")));
+    let kept = shell::tmp(room.path()).join("comity");
+    let _ports = reserved_ports(&kept);
+    try_pages(&pages, Some(&kept));
 }
 
 #[test]
@@ -172,14 +176,23 @@ fn run(shell: &mut Shell, typed: &Typed, examples: &mut Examples) -> Result<(), 
     }
 }
 
+fn opened(folder: &Path) -> Federation {
+    let program = PathBuf::from(env!("CARGO_BIN_EXE_comity-under-test"));
+    Federation::open(folder, NodeProgram { program, arguments: vec![NODE_PROCESS.to_owned()] }).unwrap()
+}
+
+/// The demonstration has ended, so between two pages another test could get its ports and lose them to the next page.
+fn reserved_ports(folder: &Path) -> Vec<TcpListener> {
+    let federation = opened(folder);
+    let addresses = federation.hosts.iter().flat_map(|host| [&host.peer, &host.operator, &host.health]);
+    let ports = addresses.map(|address| address.parse::<SocketAddr>().unwrap().port());
+    wait_until_blocking("the ports of the demonstration", || reserve_again(ports.clone()))
+}
+
 /// Starts the nodes of the demonstration again.
 fn started(folder: &Path) -> Federation {
-    let program = PathBuf::from(env!("CARGO_BIN_EXE_comity-under-test"));
-    let program = NodeProgram { program, arguments: vec![NODE_PROCESS.to_owned()] };
-    let mut federation = Federation::open(folder, program).unwrap();
-    let runtime = tokio::runtime::Runtime::new().unwrap();
-    // Another test may use one of their ports for a while.
-    wait_until_blocking("the nodes to serve", || runtime.block_on(federation.start(PATIENCE)));
+    let mut federation = opened(folder);
+    tokio::runtime::Runtime::new().unwrap().block_on(federation.start(PATIENCE)).unwrap();
     federation
 }
 
