@@ -6,6 +6,7 @@ use smallvec::SmallVec;
 
 use crate::distance;
 use crate::letters::{Script, may_be_initial};
+use crate::minor_words::{is_english_group_word, is_group_word};
 use crate::name::{Class, Name, Places, Term};
 use crate::syllables::Syllables;
 use crate::verdict::Reason;
@@ -33,6 +34,8 @@ const ALLOWANCE_MAX: f32 = 16.0;
 
 /// The word is equal without its case ending or its attached preposition.
 const BASE_FORM: f32 = 0.25;
+/// The word for a movement, in another language.
+const TRANSLATED: f32 = 0.5;
 const INITIAL: f32 = 1.0;
 const ABBREVIATED: f32 = 1.5;
 const OTHER_ENDING: f32 = 2.0;
@@ -47,7 +50,7 @@ const BRACKETED_WORD: f32 = 1.0;
 const MISSING_MIDDLE: f32 = 1.5;
 const MISSING_FIRST: f32 = 5.0;
 const MISSING_LAST: f32 = 4.0;
-/// People go by their first surname, which is enough if it has this rarity.
+/// People go by their first given name and their first surname, which is enough if it has this rarity.
 const MISSING_SECOND_SURNAME: f32 = 2.5;
 const FIRST_SURNAME_BITS: f32 = 9.0;
 const EXTRA_MIDDLE: f32 = 2.25;
@@ -131,6 +134,7 @@ impl<'a> Comparison<'a> {
         for a in asked.terms.iter().filter(|term| term.places & asked_done == 0) {
             for b in listed.terms.iter().filter(|term| term.places & listed_done == 0) {
                 let ways = alike(a, b).into_iter().chain(shortened(asked, a, b)).chain(initials(asked, a, listed, b));
+                let ways = ways.chain(translated(asked, a, b));
                 let Some((likeness, cost)) = ways.min_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
                 if (a.places & asked.main) | (b.places & listed.main) != 0 {
                     pairs.push(Pair { asked: a.places, listed: b.places, likeness, cost });
@@ -382,19 +386,23 @@ impl<'a> Comparison<'a> {
             true => OTHER_CONFLICT,
             false => 0.0,
         };
-        let missing_last = if self.has_rare_first_surname() { MISSING_SECOND_SURNAME } else { MISSING_LAST };
+        let missing_costs = match self.rare_first_surname_alone() {
+            Some(surname) if surname.cost <= USUAL_SPELLING => [MISSING_FIRST, 0.0, MISSING_SECOND_SURNAME],
+            Some(_) => [MISSING_FIRST, MISSING_MIDDLE, MISSING_SECOND_SURNAME],
+            None => [MISSING_FIRST, MISSING_MIDDLE, MISSING_LAST],
+        };
         conflict
             + unpaired(asked, self.extra, [EXTRA_FIRST, EXTRA_MIDDLE, EXTRA_LAST], EXTRA_PER_BIT)
             + if missing == self.missing { 0.0 } else { CUT }
-            + unpaired(listed, missing, [MISSING_FIRST, MISSING_MIDDLE, missing_last], MISSING_PER_BIT)
+            + unpaired(listed, missing, missing_costs, MISSING_PER_BIT)
     }
 
-    /// Whether it has the first of two surnames that the list sets apart by a comma, and few others have that.
-    fn has_rare_first_surname(&self) -> bool {
+    /// The first of two surnames that the list sets apart by a comma, if few others have it and the second is missing.
+    fn rare_first_surname_alone(&self) -> Option<&Pair> {
         let surnames = self.listed.surname & self.listed.main;
         let is_first = |pair: &Pair| pair.listed.trailing_zeros() == surnames.trailing_zeros();
-        surnames.count_ones() == 2
-            && self.pairs.iter().any(|pair| is_first(pair) && self.rarity_of(pair) >= FIRST_SURNAME_BITS)
+        let lacks_second = surnames.count_ones() == 2 && surnames & self.missing != 0;
+        self.pairs.iter().find(|pair| lacks_second && is_first(pair) && self.rarity_of(pair) >= FIRST_SURNAME_BITS)
     }
 
     /// The listed words after the end of the customer's name, if a field seems to have cut that.
@@ -469,6 +477,13 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
         _ => return None,
     };
     Some((Likeness::Shortened, cost))
+}
+
+/// `Движение` for `Movement`.
+fn translated(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
+    let is_minor = name.class == Class::Organization && asked.places & name.main == 0;
+    let is_translation = is_minor && is_group_word(&asked.word.letters) && is_english_group_word(&listed.word.letters);
+    is_translation.then_some((Likeness::Spelling, TRANSLATED))
 }
 
 /// `ON` for `Oskar Nikolaus`. A title or a particle such as `Al` is no such pair, unless it ends the name.

@@ -332,7 +332,7 @@ impl Index {
     /// The names that a customer's is compared with.
     pub(crate) fn candidates(&self, asked: &Name) -> Vec<usize> {
         let outside_brackets = asked.main & !asked.bracketed;
-        let is_short = |letters: &[u8]| letters.len() == 1 || (self.class == Class::Person && may_be_initials(letters));
+        let is_short = |letters: &[u8]| letters.len() == 1 || (self.class != Class::Craft && may_be_initials(letters));
         let is_long = |term: &&Term| !is_short(&term.word.letters) && term.word.value.is_none();
         let long_words = asked.words(outside_brackets).filter(is_long).count();
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));

@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use rustc_hash::FxHashMap;
 
+use crate::dictionary;
 use crate::letters::{Letters, Token, tokens};
 
 const TITLES: &str = "mr, mrs, ms, miss, mme, mlle, monsieur, madame, herr, frau, senor, senora, sra, sir, dame, lord, dr, doctor, prof, \
@@ -29,6 +30,12 @@ const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, lt
 /// What Arabic and Russian put before the name of a group, as they put a legal form before that of a firm.
 const GROUP_WORDS: &str = "حركة, تنظيم, منظمة, جماعة, لحركة, لتنظيم, لمنظمة, لجماعة, движение, движения, движению, \
     организация, организации, группировка, группировки, группировке";
+
+/// What those words are in the English name of a group.
+const ENGLISH_GROUP_WORDS: &str = "organization, organisation, movement, group";
+
+/// The sounds that replace the `l` of the Arabic article before them.
+const SUN_LETTERS: [&str; 10] = ["t", "th", "d", "dh", "r", "z", "s", "sh", "ch", "n"];
 
 /// Each has the spellings and translations of one legal form.
 const SAME_FORMS: [&str; 4] = [
@@ -58,7 +65,7 @@ const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, on, in, mr, mrs, fb
     ндс, перевод, оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
 
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
-pub(crate) static OF_GROUPS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[GROUP_WORDS]));
+static OF_GROUPS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[GROUP_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
 pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> =
@@ -69,6 +76,24 @@ pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[S
 pub(crate) fn is_connective(letters: &[u8]) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CONNECTIVES, "my, no"]));
     WORDS.0.contains_key(letters)
+}
+
+/// As `Движение`.
+pub(crate) fn is_group_word(letters: &[u8]) -> bool {
+    OF_GROUPS.0.contains_key(letters)
+}
+
+/// As `Movement`.
+pub(crate) fn is_english_group_word(letters: &[u8]) -> bool {
+    static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ENGLISH_GROUP_WORDS]));
+    WORDS.0.contains_key(letters)
+}
+
+/// As in `an-Nur` and `ut-Tahrir`.
+pub(crate) fn is_assimilated_article(word: &Token, next: &Token) -> bool {
+    let [b'a' | b'e' | b'u', sound @ ..] = word.letters.as_slice() else { return false };
+    let is_sun_letter = SUN_LETTERS.iter().any(|letter| letter.as_bytes() == sound);
+    is_sun_letter && next.letters.starts_with(sound) && !next.follows_comma && !dictionary::is_english(&next.letters)
 }
 
 /// Whether it is a usual word beside a payee, such as `for`.

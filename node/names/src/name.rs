@@ -109,6 +109,9 @@ impl Name {
     ) -> Self {
         let mut tokens = merged(tokens, class);
         tokens.truncate(WORDS_MAX);
+        if class == Class::Organization {
+            restore_articles(&mut tokens);
+        }
         let count = tokens.len();
         let comma = tokens.iter().position(|token| token.follows_comma).filter(|_| class == Class::Person).unwrap_or(0);
         tokens.rotate_left(comma);
@@ -222,6 +225,17 @@ pub(crate) fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
     words
 }
 
+/// Reads `Ash-Sham` as `Al-Sham`. Before any other letter, `Ash` and `An` are words of their own.
+fn restore_articles(tokens: &mut [Token]) {
+    for at in 1..tokens.len() {
+        if let Some([article, noun]) = tokens.get_mut(at - 1..=at)
+            && minor_words::is_assimilated_article(article, noun)
+        {
+            article.letters = Letters::from_slice(b"al");
+        }
+    }
+}
+
 /// [`Name::main`] and [`Name::needed`].
 pub(crate) fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
     let phrases = match class {
@@ -240,7 +254,7 @@ pub(crate) fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
     // `Ben Smith` and `Li Bin` have no particle.
     let least = if class == Class::Person { 2 } else { 1 };
     // A list may have the word for a movement in Latin letters, as a main word: `Harakat`.
-    let is_needed = |token: &Token| is_number(token) || minor_words::OF_GROUPS.has(token);
+    let is_needed = |token: &Token| is_number(token) || minor_words::is_group_word(&token.letters);
     let needed = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(is_needed(token)));
     (if main.count_ones() < least { all } else { main }, if main == 0 { all } else { main | needed })
 }

@@ -8,8 +8,9 @@ use crate::{dictionary, minor_words};
 
 /// The longest word that may be one syllable of a name.
 pub(crate) const SYLLABLE_LETTERS: usize = 5;
-/// More words in a row are hardly one name.
-const WORDS_MAX: usize = 9;
+/// More words in a row are hardly one name of a person, or of a firm.
+const PERSON_WORDS_MAX: usize = 9;
+const FIRM_WORDS_MAX: usize = 20;
 /// More single letters in a row are hardly initials.
 const INITIALS_MAX: usize = 3;
 /// As in `de la Cruz`.
@@ -34,7 +35,8 @@ pub(crate) fn of(words: &[Token], class: Class) -> Vec<Range<usize>> {
         phrases.extend(Vec::from_iter(with_surnames));
         phrases.extend(surnames(words).into_iter().flat_map(|surname| with_initials(words, surname)));
     }
-    phrases.retain(|phrase| words.get(phrase.clone()).is_some_and(may_be_name));
+    let words_max = if class == Class::Person { PERSON_WORDS_MAX } else { FIRM_WORDS_MAX };
+    phrases.retain(|phrase| phrase.len() <= words_max && words.get(phrase.clone()).is_some_and(may_be_name));
     phrases.sort_by_key(|phrase| (phrase.start, phrase.end));
     phrases.dedup();
     phrases
@@ -72,7 +74,7 @@ fn between_other_words(words: &[Token], class: Class, is_apart: fn(&Token) -> bo
 
 /// The word for a movement, with each number of the words after it that may be its name.
 fn groups(words: &[Token]) -> impl Iterator<Item = Range<usize>> {
-    let starts = words.iter().enumerate().filter(|(_, word)| minor_words::OF_GROUPS.has(word));
+    let starts = words.iter().enumerate().filter(|(_, word)| minor_words::is_group_word(&word.letters));
     starts.flat_map(|(start, _)| (start + 1..words.len()).take(GROUP_WORDS_MAX).map(move |last| start..last + 1))
 }
 
@@ -164,7 +166,7 @@ fn may_be_name(words: &[Token]) -> bool {
     let mut main = words.iter().filter(|word| !is_initial(word) && !minor_words::is_particle(word));
     let is_of_person = main.clone().all(is_of_people) || words.iter().any(is_initial);
     let is_place = main.clone().all(|word| dictionary::is_place(&word.letters)) && !is_of_person;
-    words.len() <= WORDS_MAX && !is_place && main.next().is_some()
+    !is_place && main.next().is_some()
 }
 
 fn follows_sign(word: &Token) -> bool {

@@ -4,7 +4,7 @@ use super::{Comparison, Pair, USUAL_SPELLING};
 use crate::dictionary;
 use crate::distance::{TYPO, between, one_edit};
 use crate::letters::{ARTICLE, Script};
-use crate::minor_words::{are_same_form, is_connective, is_payee_word};
+use crate::minor_words::{are_same_form, is_connective, is_group_word, is_payee_word};
 use crate::name::{Class, Name, Places};
 use crate::word::{CLOSE_MAX, Likeness, Word};
 
@@ -16,6 +16,8 @@ const OTHER_SCRIPT_LETTERS: usize = 4;
 const WITHOUT_FORM_LETTERS: usize = 7;
 /// A word of this length may differ by more than a spelling or a typing error.
 const LONG_LETTERS: usize = 8;
+/// If it stands apart in a text, a listed word of this length is found with one typing error.
+const MISTYPED_LETTERS: usize = 6;
 /// In a text, a listed word of this length is found with two typing errors, and without a mark.
 const UNMARKED_LETTERS: usize = 8;
 /// So many Arabic letters say as much, because they leave out the short vowels.
@@ -119,12 +121,24 @@ impl Comparison<'_> {
         let is_long = (has_most_letters && listed.len() >= UNMARKED_LETTERS) || asked.len() >= UNMARKED_SOUND_LETTERS;
         let is_rare = !is_all_ordinary(self.listed, only.listed) && !dictionary::is_of_people(&listed);
         let stands_out = match setting {
-            Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
             Setting::Phrase if self.asked.class == Class::Person => return false,
+            Setting::Text | Setting::Phrase if is_rare && is_typing_error && self.is_whole_unknown_word(only) => true,
+            Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
             Setting::Phrase if is_rare && self.is_firm_in_other_script(only) => true,
             Setting::Phrase | Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
         };
         !is_ordinary && (stands_out || (is_long && is_rare))
+    }
+
+    /// Whether it is no known word or name, and stands for a whole name that is too long to be like it by chance.
+    fn is_whole_unknown_word(&self, only: &Pair) -> bool {
+        let asked = self.asked.letters(only.asked);
+        let listed = self.listed.letters(only.listed);
+        is_in_latin(self.asked)
+            && !dictionary::is_known(&asked)
+            && self.missing & self.listed.main == 0
+            && asked.first() == listed.first()
+            && listed.len() >= MISTYPED_LETTERS
     }
 
     /// Whether it spells an organisation's whole name as well as another script can, in which nothing is equal to it.
@@ -177,10 +191,12 @@ impl Comparison<'_> {
         setting == Setting::Name || (setting == Setting::Text && self.is_marked(setting))
     }
 
-    /// Whether a legal form or a word of shipping says that the asked words are a name.
+    /// Whether a legal form or a word of shipping says that the asked words are a name. So does the word for a
+    /// movement, unless the listed name is that of a firm.
     fn is_marked(&self, setting: Setting) -> bool {
-        let mut minor_words = self.asked.words(!self.asked.main);
-        setting == Setting::Within { is_ship: true } || minor_words.any(|term| !is_connective(&term.word.letters))
+        let is_of_firm = || marks(self.listed).any(|mark| !is_group_word(mark));
+        setting == Setting::Within { is_ship: true }
+            || marks(self.asked).any(|mark| !is_group_word(mark) || !is_of_firm())
     }
 
     /// Of the asked words that the listed name has.
@@ -194,6 +210,11 @@ impl Comparison<'_> {
             && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
             && self.order_cost() == 0.0
     }
+}
+
+/// The minor words that say what bears a name.
+fn marks(name: &Name) -> impl Iterator<Item = &[u8]> {
+    name.words(!name.main).map(|term| term.word.letters.as_slice()).filter(|letters| !is_connective(letters))
 }
 
 /// A long word may lack a letter.

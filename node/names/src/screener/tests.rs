@@ -167,7 +167,7 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         (&long, "Oskar Dravenne"),
         ("DONATION FOR QORVEX", "QORVEX"),
         ("qorvex dues 2026", "qorvex"),
-        ("DONATION FOR QORVIX", ""),
+        ("DONATION FOR QORVIX", "QORVIX"),
         ("SEA FREIGHT FOR ALVENNA IN MAY", "ALVENNA"),
         ("ON BEHALF OF ALVENNA CONTRACT 12", "ALVENNA"),
         ("RENT FOR HORIZON HOUSE", ""),
@@ -221,6 +221,7 @@ fn a_number_in_a_text_is_a_possible_hit_and_a_status_is_no_ship() {
 #[test]
 fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
     use SubjectKind::{Organization, Vessel};
+    let mut wrong = Vec::new();
     // Whether it is found as a name, as all of a text, and within a text.
     for (kind, name, written, expected) in [
         (Organization, "Qorvex", "QORVEX", "name text within"),
@@ -231,7 +232,9 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
         (Organization, "Oplot", "Оплата", ""),
         (Organization, "القاعدة", "года", "name"),
         (Organization, "Khimvolna S.A.", "Khimvolna", "name text within"),
-        (Organization, "Qorvex", "Qorvix", "name"),
+        (Organization, "Qorvex", "Qorvix", "name text within"),
+        (Organization, "Qorvex", "Korvix", "name"),
+        (Organization, "Zavex", "Zavix", "name"),
         (Organization, "Qorvex Ltd", "QORVIX LTD", "name text within"),
         (Organization, "Khimvolnazavod", "Payment Khimvolnaoavod", "name text within"),
         (Organization, "Khimvolnaneftegaz", "Khimvolnaneftega", "name text within"),
@@ -259,6 +262,10 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
         (Organization, "Buenos Aires Servicios S.A.", "Buenos Aires", "name"),
         (Organization, "Saving Bank", "Savings Bank", "name"),
         (Organization, "Shining Path", "Shining Path", "name text within"),
+        (Organization, "MB Bank", "MB Bk", "name"),
+        (Organization, "Is Bank, AO", "Is Bk, AO", "name text"),
+        (Organization, "Helal Company", "منظمة الهلال الأحمر", ""),
+        (Organization, "Mirza Company", "رسوم تنظيم المعرض", ""),
         (Organization, "SC", "SC", "name"),
         (Organization, "QVX", "QVX", "name text"),
         (Organization, "Matsa Company", "Mace Ltd", ""),
@@ -275,8 +282,10 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
             let customer = Customer { name: (*text).to_owned(), is_text: *is_text, ..Customer::default() };
             !screen(listed(kind, &[name]), &customer).hits.is_empty()
         });
-        assert_eq!(Vec::from_iter(found.map(|(setting, ..)| setting)).join(" "), expected, "{written} for {name}");
+        let found = Vec::from_iter(found.map(|(setting, ..)| setting)).join(" ");
+        wrong.extend((found != expected).then(|| format!("{written} for {name}: {found}")));
     }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]
@@ -363,6 +372,24 @@ fn a_phrase_between_ordinary_words_finds_whom_a_name_finds() {
         (Organization, "Republic of Zarvand Shipping Lines", "Repub. of Zarvand Shipp. Lines", true),
         (Organization, "Zarvand", "حركة زروند", true),
         (Organization, "Zarvand", "Движение ЗАРВАНД", true),
+        (Organization, "Al-Shabab", "Движение Аш-Шабаб", true),
+        (Organization, "Al-Shabab", "Ash-Shabab", true),
+        (Organization, "Jabhat al-Nuvra", "Джабхат ан-Нувра", true),
+        (Organization, "Hizb ut-Tavrir", "Hizb al-Tavrir", true),
+        (Organization, "Abu Zarvand Organization", "منظمة أبو زروند", true),
+        (Organization, "Zarvand Movement", "Движение Зарванд", true),
+        (Organization, "Zarvand Group", "جماعة زروند", true),
+        (Person, "CABELLO RONDON, Jose David", "J. Cabello", true),
+        (Person, "LADINO AVILA, Jaime Arturo", "Ladino J.", true),
+        (
+            Organization,
+            "Joint Stock Company Zarvand Sea Bank of Development and Reconstruction",
+            "Joint Stock Company Zarvand Sea Bk Of Development And Reconstruction",
+            true,
+        ),
+        (Organization, "Qorvexa", "Qorvxea", true),
+        (Person, "CURE SABAGH, Diana Maria", "Diana Guerra", false),
+        (Person, "GARCIA RONDON, Jose David", "J. Garcia", false),
         (Person, "DRAVENOV, Gleb Nikolayevich", "DRAVENOV GM", false),
         (Person, "DRAVENOV, Yakov", "Yu. Dravenov", false),
         (Person, "DRAVENOV, Anton Lvovich", "Al Dravenov", false),
