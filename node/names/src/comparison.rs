@@ -32,7 +32,7 @@ const TWO_CLOSE_VOWELS: f32 = 2.0;
 const ALLOWANCE_MIN: f32 = 1.0;
 const ALLOWANCE_MAX: f32 = 16.0;
 
-/// The word is equal without its case ending or its attached preposition.
+/// The word is equal without its case ending, its attached preposition or its assimilation.
 const BASE_FORM: f32 = 0.25;
 /// The word for a movement, in another language.
 const TRANSLATED: f32 = 0.5;
@@ -76,6 +76,8 @@ const OTHER_LONG_NAME_BITS: f32 = 23.0;
 
 /// Just too low for a day of birth to make it certain.
 const DOUBTFUL_SCORE: u8 = 89;
+/// The least score of a firm's only word with a typing error. It is still a hit among the other words of a text.
+const MISTYPED_SCORE: u8 = 85;
 /// The least score of another romanisation: `Sun` may or may not be `Son`.
 const SAME_SYLLABLES_SCORE: u8 = DOUBTFUL_SCORE;
 /// Spellings with this score are one name, whatever their syllables: a French one, or that of a Korean in China.
@@ -134,7 +136,7 @@ impl<'a> Comparison<'a> {
         for a in asked.terms.iter().filter(|term| term.places & asked_done == 0) {
             for b in listed.terms.iter().filter(|term| term.places & listed_done == 0) {
                 let ways = alike(a, b).into_iter().chain(shortened(asked, a, b)).chain(initials(asked, a, listed, b));
-                let ways = ways.chain(translated(asked, a, b));
+                let ways = ways.chain(translated(asked, a, listed, b));
                 let Some((likeness, cost)) = ways.min_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
                 if (a.places & asked.main) | (b.places & listed.main) != 0 {
                     pairs.push(Pair { asked: a.places, listed: b.places, likeness, cost });
@@ -164,6 +166,7 @@ impl<'a> Comparison<'a> {
         let by_words = self.score_of_words();
         match self.asked.readings.compare(&self.listed.readings) {
             Syllables::Same => by_words.max(SAME_SYLLABLES_SCORE),
+            Syllables::Unknown if by_words < MISTYPED_SCORE && self.is_mistyped_firm() => MISTYPED_SCORE,
             Syllables::Unknown => by_words,
             Syllables::Different if by_words >= SAME_SOUNDS_SCORE || self.has_listed_letters() => by_words,
             Syllables::Different if self.may_be_mistyped() => by_words.min(DOUBTFUL_SCORE),
@@ -456,7 +459,9 @@ fn alike(asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
     };
     match may_be_alike.then(|| asked.word.likeness_joined(&listed.word, are_joined))?? {
         // A base form is a guess, so alone it is no equal name: `летом` is not `LET`.
-        (Likeness::Equal, cost) if asked.is_base_form => Some((Likeness::Spelling, cost.max(BASE_FORM))),
+        (Likeness::Equal, cost) if asked.is_base_form || listed.is_base_form => {
+            Some((Likeness::Spelling, cost.max(BASE_FORM)))
+        }
         likeness => Some(likeness),
     }
 }
@@ -479,11 +484,11 @@ fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)
     Some((Likeness::Shortened, cost))
 }
 
-/// `Движение` for `Movement`.
-fn translated(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
+/// `Движение` for `Movement`. The `Group` of a firm is no such word.
+fn translated(name: &Name, asked: &Term, listed_name: &Name, listed: &Term) -> Option<(Likeness, f32)> {
     let is_minor = name.class == Class::Organization && asked.places & name.main == 0;
     let is_translation = is_minor && is_group_word(&asked.word.letters) && is_english_group_word(&listed.word.letters);
-    is_translation.then_some((Likeness::Spelling, TRANSLATED))
+    (is_translation && !listed_name.has_legal_form()).then_some((Likeness::Spelling, TRANSLATED))
 }
 
 /// `ON` for `Oskar Nikolaus`. A title or a particle such as `Al` is no such pair, unless it ends the name.

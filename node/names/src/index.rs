@@ -338,8 +338,13 @@ impl Index {
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));
         let is_enough_alone = |word: &Alike| word.is_rare || words_min < 2;
         let common = self.holders(asked, usize::MAX, is_enough_alone, |term| self.recently_alike(term, asked));
+        // An abbreviation finds nothing itself, and seems rare: `CK Intl`.
+        let may_be_abbreviated = |common: Places| {
+            self.class == Class::Organization && long_words == 1 && asked.words(common).any(|it| !is_long(&it))
+        };
         let chosen = common.filter(|(_, Common { alike: places, has_rare, .. })| {
-            (*has_rare || (places & asked.main).count_ones() as usize >= words_min) && asked.rarity(*places) >= bits_min
+            let has_words = *has_rare || (places & asked.main).count_ones() as usize >= words_min;
+            has_words && (asked.rarity(*places) >= bits_min || may_be_abbreviated(*places))
         });
         let mut chosen = Vec::from_iter(chosen.map(|(name, _)| name));
         // The order of a map differs between machines, and would decide between equal scores.

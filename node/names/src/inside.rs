@@ -168,7 +168,8 @@ impl Piece<'_> {
         let mut best: Option<Inside> = None;
         for first in (0..self.words.len()).filter(is_alike) {
             let main = self.name.main;
-            let together = (first..self.words.len()).take_while(|at| is_alike(at) || main & (1 << at) == 0);
+            let is_minor = |at: usize| main & (1 << at) == 0 || minor_words::is_assimilated_article(self.words, at);
+            let together = (first..self.words.len()).take_while(|at| is_alike(at) || is_minor(*at));
             for last in together.take(listed.written.len() + 3).filter(is_alike) {
                 // Words can be written together or apart.
                 let count = (main & places(first, last)).count_ones();

@@ -4,7 +4,6 @@ use std::sync::LazyLock;
 
 use rustc_hash::FxHashMap;
 
-use crate::dictionary;
 use crate::letters::{Letters, Token, tokens};
 
 const TITLES: &str = "mr, mrs, ms, miss, mme, mlle, monsieur, madame, herr, frau, senor, senora, sra, sir, dame, lord, dr, doctor, prof, \
@@ -89,11 +88,11 @@ pub(crate) fn is_english_group_word(letters: &[u8]) -> bool {
     WORDS.0.contains_key(letters)
 }
 
-/// As in `an-Nur` and `ut-Tahrir`.
-pub(crate) fn is_assimilated_article(word: &Token, next: &Token) -> bool {
+/// Whether the word at this place may be the article of `an-Nur` or `ut-Tahrir`.
+pub(crate) fn is_assimilated_article(words: &[Token], at: usize) -> bool {
+    let Some([word, next]) = words.get(at..=at + 1) else { return false };
     let [b'a' | b'e' | b'u', sound @ ..] = word.letters.as_slice() else { return false };
-    let is_sun_letter = SUN_LETTERS.iter().any(|letter| letter.as_bytes() == sound);
-    is_sun_letter && next.letters.starts_with(sound) && !next.follows_comma && !dictionary::is_english(&next.letters)
+    SUN_LETTERS.iter().any(|letter| letter.as_bytes() == sound) && next.letters.starts_with(sound)
 }
 
 /// Whether it is a usual word beside a payee, such as `for`.

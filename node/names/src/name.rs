@@ -101,7 +101,8 @@ impl Name {
         })
     }
 
-    /// `word` takes the first arguments of [`Word::new`]. It lets many names share their words.
+    /// `word` takes the first arguments of [`Word::new`]. It lets many names share their words, and is called once for
+    /// each of [`Self::terms`], in their order.
     pub(crate) fn with(
         tokens: Vec<Token>,
         class: Class,
@@ -110,7 +111,7 @@ impl Name {
         let mut tokens = merged(tokens, class);
         tokens.truncate(WORDS_MAX);
         if class == Class::Organization {
-            restore_articles(&mut tokens);
+            add_plain_articles(&mut tokens);
         }
         let count = tokens.len();
         let comma = tokens.iter().position(|token| token.follows_comma).filter(|_| class == Class::Person).unwrap_or(0);
@@ -120,7 +121,11 @@ impl Name {
         let is_korean = readings.is_only_korean() || is_korean(&tokens, main, class);
 
         let mut terms = Vec::with_capacity(2 * count + 1);
-        let mut base_terms = Vec::new();
+        let mut base_forms = Vec::new();
+        let mut term = |places, letters: &[u8], script, is_base_form| {
+            let word = word(letters, script, is_korean);
+            Term { places, outline: word.outline, word, is_base_form }
+        };
         for length in 1..=count.min(3) {
             // The family name can also be written together with the given name after it.
             let starts = if comma > 0 && length == 2 { count } else { count + 1 - length };
@@ -130,22 +135,19 @@ impl Name {
                 let script = words().next().map_or(Script::Latin, |token| token.script);
                 let is_usual = length < 3 || main & (2 << start) == 0 || words().all(|token| token.letters.len() < 5);
                 if is_usual && words().all(|token| token.script == script) {
-                    let mut term = |first: &Letters, is_base_form| {
-                        let rest = words().skip(1).flat_map(|token| &token.letters);
-                        let letters: Letters = first.iter().chain(rest).copied().collect();
-                        let word = word(&letters, script, is_korean);
-                        Term { places, outline: word.outline, word, is_base_form }
+                    let joined = |first: &Letters| -> Letters {
+                        first.iter().chain(words().skip(1).flat_map(|token| &token.letters)).copied().collect()
                     };
                     let Some(first) = words().next() else { continue };
-                    terms.push(term(&first.letters, false));
+                    terms.push(term(places, &joined(&first.letters), script, false));
                     // Only Arabic inflects the beginning of a word, which is also that of joined words.
                     if length == 1 || script == Script::Arabic {
-                        base_terms.extend(first.base_forms.iter().map(|form| term(form, true)));
+                        base_forms.extend(first.base_forms.iter().map(|form| (places, joined(form), script)));
                     }
                 }
             }
         }
-        terms.append(&mut base_terms);
+        terms.extend(base_forms.iter().map(|(places, letters, script)| term(*places, letters, *script, true)));
         let bracketed = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(token.is_bracketed));
         let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
         let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };
@@ -190,6 +192,16 @@ impl Name {
         self.words(places & self.main).map(|term| term.word.rarity).sum()
     }
 
+    /// The minor words that say what bears the name.
+    pub(crate) fn marks(&self) -> impl Iterator<Item = &[u8]> {
+        let words = self.words(!self.main).map(|term| term.word.letters.as_slice());
+        words.filter(|letters| !minor_words::is_connective(letters))
+    }
+
+    pub(crate) fn has_legal_form(&self) -> bool {
+        self.marks().any(|mark| !minor_words::is_group_word(mark))
+    }
+
     /// `Trading Company`.
     pub(crate) fn has_only_common_words(&self) -> bool {
         let mut words = self.words(self.main).map(|term| &term.word);
@@ -225,13 +237,13 @@ pub(crate) fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
     words
 }
 
-/// Reads `Ash-Sham` as `Al-Sham`. Before any other letter, `Ash` and `An` are words of their own.
-fn restore_articles(tokens: &mut [Token]) {
-    for at in 1..tokens.len() {
-        if let Some([article, noun]) = tokens.get_mut(at - 1..=at)
-            && minor_words::is_assimilated_article(article, noun)
+/// Lets `Ash-Sham` be `Al-Sham`, too. That is only a guess, because `Ash` and `An` are also words of their own.
+fn add_plain_articles(tokens: &mut [Token]) {
+    for at in 0..tokens.len() {
+        if minor_words::is_assimilated_article(tokens, at)
+            && let Some(article) = tokens.get_mut(at)
         {
-            article.letters = Letters::from_slice(b"al");
+            article.base_forms.push(Letters::from_slice(b"al"));
         }
     }
 }

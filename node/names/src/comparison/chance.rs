@@ -4,7 +4,7 @@ use super::{Comparison, Pair, USUAL_SPELLING};
 use crate::dictionary;
 use crate::distance::{TYPO, between, one_edit};
 use crate::letters::{ARTICLE, Script};
-use crate::minor_words::{are_same_form, is_connective, is_group_word, is_payee_word};
+use crate::minor_words::{are_same_form, is_group_word, is_payee_word};
 use crate::name::{Class, Name, Places};
 use crate::word::{CLOSE_MAX, Likeness, Word};
 
@@ -57,7 +57,8 @@ impl Comparison<'_> {
             (Some(only), None, _) if only.likeness == Likeness::Equal => !self.is_equal_word_meant(only, setting),
             (Some(only), None, _) => !self.is_similar_word_meant(only, setting),
             (Some(_), Some(_), None) => {
-                !self.is_given_as_name(setting) && self.has_only_ordinary_words() && !self.is_whole()
+                let is_named = self.is_given_as_name(setting) || self.has_listed_group_word();
+                !is_named && self.has_only_ordinary_words() && !self.is_whole()
             }
             _ => false,
         }
@@ -122,7 +123,7 @@ impl Comparison<'_> {
         let is_rare = !is_all_ordinary(self.listed, only.listed) && !dictionary::is_of_people(&listed);
         let stands_out = match setting {
             Setting::Phrase if self.asked.class == Class::Person => return false,
-            Setting::Text | Setting::Phrase if is_rare && is_typing_error && self.is_whole_unknown_word(only) => true,
+            Setting::Text | Setting::Phrase if self.is_mistyped_firm() => true,
             Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
             Setting::Phrase if is_rare && self.is_firm_in_other_script(only) => true,
             Setting::Phrase | Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
@@ -130,15 +131,20 @@ impl Comparison<'_> {
         !is_ordinary && (stands_out || (is_long && is_rare))
     }
 
-    /// Whether it is no known word or name, and stands for a whole name that is too long to be like it by chance.
-    fn is_whole_unknown_word(&self, only: &Pair) -> bool {
-        let asked = self.asked.letters(only.asked);
-        let listed = self.listed.letters(only.listed);
-        is_in_latin(self.asked)
-            && !dictionary::is_known(&asked)
-            && self.missing & self.listed.main == 0
-            && asked.first() == listed.first()
-            && listed.len() >= MISTYPED_LETTERS
+    /// Whether it is a firm's only word with a typing error, and too long and too unusual to be that by chance.
+    pub(super) fn is_mistyped_firm(&self) -> bool {
+        let (asked, listed) = (self.asked, self.listed);
+        let are_single_words = asked.main.is_power_of_two() && listed.main.is_power_of_two();
+        if asked.class != Class::Organization || !are_single_words || !is_in_latin(asked) {
+            return false;
+        }
+        let (typed, meant) = (asked.letters(asked.main), listed.letters(listed.main));
+        self.main_pairs().next().is_some()
+            && meant.len() >= MISTYPED_LETTERS
+            && typed.first() == meant.first()
+            && one_edit(&typed, &meant).is_some()
+            && !dictionary::is_known(&typed)
+            && !is_all_ordinary(listed, listed.main)
     }
 
     /// Whether it spells an organisation's whole name as well as another script can, in which nothing is equal to it.
@@ -181,6 +187,11 @@ impl Comparison<'_> {
         self.is_marked(Setting::Text) && (self.missing == 0 || self.has_same_form())
     }
 
+    /// As `حركة` for `Movement`.
+    fn has_listed_group_word(&self) -> bool {
+        self.asked.words(!self.extra).any(|term| is_group_word(&term.word.letters))
+    }
+
     /// Whether it has the listed legal form in another spelling.
     fn has_same_form(&self) -> bool {
         let is_listed = |own: &[u8]| self.listed.words(self.missing).any(|it| are_same_form(own, &it.word.letters));
@@ -194,9 +205,8 @@ impl Comparison<'_> {
     /// Whether a legal form or a word of shipping says that the asked words are a name. So does the word for a
     /// movement, unless the listed name is that of a firm.
     fn is_marked(&self, setting: Setting) -> bool {
-        let is_of_firm = || marks(self.listed).any(|mark| !is_group_word(mark));
-        setting == Setting::Within { is_ship: true }
-            || marks(self.asked).any(|mark| !is_group_word(mark) || !is_of_firm())
+        let is_mark = |word: &[u8]| !is_group_word(word) || !self.listed.has_legal_form();
+        setting == Setting::Within { is_ship: true } || self.asked.marks().any(is_mark)
     }
 
     /// Of the asked words that the listed name has.
@@ -210,11 +220,6 @@ impl Comparison<'_> {
             && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
             && self.order_cost() == 0.0
     }
-}
-
-/// The minor words that say what bears a name.
-fn marks(name: &Name) -> impl Iterator<Item = &[u8]> {
-    name.words(!name.main).map(|term| term.word.letters.as_slice()).filter(|letters| !is_connective(letters))
 }
 
 /// A long word may lack a letter.

@@ -66,3 +66,12 @@ fn the_index_loses_less_than_a_hundredth_of_what_comparing_all_names_finds() {
         assert!(chosen < NAMES * NAMES / 50);
     }
 }
+
+#[test]
+fn a_name_with_base_forms_leaves_the_shared_words_as_they_are() {
+    let listed = ["Jamaat ud-Dawa Fund", "Dawa Fund", "Jamaat ud-Dawa", "Fund al-Dawa"].map(tokens);
+    let index = Index::new(Class::Organization, listed.iter().cloned(), true);
+    let letters = |name: &Name| Vec::from_iter(name.terms.iter().map(|term| term.word.letters.clone()));
+    let alone = listed.map(|words| letters(&Name::new(words, Class::Organization)));
+    assert_eq!(Vec::from_iter(index.names.iter().map(letters)), alone);
+}
