@@ -50,7 +50,7 @@ const BRACKETED_WORD: f32 = 1.0;
 const MISSING_MIDDLE: f32 = 1.5;
 const MISSING_FIRST: f32 = 5.0;
 const MISSING_LAST: f32 = 4.0;
-/// People go by their first given name and their first surname, which is enough if it has this rarity.
+/// People go by their first surname, which is enough if it has this rarity.
 const MISSING_SECOND_SURNAME: f32 = 2.5;
 const FIRST_SURNAME_BITS: f32 = 9.0;
 const EXTRA_MIDDLE: f32 = 2.25;
@@ -389,8 +389,12 @@ impl<'a> Comparison<'a> {
             true => OTHER_CONFLICT,
             false => 0.0,
         };
+        // Beside an initial, the allowance is too small for a missing middle name as well.
+        let has_initial = self.pairs.iter().any(|pair| pair.likeness == Likeness::Shortened);
         let missing_costs = match self.rare_first_surname_alone() {
-            Some(surname) if surname.cost <= USUAL_SPELLING => [MISSING_FIRST, 0.0, MISSING_SECOND_SURNAME],
+            Some(surname) if has_initial && surname.cost <= USUAL_SPELLING => {
+                [MISSING_FIRST, 0.0, MISSING_SECOND_SURNAME]
+            }
             Some(_) => [MISSING_FIRST, MISSING_MIDDLE, MISSING_SECOND_SURNAME],
             None => [MISSING_FIRST, MISSING_MIDDLE, MISSING_LAST],
         };

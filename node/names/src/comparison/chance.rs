@@ -203,9 +203,10 @@ impl Comparison<'_> {
     }
 
     /// Whether a legal form or a word of shipping says that the asked words are a name. So does the word for a
-    /// movement, unless the listed name is that of a firm.
+    /// movement, but for a firm's name only in the listed letters.
     fn is_marked(&self, setting: Setting) -> bool {
-        let is_mark = |word: &[u8]| !is_group_word(word) || !self.listed.has_legal_form();
+        let is_equal = || self.main_pairs().all(|pair| pair.likeness == Likeness::Equal);
+        let is_mark = |word: &[u8]| !is_group_word(word) || !self.listed.has_legal_form() || is_equal();
         setting == Setting::Within { is_ship: true } || self.asked.marks().any(is_mark)
     }
 

@@ -267,6 +267,7 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
         (Organization, "MB Bank", "MB Bk", "name"),
         (Organization, "Is Bank, AO", "Is Bk, AO", "name text"),
         (Organization, "Hasm Movement", "حركة حسم", "name text within"),
+        (Organization, "Cham Co", "Организация Cham", "name text within"),
         (Organization, "Helal Company", "منظمة الهلال الأحمر", ""),
         (Organization, "Mirza Company", "رسوم تنظيم المعرض", ""),
         (Organization, "SC", "SC", "name"),
@@ -655,6 +656,15 @@ fn another_romanisation_is_found_and_an_unlike_word_or_syllable_is_never_certain
         let subject =
             Subject { birth_dates: vec!["1961-03-04".parse().unwrap()], ..listed(SubjectKind::Person, &[full]) };
         assert_eq!(screen(subject, &customer(name, born, "")).verdict(), verdict, "{name} {born}");
+    }
+}
+
+#[test]
+fn half_of_a_name_is_not_certain_on_its_day_of_birth() {
+    let birth_dates = vec!["1961-03-04".parse().unwrap()];
+    let subject = Subject { birth_dates, ..listed(SubjectKind::Person, &["ZAMBRANO CERON, Maria Concepcion"]) };
+    for name in ["Maria Zambrano", "M. Zambrano"] {
+        assert_eq!(screen(subject.clone(), &customer(name, "1961-03-04", "")).verdict(), Verdict::Possible, "{name}");
     }
 }
 
