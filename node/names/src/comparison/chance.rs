@@ -133,18 +133,17 @@ impl Comparison<'_> {
 
     /// Whether it is a firm's only word with a typing error, and too long and too unusual to be that by chance.
     pub(super) fn is_mistyped_firm(&self) -> bool {
-        let (asked, listed) = (self.asked, self.listed);
-        let are_single_words = asked.main.is_power_of_two() && listed.main.is_power_of_two();
-        if asked.class != Class::Organization || !are_single_words || !is_in_latin(asked) {
+        let are_single_words = self.asked.main.is_power_of_two() && self.listed.main.is_power_of_two();
+        if self.asked.class != Class::Organization || !are_single_words || !is_in_latin(self.asked) {
             return false;
         }
-        let (typed, meant) = (asked.letters(asked.main), listed.letters(listed.main));
-        self.main_pairs().next().is_some()
+        let typed = self.asked.letters(self.asked.main);
+        let meant = self.listed.letters(self.listed.main);
+        self.may_be_mistyped()
             && meant.len() >= MISTYPED_LETTERS
             && typed.first() == meant.first()
-            && one_edit(&typed, &meant).is_some()
             && !dictionary::is_known(&typed)
-            && !is_all_ordinary(listed, listed.main)
+            && !is_all_ordinary(self.listed, self.listed.main)
     }
 
     /// Whether it spells an organisation's whole name as well as another script can, in which nothing is equal to it.
