@@ -1,12 +1,13 @@
 //! Compares two names. Each difference has a cost, and the rarer their common words are, the more cost is allowed.
 
 pub(crate) mod chance;
+mod words;
 
 use smallvec::SmallVec;
 
+use self::words::{CUT, INITIAL};
 use crate::distance;
 use crate::letters::{Script, may_be_initial};
-use crate::minor_words::{is_english_group_word, is_group_word};
 use crate::name::{Class, Name, Places, Term};
 use crate::syllables::Syllables;
 use crate::verdict::Reason;
@@ -32,14 +33,6 @@ const TWO_CLOSE_VOWELS: f32 = 2.0;
 const ALLOWANCE_MIN: f32 = 1.0;
 const ALLOWANCE_MAX: f32 = 16.0;
 
-/// The word is equal without its case ending, its attached preposition or its assimilation.
-const BASE_FORM: f32 = 0.25;
-/// The word for a movement, in another language.
-const TRANSLATED: f32 = 0.5;
-const INITIAL: f32 = 1.0;
-const ABBREVIATED: f32 = 1.5;
-const OTHER_ENDING: f32 = 2.0;
-const CUT: f32 = 3.0;
 /// The family name is at the other end.
 const ROTATED: f32 = 0.75;
 const SHUFFLED: f32 = 3.0;
@@ -135,9 +128,7 @@ impl<'a> Comparison<'a> {
             pairs.iter().filter(is_only).fold((0, 0), |done, it| (done.0 | it.asked, done.1 | it.listed));
         for a in asked.terms.iter().filter(|term| term.places & asked_done == 0) {
             for b in listed.terms.iter().filter(|term| term.places & listed_done == 0) {
-                let ways = alike(a, b).into_iter().chain(shortened(asked, a, b)).chain(initials(asked, a, listed, b));
-                let ways = ways.chain(translated(asked, a, listed, b));
-                let Some((likeness, cost)) = ways.min_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
+                let Some((likeness, cost)) = words::likeness(asked, a, listed, b) else { continue };
                 if (a.places & asked.main) | (b.places & listed.main) != 0 {
                     pairs.push(Pair { asked: a.places, listed: b.places, likeness, cost });
                 }
@@ -452,59 +443,6 @@ fn tells_apart(name: &Name, places: Places) -> bool {
             name.words(places).any(|it| it.word.value.is_some() || it.word.is_number())
         }
     }
-}
-
-fn alike(asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
-    let are_joined = (asked.is_joined(), listed.is_joined());
-    let may_be_alike = match are_joined {
-        (false, false) => asked.outline.may_be_like(listed.outline),
-        (true, true) => asked.outline.other_consonants(listed.outline) == 0,
-        _ => asked.outline.other_consonants(listed.outline) <= 1 && asked.outline.may_be_like(listed.outline),
-    };
-    match may_be_alike.then(|| asked.word.likeness_joined(&listed.word, are_joined))?? {
-        // A base form is a guess, so alone it is no equal name: `летом` is not `LET`.
-        (Likeness::Equal, cost) if asked.is_base_form || listed.is_base_form => {
-            Some((Likeness::Spelling, cost.max(BASE_FORM)))
-        }
-        likeness => Some(likeness),
-    }
-}
-
-fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
-    let (a, b) = (&asked.word, &listed.word);
-    if asked.is_joined() || listed.is_joined() || asked.outline.initial != listed.outline.initial {
-        return None;
-    }
-    let (short, long) = if a.letters.len() < b.letters.len() { (a, b) } else { (b, a) };
-    let cost = match name.class {
-        Class::Person if may_be_initial(&short.letters) && short.is_beginning_of(long) => INITIAL,
-        Class::Person if short.is_contraction_of(long) => ABBREVIATED,
-        Class::Organization if short.abbreviates(long) => ABBREVIATED,
-        Class::Organization if short.has_stem_of(long) => return Some((Likeness::Similar, OTHER_ENDING)),
-        // Shortened words alone are no hit, so a name's only word must be compared as a misspelt one.
-        _ if asked.places == name.cut && name.written.len() > 1 && a.is_beginning_of(b) => CUT,
-        _ => return None,
-    };
-    Some((Likeness::Shortened, cost))
-}
-
-/// `Движение` for `Movement`. The `Group` of a firm is no such word.
-fn translated(name: &Name, asked: &Term, listed_name: &Name, listed: &Term) -> Option<(Likeness, f32)> {
-    let is_minor = name.class == Class::Organization && asked.places & name.main == 0;
-    let is_translation = is_minor && is_group_word(&asked.word.letters) && is_english_group_word(&listed.word.letters);
-    (is_translation && !listed_name.has_legal_form()).then_some((Likeness::Spelling, TRANSLATED))
-}
-
-/// `ON` for `Oskar Nikolaus`. A title or a particle such as `Al` is no such pair, unless it ends the name.
-fn initials(name: &Name, asked: &Term, listed_name: &Name, listed: &Term) -> Option<(Likeness, f32)> {
-    let may_be_pair = name.class == Class::Person
-        && asked.outline.initial == listed.outline.initial
-        && listed.places.count_ones() == 2
-        && !asked.is_joined()
-        && (asked.places & name.needed != 0 || asked.places.leading_zeros() == name.all().leading_zeros())
-        && asked.word.script == Script::Latin;
-    let first_letters = listed_name.words(listed.places & listed_name.main).map(|term| &term.outline.initial);
-    (may_be_pair && first_letters.eq(&asked.word.letters)).then_some((Likeness::Shortened, 2.0 * INITIAL))
 }
 
 /// The cost of words that only this name has. For a person it depends on their places, and otherwise on their rarity.
