@@ -42,7 +42,8 @@ fn alike(asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
 }
 
 fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
-    let (a, b) = (&asked.word, &listed.word);
+    let a = &asked.word;
+    let b = &listed.word;
     if asked.is_joined() || listed.is_joined() || asked.outline.initial != listed.outline.initial {
         return None;
     }
