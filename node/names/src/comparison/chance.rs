@@ -202,11 +202,21 @@ impl Comparison<'_> {
     }
 
     /// Whether a legal form or a word of shipping says that the asked words are a name. So does the word for a
-    /// movement, but for a firm's name only in the listed letters.
+    /// movement, but for a firm's name only in the listed spelling.
     fn is_marked(&self, setting: Setting) -> bool {
-        let is_equal = || self.main_pairs().all(|pair| pair.likeness == Likeness::Equal);
-        let is_mark = |word: &[u8]| !is_group_word(word) || !self.listed.has_legal_form() || is_equal();
+        let is_mark = |word: &[u8]| !is_group_word(word) || !self.listed.has_legal_form() || self.has_listed_spelling();
         setting == Setting::Within { is_ship: true } || self.asked.marks().any(is_mark)
+    }
+
+    /// Whether the common words are equal, or as equal as Arabic ones can be, with no article that the list lacks.
+    fn has_listed_spelling(&self) -> bool {
+        let lists_article = self.listed.words(self.listed.all()).any(|term| *term.word.letters == *b"al");
+        self.main_pairs().all(|pair| match self.has_vowels(pair) {
+            true => pair.likeness == Likeness::Equal,
+            false => {
+                pair.cost <= USUAL_SPELLING && (lists_article || !self.asked.letters(pair.asked).contains(&ARTICLE))
+            }
+        })
     }
 
     /// Of the asked words that the listed name has.

@@ -268,6 +268,7 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
         (Organization, "Is Bank, AO", "Is Bk, AO", "name text"),
         (Organization, "Hasm Movement", "حركة حسم", "name text within"),
         (Organization, "Cham Co", "Организация Cham", "name text within"),
+        (Organization, "Al-Shahid Corporation", "منظمة الشهيد", "name text within"),
         (Organization, "Helal Company", "منظمة الهلال الأحمر", ""),
         (Organization, "Mirza Company", "رسوم تنظيم المعرض", ""),
         (Organization, "SC", "SC", "name"),
