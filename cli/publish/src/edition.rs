@@ -16,7 +16,7 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All but the tenth are released. A change to a data file needs an unreleased one, and is written as
+/// newest. All of these are released. A change to a data file needs a new one, and is written like
 /// `if edition >= Edition::Tenth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {

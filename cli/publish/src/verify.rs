@@ -321,6 +321,7 @@ mod tests {
             (Edition::Seventh, "563eeeb52d76cedfd731a31ff950cb1068d9493e3e51a389f9ac28bd9e5c6395"),
             (Edition::Eighth, "487f4ede67a5a05a71b286d6bbedba3a3fb1308fd26b5db706f57b1f13a7d846"),
             (Edition::Ninth, "682e6becb472498601d1c016976a758cc68b7c89c33b5615eb47600c64b4affb"),
+            (Edition::Tenth, "eb9b7d356da206caa5da6102bc4c257734683354741e32ac328eb518ebc1771e"),
         ] {
             assert_eq!(sha256_in(&FIRST_RULES, edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }
@@ -328,6 +329,8 @@ mod tests {
             (FOURTH_RULES, Edition::Eighth, "539fab6fe2bc0728f7c0d1b649f254c5bc7629f01889d40771360eb571162259"),
             (FOURTH_RULES, Edition::Ninth, "99c32b36e1db6cc4b75407dd82157cb8880d8cba67d2117a09a1f0e6b9f64c8d"),
             (MERGER, Edition::Ninth, "efb8bcaa1dba125b8ef816eb38b98b7f96e01e9423bba1514f40cdf65273efa9"),
+            (FOURTH_RULES, Edition::Tenth, "88da27d29a8ce79fefc6e203c2cbddc934416be75969131ade052d45a455633d"),
+            (MERGER, Edition::Tenth, "8054421adf6a3cb50b5b86486b44719909b461a2bd6833e8a056a160745d0b0d"),
         ] {
             assert_eq!(sha256_in(&sample, edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }

@@ -13,6 +13,13 @@ pub enum Need<'a> {
     Program(&'a str),
     /// The path of a file or folder in `COMITY_TEST_DATA`, such as `data/lists`.
     Data(&'a str),
+    /// The path of a released program in `COMITY_TEST_DATA`, compressed with xz.
+    Released {
+        /// As the release's folder in `tests/released` is named.
+        commit: &'a str,
+        /// `comity` or `comity-node`.
+        program: &'a str,
+    },
     /// The URL of a PostgreSQL database, from `COMITY_TEST_POSTGRES`.
     Postgres,
     /// The URL of a database behind PgBouncer, from `COMITY_TEST_PGBOUNCER`.
@@ -54,6 +61,7 @@ impl Need<'_> {
                 .find(|path| path.metadata().is_ok_and(|file| file.is_file() && file.mode() & 0o111 != 0))
                 .map(|path| path.display().to_string()),
             Self::Data(name) => data::test_data(name).ok().map(|path| path.display().to_string()),
+            Self::Released { commit, program } => Need::Data(&released_file(commit, program)).find(),
             Self::Postgres => variable("COMITY_TEST_POSTGRES"),
             Self::PgBouncer => variable("COMITY_TEST_PGBOUNCER"),
             Self::Python => variable("COMITY_TEST_PYTHON"),
@@ -70,6 +78,7 @@ impl Need<'_> {
         let text = match self {
             Self::Program(name) => return format!("the program {name} ({})", how_to_install(name)),
             Self::Data(name) => return data::describe(name),
+            Self::Released { commit, program } => return how_to_build(commit, program),
             Self::Postgres => {
                 "PostgreSQL (apt-get install postgresql, and set COMITY_TEST_POSTGRES to the postgres:// URL of an empty database)"
             }
@@ -92,6 +101,23 @@ impl Need<'_> {
         };
         text.to_owned()
     }
+}
+
+fn released_file(commit: &str, program: &str) -> String {
+    format!("released/{commit}/bin/{program}.xz")
+}
+
+fn how_to_build(commit: &str, program: &str) -> String {
+    let file = released_file(commit, program);
+    format!(
+        "{}. To build it, in a clone with the history:\n  \
+         git worktree add --detach /tmp/comity-{commit} {commit}\n  \
+         (cd /tmp/comity-{commit} && cargo build --release --locked --workspace --bin {program})\n  \
+         mkdir -p $COMITY_TEST_DATA/released/{commit}/bin\n  \
+         xz -c /tmp/comity-{commit}/target/release/{program} >$COMITY_TEST_DATA/{file}\n  \
+         git worktree remove /tmp/comity-{commit}",
+        data::describe(&file)
+    )
 }
 
 /// With the names of Debian's packages.
@@ -183,6 +209,16 @@ mod tests {
         }
         assert_eq!(run_again(AS_IGNORED, &[("COMITY_TEST_POSTGRES", "postgres://test")]), Ok(()));
         assert_fails(run_again(AS_IGNORED, &[("COMITY_TEST_POSTGRES", "")]), "set COMITY_TEST_POSTGRES");
+    }
+
+    #[test]
+    fn a_missing_released_program_is_named_with_the_command_that_builds_it() {
+        if variable(CHILD).is_some() {
+            need(Need::Released { commit: "afb6d8a6", program: "comity-node" });
+            return;
+        }
+        let build = "(cd /tmp/comity-afb6d8a6 && cargo build --release --locked --workspace --bin comity-node)";
+        assert_fails(run_again(AS_IGNORED, &[]), build);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use std::process::Command;
 use comity_core::export::Known;
 use comity_core::list::{Ground, Motion};
 use comity_core::rule::BallotKind;
-use comity_core::testing::{Depth, Say, member};
+use comity_core::testing::{Depth, Say, is_thorough, member};
 use comity_publish::{Edition, verify};
 use comity_testkit::{Need, need};
 
@@ -38,10 +38,12 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.delist(&bob, Ground::Death);
     coalition.delist(&wrong, Ground::MistakenIdentity);
 
-    let releases =
-        [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7), ("9992f157", 8), ("afb6d8a6", 9)];
+    let mut releases = vec![("b2f7a5d", 1), ("3cd0faff", 10)];
+    if is_thorough() {
+        releases.extend([("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7), ("9992f157", 8), ("afb6d8a6", 9)]);
+    }
     for (release, edition) in releases {
-        let packed = need(Need::Data(&format!("released/{release}/bin/comity.xz")));
+        let packed = need(Need::Released { commit: release, program: "comity" });
         let home = tempfile::tempdir().unwrap();
         let home = home.path();
         // Another process writes the program: a file that this one has open for writing could not be run.

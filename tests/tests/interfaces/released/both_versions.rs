@@ -83,6 +83,27 @@ pub(crate) fn todays() -> NodeProgram {
     NodeProgram { program: program(), arguments: vec![NODE_PROCESS.to_owned()] }
 }
 
+/// Unpacks a program of a release once for all tests, into Cargo's folder for their files.
+pub(crate) fn released_program(release: &Release, name: &str) -> PathBuf {
+    let packed = PathBuf::from(need(Need::Released { commit: &release.name, program: name }));
+    let xz = need(Need::Program("xz"));
+    let digest = Hex32(comity_core::sha256(&fs::read(&packed).unwrap()));
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(digest.to_string());
+    if !folder.exists() {
+        // Another process writes the program: a file that this one has open for writing could not be run.
+        fs::create_dir_all(env!("CARGO_TARGET_TMPDIR")).unwrap();
+        let new = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+        let copy = new.path().join(name).with_extension("xz");
+        fs::copy(&packed, &copy).unwrap();
+        let status = Command::new(&xz).arg("--decompress").arg(copy).status().unwrap();
+        assert!(status.success(), "{} cannot be unpacked", packed.display());
+        fs::set_permissions(new.path().join(name), Permissions::from_mode(0o755)).unwrap();
+        // Another test may have been faster.
+        assert!(fs::rename(new.path(), &folder).is_ok() || folder.exists(), "{}", folder.display());
+    }
+    folder.join(name)
+}
+
 /// The programs of a released version. They are too large for the repository.
 pub(crate) struct Programs {
     pub(crate) comity: PathBuf,
@@ -91,29 +112,10 @@ pub(crate) struct Programs {
 }
 
 impl Programs {
-    /// Unpacks each program once for all tests, into Cargo's folder for their files.
     pub(crate) fn unpack(release: &Release) -> Self {
-        let packed = PathBuf::from(need(Need::Data(&format!("released/{}/bin", release.name))));
-        let xz = need(Need::Program("xz"));
-        let unpacked = |name: &str| {
-            let packed = packed.join(name).with_extension("xz");
-            let digest = Hex32(comity_core::sha256(&fs::read(&packed).unwrap()));
-            let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(digest.to_string());
-            if !folder.exists() {
-                // Another process writes the program: a file that this one has open for writing could not be run.
-                fs::create_dir_all(env!("CARGO_TARGET_TMPDIR")).unwrap();
-                let new = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
-                let copy = new.path().join(name).with_extension("xz");
-                fs::copy(&packed, &copy).unwrap();
-                let status = Command::new(&xz).arg("--decompress").arg(copy).status().unwrap();
-                assert!(status.success(), "{} cannot be unpacked", packed.display());
-                fs::set_permissions(new.path().join(name), Permissions::from_mode(0o755)).unwrap();
-                // Another test may have been faster.
-                assert!(fs::rename(new.path(), &folder).is_ok() || folder.exists(), "{}", folder.display());
-            }
-            folder.join(name)
-        };
-        Self { comity: unpacked("comity"), node: unpacked("comity-node"), is_before_third: release.is_before_third() }
+        let comity = released_program(release, "comity");
+        let node = released_program(release, "comity-node");
+        Self { comity, node, is_before_third: release.is_before_third() }
     }
 
     /// What the node reports, which is 0.1.0 for 0.2.0, too.

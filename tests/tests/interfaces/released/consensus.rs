@@ -11,7 +11,7 @@ use comity_tests::load::Load;
 use comity_tests::seed::Seed;
 use serde_json::Value;
 
-use crate::released::both_versions::{Programs, STOP, todays};
+use crate::released::both_versions::{STOP, released_program, todays};
 use crate::released::{NEWEST, Release};
 use crate::support::{PATIENCE, Setup};
 
@@ -28,7 +28,7 @@ async fn each_version_sends_the_other_a_snapshot_and_hands_leadership_over_to_it
     plan.settings.push_str(&format!("[consensus]\nsnapshot_every_entries = {SNAPSHOT_ENTRIES}\nkeep_entries = 0\n"));
     plan.rules_version = release.rules_version();
     let mut setup = Setup::run_by(&plan, todays());
-    let old = NodeProgram { program: Programs::unpack(&release).node, arguments: Vec::new() };
+    let old = NodeProgram { program: released_program(&release, "comity-node"), arguments: Vec::new() };
     setup.federation.set_program(setup.host_of(OLD), old);
     setup.federation.start(PATIENCE).await.unwrap();
 

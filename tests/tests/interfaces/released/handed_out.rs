@@ -3,6 +3,7 @@
 
 use std::process::Command;
 
+use comity_publish::Edition;
 use jiff::SignedDuration;
 use serde_json::Value;
 
@@ -30,7 +31,9 @@ fn what_was_handed_out_stays_valid() {
                 assert_eq!(output.status.code(), Some(code.parse().unwrap()), "{case}: {message}");
                 let mut then: Value = serde_json::from_str(&release.read(&format!("handed-out/{name}.json"))).unwrap();
                 // Only the pages of the newest edition can be made again, and the answer must say so.
-                if let Some(pages_proven) = then.get_mut("pages_proven") {
+                if then["folder"]["edition"] != Edition::NEWEST.number()
+                    && let Some(pages_proven) = then.get_mut("pages_proven")
+                {
                     *pages_proven = false.into();
                 }
                 let different = differences(&then, &serde_json::from_slice(&output.stdout).unwrap(), name);

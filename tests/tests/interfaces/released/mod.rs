@@ -24,7 +24,7 @@ use comity_core::testing::is_thorough;
 use serde_json::Value;
 
 /// The newest release, from which most members upgrade.
-pub const NEWEST: &str = "afb6d8a6";
+pub const NEWEST: &str = "3cd0faff";
 const OLDEST: &str = "b2f7a5d";
 
 /// A released version: its folder in `tests/released`, which has the name of its commit.
@@ -55,6 +55,11 @@ impl Release {
         !self.read("commands.tsv").contains("comity dossier verify")
     }
 
+    /// Whether this run may use its programs. Only the thorough run has those between the oldest and the newest.
+    fn is_live(&self) -> bool {
+        is_thorough() || [OLDEST, NEWEST].contains(&self.name.as_str())
+    }
+
     /// The text of a file in the folder. Tables have one row per line, and tabs between the columns.
     pub fn read(&self, file: &str) -> String {
         let path = self.folder.join(file);
@@ -73,11 +78,10 @@ pub fn releases() -> Vec<Release> {
     names.iter().map(|name| Release::named(name)).collect()
 }
 
-/// The versions of this kind whose programs run in a federation with today's. Such federations are slow, so only the
-/// thorough run has those between the oldest and the newest.
+/// The versions of this kind whose programs this run may use.
 pub fn live_releases(is_wanted: impl Fn(&Release) -> bool) -> Vec<Release> {
-    let is_live = |release: &Release| is_thorough() || [OLDEST, NEWEST].contains(&release.name.as_str());
-    let found: Vec<Release> = releases().into_iter().filter(|release| is_live(release) && is_wanted(release)).collect();
+    let found: Vec<Release> =
+        releases().into_iter().filter(|release| release.is_live() && is_wanted(release)).collect();
     assert!(!found.is_empty(), "no such version runs here: the test must be a thorough one");
     found
 }

@@ -8,8 +8,8 @@ use std::process::Command;
 use comity_core::canonical::Hex32;
 use serde_json::Value;
 
-use crate::released::both_versions::Programs;
-use crate::released::{Release, releases};
+use crate::released::both_versions::released_program;
+use crate::released::{Release, live_releases, releases};
 use crate::support::{flat, program};
 
 /// Edition 1, which has no site.
@@ -24,6 +24,8 @@ const SEVENTH: &str = "22a40dc0";
 const EIGHTH: &str = "9992f157";
 /// Edition 9, with its site and a merger.
 const NINTH: &str = "afb6d8a6";
+/// Edition 10, with its site.
+const TENTH: &str = "3cd0faff";
 const PAGE: &str = "en/entry/CW-2026-0001.html";
 const PROVEN: &str = "PROVEN: the list of Demonstration Partnership";
 
@@ -90,13 +92,18 @@ fn the_pages_of_an_older_edition_are_not_proven() {
 #[test]
 #[ignore = "slow; needs xz, outside test data"]
 fn the_released_program_proves_todays_folder_of_its_own_edition() {
-    for (release, edition) in [(EIGHTH, 8), (NINTH, 9)] {
-        let machine = Machine::with(release);
-        let old = Programs::unpack(&Release::named(release));
-        machine.publish(&format!("todays --files-only --edition {edition}"));
-        let (code, _, message) = machine.run(&old.comity, "verify todays");
-        assert_eq!(code, 0, "{release}: {message}");
+    for release in live_releases(|release| release.rules_version() >= 4) {
+        let machine = Machine::with(&release.name);
+        let index: Value = serde_json::from_str(&machine.read("index.json")).unwrap();
+        machine.publish(&format!("todays --files-only --edition {}", index["edition"]));
+        let (code, _, message) = machine.run(&released_program(&release, "comity"), "verify todays");
+        assert_eq!(code, 0, "{}: {message}", release.name);
     }
+}
+
+#[test]
+fn the_released_pages_of_the_newest_edition_are_proven() {
+    assert_eq!(Machine::with(TENTH).ok("verify list --require-pages").lines().next(), Some(PROVEN));
 }
 
 #[test]
@@ -126,9 +133,10 @@ fn a_folder_without_a_site_keeps_its_edition_and_one_with_a_site_warns_once() {
 }
 
 #[test]
-#[ignore = "slow; needs xz, outside test data"]
+#[ignore = "thorough; needs xz, outside test data"]
 fn the_released_program_screens_against_the_folder_for_older_readers() {
-    let (machine, old) = (Machine::with(SEVENTH), Programs::unpack(&Release::named(SEVENTH)));
+    let machine = Machine::with(SEVENTH);
+    let old = released_program(&Release::named(SEVENTH), "comity");
     machine.publish("list");
     machine.publish("older --files-only --edition 7");
     let names = machine.read("names.txt");
@@ -136,13 +144,13 @@ fn the_released_program_screens_against_the_folder_for_older_readers() {
     let screen = |folder: &str| {
         let arguments =
             format!("--state bank screen --customers customers.csv --folder {folder} --genesis genesis.json");
-        let output = Command::new(&old.comity).args(arguments.split(' ')).current_dir(&machine.home).output().unwrap();
+        let output = Command::new(&old).args(arguments.split(' ')).current_dir(&machine.home).output().unwrap();
         flat(&String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
     };
     let [refused, screened] = ["list", "older"].map(screen);
     assert!(refused.contains("edition 10, which this version does not know"), "{refused}");
     assert!(screened.contains("CW-2026-0001"), "{screened}");
-    assert_eq!(machine.run(&old.comity, "verify older").0, 0);
+    assert_eq!(machine.run(&old, "verify older").0, 0);
 }
 
 #[test]
@@ -254,12 +262,13 @@ fn publishing_over_an_older_edition_keeps_no_unproven_page() {
 #[test]
 #[ignore = "slow; needs xz, outside test data"]
 fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_folder() {
-    let newer = "verify it with a newer comity";
-    for (release, refusal) in [(FIRST, "unknown field `edition`"), (FIFTH, newer), (SIXTH, newer)] {
+    for released in live_releases(Release::is_before_fourth) {
+        let release = released.name.as_str();
+        let refusal = if release == FIRST { "unknown field `edition`" } else { "verify it with a newer comity" };
         let machine = Machine::with(release);
-        let old = Programs::unpack(&Release::named(release));
+        let old = released_program(&released, "comity");
         let assert_old = |arguments: &str, code: i32, words: &str| {
-            let (found, out, err) = machine.run(&old.comity, arguments);
+            let (found, out, err) = machine.run(&old, arguments);
             assert!(found == code && flat(&(out + &err)).contains(words), "{release}: {arguments}: {found}: {err}");
         };
         assert_old("publish list --from proof.json", 0, "Published");
