@@ -209,7 +209,7 @@ impl NationalStore {
         &self.inner.approvals
     }
 
-    /// Small facts about the store itself.
+    /// What people have done outside comity and ticked off.
     pub fn ticks(&self) -> Ticks {
         Ticks::new(self.inner.database.clone())
     }
@@ -228,6 +228,7 @@ impl NationalStore {
         UsedKeys::new(self.inner.database.clone())
     }
 
+    /// Small facts about the store itself.
     pub fn notes(&self) -> &Notes {
         &self.inner.notes
     }
@@ -244,7 +245,7 @@ impl NationalStore {
         &self.inner.official_lists
     }
 
-    /// People's decisions about official lists.
+    /// The encrypted notes of all services: people's decisions, and what a service must remember.
     pub fn judgements(&self) -> &Judgements {
         &self.inner.judgements
     }
