@@ -1,5 +1,4 @@
-//! What a party gains and loses of one record by a new policy: [`deliver`] under both policies, now and whenever a rule
-//! of either ends.
+//! What a party gains and loses of one record by a new policy or a share: [`deliver`] now, and whenever a rule ends.
 
 use comity_core::Timestamp;
 use comity_core::release::{Action, PartyStatus};
@@ -89,6 +88,31 @@ pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
         }
     }
     comparison
+}
+
+/// What a share gives a party at once, and each time at which it gives more than ever before. `shared` is the situation
+/// with that share. `permissions` are those of now, and of each later time at which a rule ends.
+///
+/// INVARIANT: the gains are those of an active party, because nobody is asked again on a readmission.
+pub fn gains_by_share(shared: &Situation, permissions: &[(Timestamp, Permission)]) -> Vec<Change> {
+    let mut situation = shared.as_if_active();
+    let mut most_gained = None;
+    let mut gains = Vec::new();
+    for (index, &(at, permission)) in permissions.iter().enumerate() {
+        let delivery = deliver(&situation, permission, at);
+        situation = situation.after(delivery);
+        if delivery.view() <= most_gained {
+            continue;
+        }
+        let when = match (index, shared.status) {
+            (0, PartyStatus::Active) => When::Now,
+            (0, PartyStatus::Suspended | PartyStatus::Expelled) => When::OnReadmission,
+            _ => When::At(at),
+        };
+        gains.push(Change { at, when, before: most_gained, after: delivery.view() });
+        most_gained = delivery.view();
+    }
+    gains
 }
 
 /// The situation after a step under the policy in force. A copy whose share is paused by a restore stays until its

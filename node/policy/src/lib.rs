@@ -33,7 +33,7 @@ mod schema;
 mod vocabulary;
 
 pub use cases::{CaseOutcome, Cases};
-pub use comparison::{Change, Comparison, Step, When, compare};
+pub use comparison::{Change, Comparison, Step, When, compare, gains_by_share};
 pub use decide::{Decision, Level, Policies};
 pub use delivery::{
     Cap, Delivery, HeldCopy, Holding, LostCopy, Pauses, Permission, ShareState, Situation, deliver,

@@ -1,6 +1,7 @@
 //! Ensures that an approver has seen the providers' conditions, and the terms that an action replaces or ends.
 
 use comity_core::RecordId;
+use comity_core::action::Action;
 use comity_core::approval::{Attention, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::reason::Reason;
@@ -32,10 +33,13 @@ impl ApprovalView {
 
     /// The version of what its reader sees. Released clients refuse further fields in the details.
     pub(super) fn etag(&self, details: &Details) -> String {
+        // The counts of a policy change whenever a record is shared, which must not block its approval.
+        let gives_records = matches!(self.action, Action::Record(_));
         let binds = |it: &&Attention| {
             it.condition_of().is_some()
                 || it.is_of_lost_version()
                 || matches!(it, Attention::ReplacesTerms { .. } | Attention::Granted { .. })
+                || (gives_records && matches!(it, Attention::TakesEffectLater { at: Some(_), .. }))
         };
         match Vec::from_iter(self.warnings.cautions.iter().filter(binds).map(ToString::to_string)) {
             terms if terms.is_empty() => details.etag(),

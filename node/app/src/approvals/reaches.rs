@@ -6,11 +6,9 @@ use comity_core::document::GrantDecision;
 use comity_core::reached::Reached;
 use comity_core::release::Share;
 use comity_core::{MemberId, RecordId, SpiffeId};
-use comity_policy::When;
 
 use crate::approvals::Approvals;
 use crate::error::AppError;
-use crate::policies::change_cautions::ChangeCautions;
 use crate::policies::releases::{Inactive, Proposed};
 
 /// Which records an action gives to whom.
@@ -68,14 +66,7 @@ impl Approvals {
         if let Action::Policy(action) = action {
             return self.policies.cautions_of_policy(reader, action).await;
         }
-        let Some(Giving { mut parties, records, proposed }) = Giving::of(action, None) else { return Ok(Vec::new()) };
-        parties.retain(|party| !self.members.exchanges_with(*party));
-        let mut later = ChangeCautions::default();
-        for reached in self.policies.reached(reader, &parties, &records, proposed, Inactive::AsIfActive).await? {
-            if reached.sees.is_some() {
-                later.note(When::OnReadmission, reached.party, reached.record, true);
-            }
-        }
-        Ok(later.into_cautions())
+        let Some(giving) = Giving::of(action, None) else { return Ok(Vec::new()) };
+        self.policies.later_gains(&giving.parties, &giving.records, giving.proposed).await
     }
 }

@@ -1,10 +1,10 @@
 //! Asks [`comity_policy::deliver`], with the policies in force or with new ones. No other file asks a policy what it
 //! allows.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::DocumentVersion;
-use comity_core::release::{Party, RecordHeader};
+use comity_core::release::{Action as View, Party, RecordHeader};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
     Comparison, Delivery, Explanation, Holding, Level, Permission, Policies as PolicySet, Situation, Step, compare,
@@ -38,13 +38,49 @@ impl Policies {
 
     /// Whether a party has shown that a share from a backup gives it nothing new.
     pub(crate) fn ends_pause(&self, party: &Party, candidate: &Candidate, situation: &Situation) -> bool {
-        if !situation.pauses.by_restore {
-            return false;
-        }
+        situation.pauses.by_restore && ends_pause_of_restore(situation, &self.permissions(party, candidate, situation))
+    }
+
+    /// What the policy in force allows now, and at each later time at which one of its rules ends.
+    pub(super) fn permissions(
+        &self,
+        party: &Party,
+        candidate: &Candidate,
+        situation: &Situation,
+    ) -> Vec<(Timestamp, Permission)> {
         let in_force = self.in_force.load();
         let permission = |at| (at, self.permission(&in_force, party, candidate, situation, at).0);
-        let permissions: Vec<_> = times_of_change(party, &[&in_force]).into_iter().map(permission).collect();
-        ends_pause_of_restore(situation, &permissions)
+        times_of_change(party, &[&in_force]).into_iter().map(permission).collect()
+    }
+
+    /// For each action, the first time at which the answer whether a party may do it is another one than now.
+    pub(super) fn ends_of_answers(
+        &self,
+        party: &Party,
+        candidate: &Candidate,
+        mut situation: Situation,
+    ) -> BTreeMap<View, Timestamp> {
+        let in_force = self.in_force.load();
+        let header = self.candidate_header(candidate);
+        let terms = situation.terms();
+        let mut times = times_of_change(party, &[&in_force]);
+        times.extend(terms.and_then(|terms| terms.until).filter(|end| times.first().is_some_and(|now| end > now)));
+        let mut answers_now = BTreeMap::new();
+        let mut ends = BTreeMap::new();
+        for at in times {
+            let delivery = deliver(&situation, self.permission(&in_force, party, candidate, &situation, at).0, at);
+            situation = situation.after(delivery);
+            let mut is_with_lower_ones = true;
+            for action in View::ALL {
+                let by_rules = in_force.decide(self.members.member(), party, action, &header, terms.as_ref(), at).allow;
+                is_with_lower_ones &= by_rules;
+                let answer = if is_with_lower_ones { Some(action) <= delivery.view() } else { by_rules };
+                if *answers_now.entry(action).or_insert(answer) != answer {
+                    ends.entry(action).or_insert(at);
+                }
+            }
+        }
+        ends
     }
 
     /// What new policies change of a record for a party.

@@ -142,3 +142,46 @@ async fn a_gain_at_the_end_of_a_rule_pauses_the_share_if_its_condition_is_hidden
     let task = TaskKind::DecidePausedShare { record, parties: vec![party], cause: NoAccess::UnseenCondition };
     assert_eq!(tasks(&node, &operator(), TASK).await, [task]);
 }
+
+#[tokio::test]
+async fn every_approval_that_gives_says_what_leaves_when_a_rule_ends() {
+    let node = node().await;
+    let record = tape(&node).await;
+    let embargo = ask_embargo(&node, &approver()).await.approval.id;
+    node.approvals.decide(&approver(), &embargo, Decided::Yes(None)).await.unwrap();
+    let author = operator();
+    let share_until =
+        async |until| node.records.ask_share(&author, vec![(record, None)], vec![member("DE")], until).await;
+    let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A", "to": "B", "hash_checked": false}).to_string();
+    let handover = node.records.add_custody_event(&author, record, event.as_bytes()).await.unwrap().unwrap();
+    for (asked, is_told) in [
+        (share_until(None).await.unwrap(), true),
+        (handover, true),
+        (share_until("2098-01-01T00:00:00Z".parse().ok()).await.unwrap(), false),
+    ] {
+        let cautions = node.approvals.ask(asked).await.unwrap().warnings.cautions;
+        assert_eq!(cautions.contains(&later(END.parse().ok(), 1, 0)), is_told, "{cautions:?}");
+    }
+}
+
+#[tokio::test]
+async fn an_explanation_gives_an_end_only_where_the_answer_changes() {
+    let node = node().await;
+    let party = member("DE");
+    let record = shared(&node, "restricted").await;
+    let text = format!(
+        r#"{} @id("embargo") @until("{END}") forbid(principal, action == Action::"read_sources", resource);
+        @id("other") @until("2089-01-01T00:00:00Z") permit(principal, action, resource) when {{ resource.kind == "incident" }};"#,
+        policy("DE", &["discover", "read", "read_sources"])
+    );
+    node.approve(node.policies.ask_policy(&policy_officer(), party, text, None).await.unwrap()).await;
+    let ends = async || {
+        let explained = node.policies.explain_release(&policy_officer(), record, party).await.unwrap();
+        Vec::from_iter(explained.actions.iter().map(|state| state.decision.until))
+    };
+    assert_eq!(ends().await, [None, None, END.parse().ok()]);
+
+    let until = "2095-01-01T00:00:00Z".parse().ok();
+    node.approve(node.records.ask_share(&operator(), vec![(record, None)], vec![party], until).await.unwrap()).await;
+    assert_eq!(ends().await, [until, until, None]);
+}

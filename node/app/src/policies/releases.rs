@@ -2,17 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::approval::Attention;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
 use comity_core::reason::Reason;
 use comity_core::release::{Action as View, Party, PartyStatus, Share};
 use comity_core::{MemberId, RecordId, SpiffeId};
-use comity_policy::{Delivery, Explanation, deliver};
+use comity_policy::{Delivery, Explanation, Situation, deliver, gains_by_share};
+use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::policies::Policies;
+use crate::policies::change_cautions::ChangeCautions;
+use crate::policies::deliveries::times_of_change;
 
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
@@ -67,11 +71,7 @@ impl Policies {
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
             let status = if inactive == Inactive::AsIfActive { PartyStatus::Active } else { party.status };
             let party = Party { status, ..party };
-            for (candidate, situation) in self.situations_of(&party, records).await? {
-                let situation = match proposed {
-                    Proposed::Share(terms) => situation.shared_on(terms),
-                    Proposed::Handover => situation.handed_over(),
-                };
+            for (candidate, situation) in self.situations_after(&party, records, proposed).await? {
                 let (delivery, _) = self.delivery(&party, &candidate, &situation);
                 let missing = if delivery.view().is_some() {
                     Vec::new()
@@ -90,6 +90,44 @@ impl Policies {
             }
         }
         Ok(reached)
+    }
+
+    /// What partners get by an action only when a rule ends, or when they are readmitted.
+    pub(crate) async fn later_gains(
+        &self,
+        parties: &[MemberId],
+        records: &[RecordId],
+        proposed: Proposed,
+    ) -> Result<Vec<Attention>, AppError> {
+        let mut later = ChangeCautions::default();
+        for party in parties.iter().filter_map(|party| self.members.party(*party)) {
+            if party.status == PartyStatus::Active && times_of_change(&party, &[&self.in_force.load()]).len() == 1 {
+                continue;
+            }
+            for (candidate, situation) in self.situations_after(&party, records, proposed).await? {
+                for gain in gains_by_share(&situation, &self.permissions(&party, &candidate, &situation)) {
+                    later.note(gain.when, party.member, candidate.record, true);
+                }
+            }
+        }
+        Ok(later.into_cautions())
+    }
+
+    /// Those of the records that exist, each with its situation once an action is carried out.
+    async fn situations_after(
+        &self,
+        party: &Party,
+        records: &[RecordId],
+        proposed: Proposed,
+    ) -> Result<Vec<(Candidate, Situation)>, AppError> {
+        let mut found = self.situations_of(party, records).await?;
+        for (_, situation) in &mut found {
+            *situation = match proposed {
+                Proposed::Share(terms) => situation.shared_on(terms),
+                Proposed::Handover => situation.handed_over(),
+            };
+        }
+        Ok(found)
     }
 
     /// Explains a partner's access to one of this member's records, and what prevents more.
@@ -116,6 +154,11 @@ impl Policies {
                 state.decision.allow = false;
                 state.decision.because = vec![because.to_owned()];
             }
+        }
+        // A decision has the time at which the sender must decide again, which may be the end of an unrelated rule.
+        let ends = self.ends_of_answers(&party, &candidate, situation);
+        for state in &mut explained.actions {
+            state.decision.until = ends.get(&state.action).copied();
         }
         // A pause is named even while the policy allows no more than it, because a wider policy would not help.
         let at_best = deliver(&situation.as_if_active(), Ok(View::ReadSources), comity_system::now());

@@ -11,7 +11,7 @@ use comity_core::Timestamp;
 use self::events::Event;
 use self::world::{Line, Policy, Sharing, Terms, Version, View, World, now, rule_end};
 use super::Situation;
-use crate::comparison::{Comparison, When, compare};
+use crate::comparison::{Comparison, When, compare, gains_by_share};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Rule {
@@ -44,6 +44,7 @@ enum Fault {
     LossAtOnce,
     OnlyNow,
     PolicyNamesNoLastCopy,
+    ShareOnlyNow,
 }
 
 /// The answers to people.
@@ -82,8 +83,15 @@ impl Answers {
         match self.0 {
             Some(Fault::LossAtOnce) => compare(&situation.as_if_active(), &steps),
             Some(Fault::OnlyNow) => compare(&situation, &steps[..1]),
-            Some(Fault::RestoreIgnored | Fault::PolicyNamesNoLastCopy) | None => compare(&situation, &steps),
+            _ => compare(&situation, &steps),
         }
+    }
+
+    fn preview_of_share(self, world: &World, terms: Terms) -> Comparison {
+        let shared = self.situation(world).shared_on(terms.share());
+        let permissions = world.permissions();
+        let times = if self.0 == Some(Fault::ShareOnlyNow) { 1 } else { permissions.len() };
+        Comparison { changes: gains_by_share(&shared, &permissions[..times]), ..Comparison::default() }
     }
 }
 
@@ -124,6 +132,8 @@ fn way_to(mut world: World, came_by: &BTreeMap<World, Option<(World, Event)>>) -
 fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
     let preview = match event {
         Event::Policy { new, .. } => answers.preview(&world, new),
+        Event::Share => answers.preview_of_share(&world, Terms::Plain),
+        Event::Grant => answers.preview_of_share(&world, Terms::Strict),
         _ => Comparison::default(),
     };
     let changed = event.happen(world, &preview);
@@ -274,4 +284,11 @@ fn the_search_finds_a_gain_at_the_end_of_a_rule_that_no_preview_shows() {
     let broken = search(Answers(Some(Fault::OnlyNow))).unwrap_err();
     assert_eq!(broken.rule, Rule::ThePreviewIsTheOutcome);
     assert!(matches!(broken.events[..], [Event::Share, Event::Policy { new, .. }] if new.later > new.now));
+}
+
+#[test]
+fn the_search_finds_a_gain_at_the_end_of_a_rule_that_the_approval_of_a_share_does_not_show() {
+    let broken = search(Answers(Some(Fault::ShareOnlyNow))).unwrap_err();
+    assert_eq!(broken.rule, Rule::OnlyWhatTwoPeopleSaw);
+    assert!(matches!(broken.events[..], [Event::Policy { .. }, Event::Share, Event::RuleEnds]), "{broken:?}");
 }

@@ -6,7 +6,7 @@ use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_client::{Coded, TabledText};
 use comity_core::action::{ActKind, Action, CommandAction, PinsAction};
-use comity_core::approval::{Details, RecordDetails};
+use comity_core::approval::{Attention, Details, RecordDetails};
 use comity_core::code::Code as _;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::document::Document;
@@ -17,7 +17,8 @@ use comity_core::{RecordId, release};
 use serde_json::Value;
 
 use super::stated::stated;
-use super::{documents, dossier, policies, recall, widening, withheld};
+use super::withheld::Sent;
+use super::{documents, dossier, policies, recall, widening};
 use crate::case::Case;
 use crate::language::Language;
 use crate::pages::{partners, staff};
@@ -93,6 +94,7 @@ pub(super) struct Source<'a> {
     /// The record that it is about.
     pub(super) record: Option<RecordId>,
     pub(super) is_pending: bool,
+    pub(super) cautions: &'a [Coded<Attention>],
 }
 
 impl Content {
@@ -103,7 +105,8 @@ impl Content {
         let change = not_of_policy.and_then(|details| change(language, details));
         let is_text_in_change = change.is_some() && text == details.and_then(Details::new_text);
         let (proposals, pending) = (proposals(details), details.filter(|_| source.is_pending));
-        let cases = if is_text_in_change { Vec::new() } else { cases(language, details, text, &proposals) };
+        let sent = Sent { reaches: details.map_or(&[], |it| &it.reaches), cautions: source.cautions };
+        let cases = if is_text_in_change { Vec::new() } else { cases(language, details, text, &proposals, sent) };
         Ok(Self {
             words,
             level,
@@ -118,7 +121,7 @@ impl Content {
             documents: details
                 .iter()
                 .flat_map(|it| &it.records)
-                .filter_map(|record| documents::section(language, visit.node().member(), &details?.reaches, record))
+                .filter_map(|record| documents::section(language, visit.node().member(), sent, record))
                 .collect(),
             reaches: not_of_policy
                 .and_then(|details| reaches(language, details, &proposals))
@@ -209,6 +212,7 @@ fn cases(
     details: Option<&Details>,
     text: Option<PublicPart>,
     proposals: &[(RecordId, Proposal)],
+    sent: Sent<'_>,
 ) -> Vec<Case> {
     if let Some(text) = details.and_then(Details::entry_text).filter(|whole| Some(whole.voted()) == text.as_ref()) {
         return vec![Case::of_entry(language, &text)];
@@ -218,9 +222,7 @@ fn cases(
         return vec![Case::new(language, &part).mark(&common.unwrap_or_default())];
     }
     let whole = proposals.iter().map(|(id, proposal)| Case {
-        sources_withheld: details
-            .map(|details| withheld::of_sources(language, &details.reaches, *id))
-            .unwrap_or_default(),
+        sources_withheld: sent.note_on_sources(language, *id),
         ..Case::whole(language, proposal).mark(&common_words(proposal))
     });
     whole.collect()

@@ -2,10 +2,9 @@
 
 use comity_core::approval::RecordDetails;
 use comity_core::document::{Document, Purpose, ReadBody, Stance};
-use comity_core::reached::Reached;
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
-use super::withheld;
+use super::withheld::{self, Sent};
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::Language;
 use crate::parts::{Cell, Fact, facts_of};
@@ -39,7 +38,7 @@ texts! { struct Words {
 pub(super) fn section(
     language: Language,
     own: MemberId,
-    reaches: &[Reached],
+    sent: Sent<'_>,
     record: &RecordDetails,
 ) -> Option<(String, Vec<Fact>)> {
     let words = Words::of(language);
@@ -96,7 +95,7 @@ pub(super) fn section(
         // Every field is shown, so that nothing is shared unseen.
         _ => {
             let facts = facts_of(&record.document).into_iter();
-            facts.map(|fact| in_words(language, withheld::noted(language, reaches, record, fact))).collect()
+            facts.map(|fact| in_words(language, withheld::noted(language, sent, record, fact))).collect()
         }
     };
     facts.push(Fact::new(words.number, record.id.to_string()));
@@ -137,7 +136,7 @@ mod tests {
         document["marking"] = json!(Marking::originator_only(Tier::Restricted));
         document.as_object_mut().unwrap().entry("about").or_insert(json!("FR-P-0000000000000000"));
         let record = RecordDetails { id: "FR-O-0000000000000000".parse().unwrap(), kind, document };
-        let (_, facts) = section(Language::French, record.id.originator(), &[], &record).unwrap();
+        let (_, facts) = section(Language::French, record.id.originator(), Sent::default(), &record).unwrap();
         facts
             .iter()
             .flat_map(|fact| fact.values.iter().map(|value| format!("{}: {}\n", fact.label, value.text)))

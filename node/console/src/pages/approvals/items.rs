@@ -166,6 +166,7 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
         to_sign: to_sign.as_ref(),
         record: item.id.parse().ok(),
         is_pending: approval.state == ApprovalState::Pending,
+        cautions: &[],
     };
     let is_waiting = item.state == ItemState::Waiting;
     Ok(ItemText {

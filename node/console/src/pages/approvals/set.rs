@@ -100,7 +100,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         shown: vec![("struck", struck)],
     };
     let details_json = approval.details_json.as_ref();
-    let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false };
+    let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false, cautions: &[] };
     let page = Summary {
         words,
         about: about(visit, approval),

@@ -62,6 +62,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         to_sign: to_sign.as_ref(),
         record: approval.record(),
         is_pending: approval.state == ApprovalState::Pending,
+        cautions: &approval.cautions,
     };
     let offer = Offer {
         is_futile: approval.is_futile(),

@@ -1,8 +1,9 @@
 //! Says beside each part of a record who does not get it, so that the approver of a share need not work that out.
 
-use comity_core::approval::RecordDetails;
+use comity_client::Coded;
+use comity_core::approval::{Attention, RecordDetails};
 use comity_core::reached::Reached;
-use comity_core::{RecordId, release};
+use comity_core::{MemberId, RecordId, release};
 
 use crate::language::Language;
 use crate::parts::Fact;
@@ -10,6 +11,9 @@ use crate::texts::{fill, texts};
 
 texts! { struct Words {
     not_sent: "Stays behind: not sent {}.", "Reste chez vous : pas de transmission {}.";
+    not_yet: "Stays behind for now: not sent {}. A rule of the policy will end: see the warning at the top.",
+        "Reste chez vous pour l’instant : pas de transmission {}. Une règle de la politique prendra fin : voir \
+        l’avertissement en haut de la page.";
     never_sent: "Stays behind: this is never sent to a partner.", "Reste chez vous : jamais transmis à un partenaire.";
 } }
 
@@ -18,23 +22,44 @@ const SOURCES: [&str; 6] = ["sources", "holder", "sha256", "bytes", "collected",
 /// Where the material of evidence is kept.
 const LOCATOR: &str = "locator";
 
-/// Empty if all its parties get the sources of this record.
-pub(super) fn of_sources(language: Language, reaches: &[Reached], record: RecordId) -> String {
-    // A party whose node is too old may get them after its upgrade.
-    let reached = reaches.iter().filter(|reached| reached.record == record && !reached.is_held_back());
-    let without = reached.filter(|reached| reached.sees != Some(release::Action::ReadSources));
-    let parties = Vec::from_iter(without.map(|reached| reached.party.as_str()));
-    if parties.is_empty() {
-        return String::new();
+/// What the parties of an approval get.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Sent<'a> {
+    pub(super) reaches: &'a [Reached],
+    /// Those of the approval. They say who gets more when a rule ends.
+    pub(super) cautions: &'a [Coded<Attention>],
+}
+
+impl Sent<'_> {
+    /// Empty if all its parties get the sources of this record.
+    pub(super) fn note_on_sources(self, language: Language, record: RecordId) -> String {
+        let words = Words::of(language);
+        // A party whose node is too old may get them after its upgrade.
+        let reached = self.reaches.iter().filter(|reached| reached.record == record && !reached.is_held_back());
+        let without = reached.filter(|reached| reached.sees != Some(release::Action::ReadSources));
+        let (later, never): (Vec<&Reached>, _) = without.partition(|reached| self.gets_more_later(reached.party));
+        let mut sentences = Vec::new();
+        for (sentence, reached) in [(words.not_sent, never), (words.not_yet, later)] {
+            if !reached.is_empty() {
+                sentences.push(fill(sentence, &[&language.to_states(reached.iter().map(|it| it.party.as_str()))]));
+            }
+        }
+        sentences.join(" ")
     }
-    fill(Words::of(language).not_sent, &[&language.to_states(parties)])
+
+    fn gets_more_later(self, party: MemberId) -> bool {
+        self.cautions.iter().any(|caution| {
+            matches!(&caution.code, Some(Attention::TakesEffectLater { parties, at: Some(_), gained: 1.., .. })
+                if parties.contains(&party))
+        })
+    }
 }
 
 /// Adds the note to a fact of `facts_of`.
-pub(super) fn noted(language: Language, reaches: &[Reached], record: &RecordDetails, mut fact: Fact) -> Fact {
+pub(super) fn noted(language: Language, sent: Sent<'_>, record: &RecordDetails, mut fact: Fact) -> Fact {
     let note = match fact.field_names().first().map(String::as_str) {
-        Some(LOCATOR) if !reaches.is_empty() => Words::of(language).never_sent.to_owned(),
-        Some(field) if SOURCES.contains(&field) => of_sources(language, reaches, record.id),
+        Some(LOCATOR) if !sent.reaches.is_empty() => Words::of(language).never_sent.to_owned(),
+        Some(field) if SOURCES.contains(&field) => sent.note_on_sources(language, record.id),
         _ => return fact,
     };
     if let Some(value) = fact.values.last_mut() {

@@ -95,11 +95,11 @@ impl Event {
         }
     }
 
-    /// The world after the event, before the node sends anything. `preview` is that of a new policy.
+    /// The world after the event, before the node sends anything. `preview` is that of a new policy or share.
     pub(super) fn happen(self, world: World, preview: &Comparison) -> World {
         match self {
-            Self::Share => shared(world, Terms::Plain),
-            Self::Grant => shared(world, Terms::Strict),
+            Self::Share => shared(world, Terms::Plain, preview),
+            Self::Grant => shared(world, Terms::Strict, preview),
             Self::Edit if world.sharing == Sharing::TakenBack => revised(world),
             Self::Edit => ended(revised(world), Sharing::NotShared),
             Self::Handover => revised(world),
@@ -145,8 +145,9 @@ impl Event {
     }
 }
 
-fn shared(world: World, terms: Terms) -> World {
-    let decided = Decided { most_seen: world.policy.now.max(world.policy.later), is_in_doubt: false };
+fn shared(world: World, terms: Terms, preview: &Comparison) -> World {
+    let most_seen = preview.changes.iter().filter_map(|change| change.after).max();
+    let decided = Decided { most_seen, is_in_doubt: false };
     World {
         sharing: Sharing::On(terms),
         is_annulled: false,

@@ -122,6 +122,15 @@ fn permission(view: View) -> Permission {
     view.ok_or(NoAccess::Policy)
 }
 
+impl Terms {
+    pub(super) fn share(self) -> Share {
+        match self {
+            Self::Plain => Share::PLAIN,
+            Self::Strict => Share { until: Some(second(3)), granted: true },
+        }
+    }
+}
+
 impl World {
     pub(super) const START: Self = Self {
         sharing: Sharing::NotShared,
@@ -164,8 +173,7 @@ impl World {
             Sharing::NotShared | Sharing::Withdrawn => ShareState::NotShared,
             Sharing::TakenBack => ShareState::TakenBack,
             Sharing::Expired => ShareState::Shared(Share { until: Some(second(0)), granted: true }),
-            Sharing::On(Terms::Plain) => ShareState::Shared(Share::PLAIN),
-            Sharing::On(Terms::Strict) => ShareState::Shared(Share { until: Some(second(3)), granted: true }),
+            Sharing::On(terms) => ShareState::Shared(terms.share()),
         };
         let holds = match (self.line, self.copy) {
             (Line::AwaySinceRestore(sent), _) => sent.map_or(Holding::Nothing, Holding::Unconfirmed),
@@ -201,6 +209,10 @@ impl World {
         deliver(situation, permission(self.policy.now), now())
     }
 
+    pub(super) fn permissions(&self) -> [(Timestamp, Permission); 2] {
+        [(now(), permission(self.policy.now)), (rule_end(), permission(self.policy.later))]
+    }
+
     pub(super) fn steps(&self, new: Policy) -> [Step; 2] {
         [
             Step { at: now(), before: permission(self.policy.now), after: permission(new.now) },
@@ -213,9 +225,7 @@ impl World {
         if matches!(self.line, Line::AwaySinceRestore(_)) {
             return self;
         }
-        let situation = self.situation();
-        let permissions = [(now(), permission(self.policy.now)), (rule_end(), permission(self.policy.later))];
-        self.is_withheld &= !ends_pause_of_restore(&situation, &permissions);
+        self.is_withheld &= !ends_pause_of_restore(&self.situation(), &self.permissions());
         let delivery = self.delivery(&self.situation());
         self.is_retracting &= matches!(delivery, Delivery::Keep(_));
         self.copy = match delivery {
