@@ -4,6 +4,7 @@ use comity_client::Node;
 use comity_client::answer::{Record, Share};
 use comity_core::approval::Attention;
 use comity_core::document::Document;
+use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
 
@@ -123,7 +124,8 @@ fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::
     let parties: Vec<&str> = ended.iter().map(|share| share.party.as_str()).collect();
     // One command for each end, and one for each onward release.
     let (mut shares, mut grants) = (std::collections::BTreeMap::<String, Vec<&str>>::new(), Vec::new());
-    for share in ended {
+    // A share that a restore has paused has the terms of the backup, and its party may have got stricter ones since.
+    for share in ended.into_iter().filter(|share| share.cause != Some(NoAccess::Withheld)) {
         let until = share.until.map(|until| format!(" --until {until}")).unwrap_or_default();
         if share.grant.is_some() {
             let used = share.intended_use.map(|it| format!(" --use {it}")).unwrap_or_default();
@@ -177,6 +179,8 @@ mod tests {
             cause: None,
         };
         assert_eq!(note(&[Share { until: Some(Default::default()), ..share("DE") }]), None);
+        let restored = note(&[Share { cause: Some(NoAccess::Withheld), ..share("DE") }]).unwrap();
+        assert!(restored.contains("withdrawn from DE") && !restored.contains("--with DE"), "{restored}");
         let (grant, intended_use) = ("FR-G-8K3M9QXT2V4N6R7W".parse().ok(), "proceedings".parse().ok());
         let onward = Share { grant, intended_use, ..share("CA") };
         assert_eq!(

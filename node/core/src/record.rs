@@ -181,7 +181,7 @@ pub struct VersionId([u8; 16]);
 
 impl VersionId {
     /// `random` must be new random bytes.
-    pub fn new(random: [u8; 16]) -> Self {
+    pub const fn new(random: [u8; 16]) -> Self {
         Self(random)
     }
 }

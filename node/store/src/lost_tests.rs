@@ -1,6 +1,7 @@
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
 use comity_core::release::Action;
+use comity_core::share_terms::ShareTerms;
 use comity_core::{RecordKind, VersionId};
 
 use super::*;
@@ -8,7 +9,7 @@ use crate::outbox::{
     Candidate, Decided, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
 };
 use crate::recalls::RecallError;
-use crate::records::{EndedTerms, LostVersion, NewRecord, NewShare, RecordError, Revision, StoredShare};
+use crate::records::{LostVersion, NewRecord, NewShare, RecordError, Revision, StoredShare};
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, record, revision, version};
 
 /// Allows only what is shared. Returns what is released to the party: number, record, and whether the party may have it.
@@ -356,7 +357,7 @@ async fn a_reported_version_that_the_store_lacks_ends_the_shares_and_keeps_their
     assert_eq!(row.shares, [].into());
     assert_eq!(row.lost_version, Some(LostVersion { holders: vec![de], is_saved_again: false }));
     let ended = records.ended_terms(&[id]).await.unwrap().remove(&id).unwrap();
-    assert_eq!(ended, [(ca, EndedTerms { version: version(1), intended_use: None, until: Some(at(900)) })].into());
+    assert_eq!(ended, [(ca, ShareTerms::new(None, Some(at(900))).ended(version(1)).unwrap())].into());
     assert_eq!(outbox.withheld(None, 10).await.unwrap(), [(id, vec![de])]);
     assert!(outbox.sent_copies(Some(de), &[id]).await.unwrap()[0].holder.is_lost_version);
     outbox.decide_again_at(de, vec![(id, at(700))]).await.unwrap();

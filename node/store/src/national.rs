@@ -361,7 +361,7 @@ async fn prepare(
                 }
                 // INVARIANT: the same holds for own records that were taken back.
                 for (party, changes) in &share_changes {
-                    taken_back::end_shares_again(connection, *party, changes).await?;
+                    taken_back::end_shares_again(connection, &claiming, *party, changes).await?;
                 }
                 let again = taken_back::take_back_again(connection, &claiming, &taken_back, &all, length).await?;
                 approvals::put_back_running(connection, &claiming).await?;

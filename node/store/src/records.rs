@@ -1,6 +1,6 @@
 //! This member's own records with all their versions, and the parties that two people decided to share them with.
 
-mod ended_terms;
+pub(crate) mod ended_terms;
 mod later_decisions;
 pub(crate) mod lost_version;
 mod revising;
@@ -16,7 +16,7 @@ use comity_core::canonical::Hex32;
 use comity_core::document::{Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
-pub use ended_terms::{EndedTerms, EndedTermsByParty};
+pub use ended_terms::EndedTermsByParty;
 pub use later_decisions::LaterDecision;
 pub use types::{
     InvalidRecordState, LostVersion, NewRecord, NewShare, Onward, RecordError, RecordState, Revision, StoredRecord,
@@ -288,7 +288,7 @@ impl Records {
         rows::load_all(&mut connection, &self.sealer, &found).await
     }
 
-    /// The terms on which parties had these records until a new version ended their shares.
+    /// The terms on which parties had these records until their shares ended, and those that they have reported.
     #[boxed]
     pub async fn ended_terms(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, EndedTermsByParty>, StoreError> {
         ended_terms::read(&mut self.database.read().await?, &self.sealer, ids).await

@@ -10,8 +10,8 @@ use crate::database::Connection;
 use crate::erasures::{Erasures, ShareChange, TakenBack};
 use crate::error::StoreError;
 use crate::outbox::{lost_copies, queue};
-use crate::records::lost_version;
 use crate::records::types::StoredShare;
+use crate::records::{ended_terms, lost_version};
 use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 
@@ -33,6 +33,7 @@ pub(crate) async fn note(
 /// Ends the shares and grants of records for one party, and queues their retractions.
 pub(crate) async fn end_shares(
     connection: &mut Connection,
+    sealer: &Sealer,
     erasures: &Erasures,
     party: MemberId,
     records: &BTreeSet<RecordId>,
@@ -40,7 +41,7 @@ pub(crate) async fn end_shares(
 ) -> Result<(), StoreError> {
     let length = erasures.add_shares(party, records, ShareChange::Ended).await?;
     set_known(connection, length).await?;
-    delete_shares(connection, party, records, Some(comity_system::now())).await?;
+    delete_shares(connection, sealer, party, records, Some(comity_system::now())).await?;
     if may_hold_any {
         let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
         let update = "UPDATE share_taken_back SET blind = 1 WHERE party = $1 AND record IN ";
@@ -54,6 +55,7 @@ pub(crate) async fn end_shares(
 /// INVARIANT: a share that was ended and renewed since stays only on terms that both it and the renewal have.
 pub(crate) async fn end_shares_again(
     connection: &mut Connection,
+    sealer: &Sealer,
     party: MemberId,
     changes: &BTreeMap<RecordId, ShareChange>,
 ) -> Result<(), StoreError> {
@@ -75,19 +77,21 @@ pub(crate) async fn end_shares_again(
             renewed_otherwise.insert(*record);
         }
     }
-    delete_shares(connection, party, &ended, Some(comity_system::now())).await?;
-    delete_shares(connection, party, &renewed_otherwise, None).await
+    delete_shares(connection, sealer, party, &ended, Some(comity_system::now())).await?;
+    delete_shares(connection, sealer, party, &renewed_otherwise, None).await
 }
 
 /// [`end_shares`] without the lines in the file. Records that this store does not have are left out.
 /// `at` is `None` if people have shared them again since.
 async fn delete_shares(
     connection: &mut Connection,
+    sealer: &Sealer,
     party: MemberId,
     records: &BTreeSet<RecordId>,
     at: Option<Timestamp>,
 ) -> Result<(), StoreError> {
     let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+    ended_terms::keep_taken_back(connection, sealer, party, &keys).await?;
     for delete in [
         "DELETE FROM record_share WHERE party = $1 AND record IN ",
         "DELETE FROM outbox_withheld WHERE party = $1 AND record IN ",

@@ -14,7 +14,7 @@ use proptest::test_runner::Config;
 use self::run::run;
 use self::steps::Request::{Grant, Policy, Recall, Share, TakeBack};
 use self::steps::Step::{
-    Backup, CutOrMendLine, Decide, HourPasses, PartyLosesStore, Restore, SuspendOrReadmit, Withdraw,
+    Backup, CutOrMendLine, Decide, Edit, HourPasses, PartyLosesStore, Restore, SuspendOrReadmit, Withdraw,
 };
 
 const FIRST: steps::Pair = (0, 0);
@@ -68,4 +68,14 @@ fn a_party_that_has_lost_a_paused_copy_is_no_holder() {
     let wider = Policy { party: 0, policy: steps::Policy::always(Some(View::ReadSources)), is_hidden: false };
     let suspended = [Decide(Share(FIRST, None)), SuspendOrReadmit(0), Decide(wider)];
     run(&[&suspended[..], &[Backup, RESTORE, SuspendOrReadmit(0), PartyLosesStore(0)]].concat());
+}
+
+#[test]
+fn terms_are_not_loosened_unshown_however_their_share_has_ended() {
+    let plain = Decide(Share(FIRST, None));
+    let granted = Decide(Grant(FIRST, Some(1)));
+    run(&[granted, HourPasses, plain]);
+    run(&[granted, Decide(TakeBack(FIRST)), plain]);
+    run(&[plain, Backup, granted, RESTORE, Edit(0), plain]);
+    run(&[plain, Backup, granted, CutOrMendLine(0), RESTORE, plain, CutOrMendLine(0), plain]);
 }

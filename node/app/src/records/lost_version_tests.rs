@@ -99,7 +99,15 @@ fn saved_again(record: RecordId) -> Attention {
 
 fn as_a_lead(record: RecordId) -> Attention {
     let intended_use = Some(IntendedUse::Lead);
-    Attention::ReplacesTerms { record, party: de(), purpose: String::new(), intended_use, until: END.parse().ok() }
+    let until = END.parse().ok();
+    Attention::ReplacesTerms {
+        record,
+        party: de(),
+        purpose: String::new(),
+        has_purpose: Some(true),
+        intended_use,
+        until,
+    }
 }
 
 async fn save_in_bulk(node: &TestNode, id: RecordId, document: &str) -> VersionId {
@@ -303,15 +311,45 @@ async fn each_record_and_partner_is_listed_in_its_own_situation() {
     assert_eq!(found[&unchanged], [(AfterRestore::NotHeld, vec![de()])].into());
 }
 
-#[tokio::test]
-async fn terms_that_a_partner_got_after_the_backup_are_shown_to_whoever_shares_the_record_again() {
-    let node = node().await;
-    let record = shared(&node, "restricted").await;
+/// The present version, which DE got as a lead after the backup.
+async fn copy_as_a_lead(node: &TestNode, record: RecordId) -> HeldRecord {
     let purpose = Some("[Use: as a lead only, not in proceedings] an inquiry".to_owned());
     let mut copy = HeldRecord { version: node.stored(record).await.version, purpose, ..later_copy(record) };
     copy.access.until = END.parse().ok();
-    first_call(&node).await;
+    copy
+}
+
+#[tokio::test]
+async fn terms_that_a_partner_got_after_the_backup_are_shown_however_the_restored_share_ends() {
+    for ending in ["none", "edit", "taking back"] {
+        let node = node().await;
+        let record = shared(&node, "restricted").await;
+        let copy = copy_as_a_lead(&node, record).await;
+        first_call(&node).await;
+        report(&node, copy).await;
+        match ending {
+            "edit" => node.edit(record, &text().replace("A title", "Another title")).await,
+            "taking back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
+            _ => {}
+        }
+        let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
+        assert_eq!(told, [as_a_lead(record)], "{ending}");
+    }
+}
+
+#[tokio::test]
+async fn what_was_requested_before_a_report_does_not_loosen_the_reported_terms() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let copy = copy_as_a_lead(&node, record).await;
+    let mut germany = first_call(&node).await;
+    share(&node, record).await;
+    let waiting = node.approvals.ask(ask_share(&node, record, "DE").await.unwrap()).await.unwrap().approval.id;
     report(&node, copy).await;
+
+    assert_eq!(germany.fetch().await, [].into());
+    let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.map(drop).unwrap_err();
+    assert_eq!(refusal.reason(), Reason::DecidedSince);
     assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record)]);
 }
 

@@ -87,7 +87,10 @@ impl Records {
         let Some(approval) = occasion.approval().filter(|_| occasion.is_open()) else { return Ok(()) };
         let later = self.store.records().later_decisions(share, approval.position).await;
         let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.is_taken_back);
-        first.map_or(Ok(()), |later| Err(RecordError::from(later).into()))
+        match first {
+            Some(later) => Err(RecordError::from(later).into()),
+            None => Ok(self.ensure_no_later_report(approval, share).await?),
+        }
     }
 
     /// Writes a plan, unless a version or a share that it has read has changed since.

@@ -1,36 +1,36 @@
-//! A party has a record on one set of terms, so a new grant or share replaces the earlier ones.
+//! A party has a record on one set of terms, so a new grant or share replaces the earlier ones, however they ended.
 
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
-use comity_core::document::{IntendedUse, Purpose};
-use comity_core::holder::AfterRestore;
+use comity_core::reason::Reason;
+use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
-use comity_store::records::{EndedTerms, StoredRecord, StoredShare};
+use comity_store::approvals::Approval;
+use comity_store::records::{NewShare, StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
 use crate::records::notes::is_within;
-use crate::records::shared_by::shared_by;
+use crate::records::shared_by::{shared_by, terms_given_by};
 use crate::records::{ROWS_PER_PAGE, Records};
 
-/// The terms on which a party has a record, or had it until an edit.
+/// Terms on which a party has or last had a record, and which differ from the new ones.
 struct Replaced {
     caution: Attention,
-    /// That of the earlier version, if its share has ended.
+    /// That of the version to which they applied, unless they are those of the present share.
     marking: Option<Marking>,
     /// Whether that is higher than the marking of the present version.
     is_higher: bool,
 }
 
 impl Records {
-    /// The terms that an action replaces: those in force, and those that an edit has ended, with the markings of the
-    /// latter.
+    /// The terms that an action replaces, with the markings of those that no share has any more.
     pub(crate) async fn replaced_terms(
         &self,
         reader: &SpiffeId,
         action: &RecordAction,
     ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
         let (records, parties) = shared_by(action);
-        let found = self.terms_of(reader, &records, &parties).await?;
+        let found = self.terms_replaced_by(reader, &records, &parties, &terms_given_by(action)).await?;
         let markings = found.iter().filter_map(|it| it.marking.clone()).collect();
         Ok((found.into_iter().map(|it| it.caution).collect(), markings))
     }
@@ -41,38 +41,57 @@ impl Records {
         reader: &SpiffeId,
         records: &[RecordId],
         parties: &[MemberId],
+        until: Option<Timestamp>,
     ) -> Result<Vec<Attention>, AppError> {
-        let found = self.terms_of(reader, records, parties).await?;
+        let found = self.terms_replaced_by(reader, records, parties, &ShareTerms::new(None, until)).await?;
         Ok(found.into_iter().filter(|it| !it.is_higher).map(|it| it.caution).collect())
     }
 
-    async fn terms_of(
+    /// Refuses a share that would replace terms which its party has reported since the request. Its author could not be
+    /// shown those.
+    pub(super) async fn ensure_no_later_report(&self, approval: &Approval, share: &NewShare) -> Result<(), AppError> {
+        let records: Vec<RecordId> = share.records.iter().map(|(record, _)| *record).collect();
+        let new = share.terms.terms();
+        for (record, by_party) in self.store.records().ended_terms(&records).await.map_err(InternalError::Store)? {
+            for (party, kept) in by_party.into_iter().filter(|(party, _)| share.parties.contains(party)) {
+                let later = Some(kept).filter(|kept| kept.reported >= Some(approval.created));
+                if let Some(kept) = (KnownTerms { share: None, kept: later }).replaced_by(&new, false).kept
+                    && self.marking_if_cleared(&approval.author, record, kept.version).await?.is_some()
+                {
+                    let problem = format!(
+                        "after this was requested, {party} reported that it has {record} on other terms than the \
+                         restored store knew: to replace those, request it again"
+                    );
+                    return Err(AppError::Conflict { reason: Reason::DecidedSince, problem });
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn terms_replaced_by(
         &self,
         reader: &SpiffeId,
         records: &[RecordId],
         parties: &[MemberId],
+        new: &ShareTerms,
     ) -> Result<Vec<Replaced>, AppError> {
-        let now = comity_system::now();
-        let counts =
-            |party, until: Option<Timestamp>| parties.contains(&party) && until.is_none_or(|until| until > now);
         let mut found = Vec::new();
         for step in records.chunks(ROWS_PER_PAGE) {
-            let mut ended = self.store.records().ended_terms(step).await.map_err(InternalError::Store)?;
+            let ended = self.store.records().ended_terms(step).await.map_err(InternalError::Store)?;
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
-                for (&party, share) in &row.shares {
-                    if counts(party, share.until) && *share != StoredShare::PLAIN {
-                        let caution = caution(row.id, party, purpose_of(share), share.until);
-                        found.push(Replaced { caution, marking: None, is_higher: false });
-                    }
-                }
-                for (party, EndedTerms { version, intended_use, until }) in ended.remove(&row.id).unwrap_or_default() {
-                    if counts(party, until)
-                        && self.may_still_apply(&row, party, intended_use, until).await?
-                        && let Some(marking) = self.marking_if_cleared(reader, &row, version).await?
+                for &party in parties {
+                    let share = row.shares.get(&party).map(StoredShare::terms);
+                    let kept = ended.get(&row.id).and_then(|by_party| by_party.get(&party)).copied();
+                    let is_paused = share.is_some()
+                        && kept.is_some()
+                        && !self.policies.after_restore(vec![(row.id, party)]).await?.is_empty();
+                    let KnownTerms { share, kept } = KnownTerms { share, kept }.replaced_by(new, is_paused);
+                    found.extend(share.map(|share| of_share(row.id, party, share)));
+                    if let Some(kept) = kept
+                        && let Some(marking) = self.marking_if_cleared(reader, row.id, kept.version).await?
                     {
-                        let caution = caution(row.id, party, Purpose { intended_use, text: String::new() }, until);
-                        let is_higher = !is_within(&marking, row.document.marking());
-                        found.push(Replaced { caution, marking: Some(marking), is_higher });
+                        found.push(of_kept(&row, party, kept, marking));
                     }
                 }
             }
@@ -80,41 +99,36 @@ impl Records {
         Ok(found)
     }
 
-    /// Whether no share has replaced these terms. One that a restore has paused does not say what its party has.
-    async fn may_still_apply(
-        &self,
-        row: &StoredRecord,
-        party: MemberId,
-        intended_use: Option<IntendedUse>,
-        until: Option<Timestamp>,
-    ) -> Result<bool, AppError> {
-        let Some(share) = row.shares.get(&party) else { return Ok(true) };
-        if *share != StoredShare::PLAIN && (purpose_of(share).intended_use, share.until) == (intended_use, until) {
-            return Ok(false);
-        }
-        let situation = self.policies.after_restore(vec![(row.id, party)]).await?.into_values().next();
-        Ok(matches!(situation, Some(AfterRestore::LostVersion | AfterRestore::HeldOtherwise)))
-    }
-
     /// INVARIANT: an edit that lowers a marking does not show who got the earlier version.
     async fn marking_if_cleared(
         &self,
         reader: &SpiffeId,
-        row: &StoredRecord,
+        record: RecordId,
         version: VersionId,
     ) -> Result<Option<Marking>, AppError> {
-        let marked = self.marking_history(row.id).await?.into_iter().find(|marked| marked.version == version);
-        let cleared = marked.filter(|it| self.policies.is_cleared(reader, row.id.originator(), &it.marking, it.since));
+        let marked = self.marking_history(record).await?.into_iter().find(|marked| marked.version == version);
+        let cleared = marked.filter(|it| self.policies.is_cleared(reader, record.originator(), &it.marking, it.since));
         Ok(cleared.map(|marked| marked.marking))
     }
 }
 
-fn caution(record: RecordId, party: MemberId, purpose: Purpose, until: Option<Timestamp>) -> Attention {
-    Attention::ReplacesTerms { record, party, purpose: purpose.text, intended_use: purpose.intended_use, until }
+fn of_share(record: RecordId, party: MemberId, terms: ShareTerms) -> Replaced {
+    let caution = Attention::ReplacesTerms {
+        record,
+        party,
+        has_purpose: Some(terms.purpose.is_some()),
+        intended_use: terms.intended_use(),
+        until: terms.until,
+        purpose: terms.purpose.unwrap_or_default().text,
+    };
+    Replaced { caution, marking: None, is_higher: false }
 }
 
-fn purpose_of(share: &StoredShare) -> Purpose {
-    share.onward.as_ref().map(|onward| Purpose::from_text(&onward.purpose)).unwrap_or_default()
+fn of_kept(row: &StoredRecord, party: MemberId, kept: EndedTerms, marking: Marking) -> Replaced {
+    let EndedTerms { has_purpose, intended_use, until, .. } = kept;
+    let caution =
+        Attention::ReplacesTerms { record: row.id, party, purpose: String::new(), has_purpose, intended_use, until };
+    Replaced { caution, is_higher: !is_within(&marking, row.document.marking()), marking: Some(marking) }
 }
 
 #[cfg(test)]
@@ -123,26 +137,42 @@ mod tests {
 
     use super::*;
     use crate::Decided;
+    use crate::recalls::take_back_tests::ask_take_back;
     use crate::test_node::{TestNode, approver, operator, proposal};
+
+    /// Shares a record with DE. Returns the earlier end that its approver is shown.
+    async fn share(node: &TestNode, record: RecordId, until: Option<Timestamp>) -> Option<Timestamp> {
+        let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
+        let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
+        let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
+        node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+        cautions.iter().find_map(|it| if let Attention::ReplacesTerms { until, .. } = it { *until } else { None })
+    }
 
     #[tokio::test]
     async fn terms_that_an_edit_has_ended_are_shown_until_they_are_replaced() {
         let node = TestNode::new().await;
         let record = node.draft().await.id;
-        let replaced_by_share = async |until| {
-            let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
-            let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
-            let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
-            node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
-            cautions.iter().find_map(|it| if let Attention::ReplacesTerms { until, .. } = it { *until } else { None })
-        };
-        let end = Some("2099-01-01T00:00:00Z".parse().unwrap());
-        assert_eq!(replaced_by_share(end).await, None);
+        let end = "2099-01-01T00:00:00Z".parse().ok();
+        assert_eq!(share(&node, record, end).await, None);
         for title in ["Second", "Third"] {
             node.edit(record, &proposal(title)).await;
         }
-        assert_eq!(replaced_by_share(None).await, end);
+        assert_eq!(share(&node, record, None).await, end);
         node.edit(record, &proposal("Fourth")).await;
-        assert_eq!(replaced_by_share(None).await, None);
+        assert_eq!(share(&node, record, None).await, None);
+    }
+
+    #[tokio::test]
+    async fn terms_outlive_a_taking_back_and_are_not_shown_if_they_are_given_again() {
+        let node = TestNode::new().await;
+        let record = node.draft().await.id;
+        let end = "2099-01-01T00:00:00Z".parse().ok();
+        share(&node, record, end).await;
+        assert_eq!(share(&node, record, end).await, None);
+        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        assert_eq!(share(&node, record, end).await, None);
+        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        assert_eq!(share(&node, record, None).await, end);
     }
 }

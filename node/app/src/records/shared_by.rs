@@ -2,6 +2,7 @@
 
 use comity_core::action::RecordAction;
 use comity_core::document::GrantDecision;
+use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 
 /// The existing records that an action shares, and with whom.
@@ -15,5 +16,14 @@ pub(crate) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>)
             (planned.records.iter().map(|it| it.record).collect(), vec![planned.reply.about.originator()])
         }
         _ => Default::default(),
+    }
+}
+
+/// The terms on which it shares them.
+pub(crate) fn terms_given_by(action: &RecordAction) -> ShareTerms {
+    match action {
+        RecordAction::Share { until, .. } => ShareTerms::new(None, *until),
+        RecordAction::Grant { grant, .. } => ShareTerms::new(Some(&grant.purpose), grant.until),
+        _ => ShareTerms::default(),
     }
 }

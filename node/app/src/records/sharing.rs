@@ -93,7 +93,7 @@ impl Records {
                 *reached = Reached::new(reached.party, record, None, &missing);
             }
         }
-        let mut cautions = self.replaced_terms_in_preview(author, &records, &parties).await?;
+        let mut cautions = self.replaced_terms_in_preview(author, &records, &parties, until).await?;
         cautions.extend(self.lost_versions(&records).await?);
         cautions.extend(self.last_copies_ended(&records, Some(&parties)).await?);
         Ok(SharePreview { reached, cautions })

@@ -127,11 +127,13 @@ crate::code::codes! {
         },
         #[error("{record} {} a condition that your role or clearance does not let you read", if *is_removed { "had" } else { "has" })]
         ConditionHidden = "CONDITION_HIDDEN" { record: RecordId, is_removed: bool },
-        #[error("it replaces the terms on which {party} got {record}: {}", terms(purpose, *intended_use, *until))]
+        #[error("it replaces the terms on which {party} got {record}: {}", terms(purpose, *has_purpose, *intended_use, *until))]
         ReplacesTerms = "REPLACES_TERMS" {
             record: RecordId,
             party: MemberId,
             purpose: String,
+            /// Whether there was a purpose, also if its text was not kept. Nodes before 0.8.0 do not say.
+            has_purpose: Option<bool>,
             intended_use: Option<IntendedUse>,
             until: Option<Timestamp>,
         },
@@ -159,7 +161,7 @@ crate::code::codes! {
         /// A consent or an onward grant, in force or not, for a record that is taken back.
         #[error(
             "{party} was granted {record} for: {}. {}",
-            terms(purpose, *intended_use, *until),
+            terms(purpose, None, *intended_use, *until),
             if *intended_use == Some(IntendedUse::Proceedings) {
                 "A court may have it, and no node can tell that court"
             } else {
@@ -340,12 +342,20 @@ impl Attention {
     }
 }
 
-fn terms(purpose: &str, intended_use: Option<IntendedUse>, until: Option<Timestamp>) -> String {
-    let purpose = (!purpose.is_empty()).then(|| purpose.to_owned());
+fn terms(
+    purpose: &str,
+    has_purpose: Option<bool>,
+    intended_use: Option<IntendedUse>,
+    until: Option<Timestamp>,
+) -> String {
+    // Once a share has ended, only its grant has the text of the purpose.
+    let is_in_grant = intended_use.is_none() && has_purpose.unwrap_or(until.is_none());
+    let purpose = match purpose {
+        "" => is_in_grant.then(|| "only for the purpose in its grant".to_owned()),
+        text => Some(text.to_owned()),
+    };
     let parts = [purpose, intended_use.map(|it| it.in_words().to_owned()), until.map(|until| format!("until {until}"))];
-    let parts = Vec::from_iter(parts.into_iter().flatten());
-    // After an edit, only the grant has the text of its purpose.
-    if parts.is_empty() { "only for the purpose in its grant".to_owned() } else { listed(&parts) }
+    listed(&Vec::from_iter(parts.into_iter().flatten()))
 }
 
 fn later(parties: &[MemberId], at: Option<Timestamp>, gained: usize, lost: usize) -> String {

@@ -7,6 +7,7 @@ mod world;
 use std::collections::{BTreeMap, VecDeque};
 
 use comity_core::Timestamp;
+use comity_core::share_terms::KnownTerms;
 
 use self::events::Event;
 use self::world::{Line, Policy, Sharing, Terms, Version, View, World, now, rule_end};
@@ -35,6 +36,8 @@ enum Rule {
     NoNewestVersionGoesUntold,
     /// A party that has nothing, and has taken all that there is for it, is not named as a holder.
     OnlyHoldersAreNamed,
+    /// “No party gets looser terms than its last copy had, unless both people were shown that.”
+    LooserTermsWereShown,
 }
 
 /// An error in what people are told. The sender has none of them.
@@ -45,6 +48,7 @@ enum Fault {
     OnlyNow,
     PolicyNamesNoLastCopy,
     ShareOnlyNow,
+    OnlyTermsInForce,
 }
 
 /// The answers to people.
@@ -70,6 +74,14 @@ impl Answers {
             }
             _ => false,
         }
+    }
+
+    /// Whether the people who share the record without terms are shown earlier ones.
+    fn shows_earlier_terms(self, world: &World) -> bool {
+        if self.0 == Some(Fault::OnlyTermsInForce) {
+            return world.sharing == Sharing::On(Terms::Strict);
+        }
+        world.known_terms().replaced_by(&Terms::Plain.in_full(), world.is_withheld) != KnownTerms::default()
     }
 
     fn says_shared_with(self, world: &World) -> bool {
@@ -136,8 +148,13 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
         Event::Grant => answers.preview_of_share(&world, Terms::Strict),
         _ => Comparison::default(),
     };
-    let changed = event.happen(world, &preview);
+    let mut changed = event.happen(world, &preview);
+    changed.is_strictness_unshown &= !(event == Event::Share && answers.shows_earlier_terms(&world));
     let mut next = event.exchange(changed);
+    if let Some(copy) = next.copy.filter(|_| next.copy != changed.copy) {
+        ensure(copy.terms == Terms::Strict || !changed.is_strictness_unshown, Rule::LooserTermsWereShown)?;
+        next.is_strictness_unshown = copy.terms == Terms::Strict;
+    }
     next.is_told |= answers.tells_of_last_copy(&world, event, &preview) || nobody_can_be_told(&changed, event);
     if changed.version() == Some(Version::Lost) {
         ensure(next.copy == changed.copy || next.is_told, Rule::NoNewestVersionGoesUntold)?;
@@ -291,4 +308,10 @@ fn the_search_finds_a_gain_at_the_end_of_a_rule_that_the_approval_of_a_share_doe
     let broken = search(Answers(Some(Fault::ShareOnlyNow))).unwrap_err();
     assert_eq!(broken.rule, Rule::OnlyWhatTwoPeopleSaw);
     assert!(matches!(broken.events[..], [Event::Policy { .. }, Event::Share, Event::RuleEnds]), "{broken:?}");
+}
+
+#[test]
+fn the_search_finds_terms_that_are_forgotten_with_their_share() {
+    let broken = search(Answers(Some(Fault::OnlyTermsInForce))).unwrap_err();
+    assert_eq!(broken.rule, Rule::LooserTermsWereShown);
 }

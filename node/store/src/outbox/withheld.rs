@@ -193,6 +193,16 @@ pub(super) async fn withhold(
     Ok(())
 }
 
+/// Withholds one shared record from a party, whenever it was shared.
+pub(crate) async fn withhold_record(
+    connection: &mut Connection,
+    party: MemberId,
+    record: RecordId,
+) -> Result<(), StoreError> {
+    let insert = "INSERT INTO outbox_withheld (party, record) VALUES ($1, $2) ON CONFLICT (party, record) DO NOTHING";
+    query(insert).bind(party.as_str()).bind(record.to_string()).execute(connection).await.map(drop)
+}
+
 /// Stops withholding records from a party. Records that point to them may have been released without the link, so they are queued.
 pub(super) async fn stop_withholding(
     connection: &mut Connection,

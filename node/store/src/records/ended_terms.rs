@@ -1,88 +1,97 @@
-//! The terms of shares that ended because their version was replaced. Whoever shares the record again is shown them.
+//! Keeps the terms of shares that have ended, and those that parties report after a restore. Whoever gives the record
+//! again is shown them.
 //!
 //! INVARIANT: they are a note about the record and no share, so they give no access and go with its erasure.
 
 use std::collections::BTreeMap;
 
-use comity_core::document::{IntendedUse, Purpose};
-use comity_core::{MemberId, RecordId, Timestamp, VersionId, canonical};
-use serde::{Deserialize, Serialize};
+use comity_core::share_terms::{EndedTerms, KnownTerms};
+use comity_core::{MemberId, RecordId, Timestamp, canonical};
 
+use super::rows;
 use super::types::{StoredRecord, StoredShare};
+use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::judgements::{self, Judgement};
 use crate::seal::Sealer;
+use crate::sql::select_in;
 
 /// The kind of the note. Its matter is the id of the record, and its document has the terms of each party.
 const KIND: &str = "last_terms";
+/// How many records are in memory at once.
+const RECORDS_PER_STEP: usize = 200;
 
-/// The terms on which a party last had a record.
-///
-/// INVARIANT: they lack the text of the purpose, which must go when its grant is erased.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct EndedTerms {
-    /// The version that was shared. The terms keep its marking.
-    pub version: VersionId,
-    pub intended_use: Option<IntendedUse>,
-    pub until: Option<Timestamp>,
-}
-
-/// The ended terms of one record.
+/// The kept terms of one record.
 pub type EndedTermsByParty = BTreeMap<MemberId, EndedTerms>;
 
-impl EndedTerms {
-    /// `None` for a share without a purpose and without an end.
-    pub(crate) fn new(version: VersionId, purpose: Option<&str>, until: Option<Timestamp>) -> Option<Self> {
-        let intended_use = purpose.and_then(|purpose| Purpose::from_text(purpose).intended_use);
-        (purpose.is_some() || until.is_some()).then_some(Self { version, intended_use, until })
-    }
-
-    fn of(version: VersionId, share: &StoredShare) -> Option<Self> {
-        Self::new(version, share.onward.as_ref().map(|onward| onward.purpose.as_str()), share.until)
-    }
-}
-
-/// Keeps the terms of those shares of a record that are about to end.
+/// Keeps the terms of these parties, whose shares of these records are about to end.
 pub(crate) async fn keep_shares(
     connection: &mut Connection,
     sealer: &Sealer,
-    row: &StoredRecord,
-    ends: impl Fn(&MemberId) -> bool,
+    rows: &[StoredRecord],
+    parties: &[MemberId],
     at: Timestamp,
 ) -> Result<(), StoreError> {
-    let ending = row.shares.iter().filter(|(party, _)| ends(party));
-    let changes = ending.map(|(party, share)| (*party, EndedTerms::of(row.version, share))).collect();
-    keep(connection, sealer, row, changes, at).await
+    change(connection, sealer, rows, parties, at, |row, known| known.kept_at_end(row.version)).await
 }
 
-/// Replaces the kept terms of these parties. With `None`, a party last had the record without terms.
-pub(crate) async fn keep(
+/// The same for many records that are taken back from one party. Damaged records and notes do not prevent that.
+pub(crate) async fn keep_taken_back(
     connection: &mut Connection,
     sealer: &Sealer,
-    row: &StoredRecord,
-    changes: Vec<(MemberId, Option<EndedTerms>)>,
-    at: Timestamp,
+    party: MemberId,
+    records: &[String],
 ) -> Result<(), StoreError> {
-    if changes.is_empty() {
+    let select = "SELECT record FROM record_share
+                  WHERE party = $1 AND (ends_at IS NOT NULL OR onward IS NOT NULL) AND record IN ";
+    let found = select_in(connection, select, Some(party.as_str().into()), records, "").await?;
+    let with_terms: Vec<RecordId> = found.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+    let now = comity_system::now();
+    for step in with_terms.chunks(RECORDS_PER_STEP) {
+        let rows = rows::load_all(connection, sealer, step).await?;
+        match keep_shares(connection, sealer, &rows, &[party], now).await {
+            Err(error) if error.is_damage() => {
+                for row in &rows {
+                    let kept = keep_shares(connection, sealer, std::slice::from_ref(row), &[party], now).await;
+                    sealer.unless_damaged(row.id, kept)?;
+                }
+            }
+            kept => kept?,
+        }
+    }
+    Ok(())
+}
+
+/// Replaces what is kept for each of these parties of each of these records.
+pub(crate) async fn change(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    rows: &[StoredRecord],
+    parties: &[MemberId],
+    at: Timestamp,
+    new: impl Fn(&StoredRecord, KnownTerms) -> Option<EndedTerms>,
+) -> Result<(), StoreError> {
+    if parties.is_empty() {
         return Ok(());
     }
-    let before = read(connection, sealer, &[row.id]).await?.remove(&row.id).unwrap_or_default();
-    let mut after = before.clone();
-    for (party, terms) in changes {
-        match terms {
-            Some(terms) => after.insert(party, terms),
-            None => after.remove(&party),
-        };
+    let ids: Vec<RecordId> = rows.iter().map(|row| row.id).collect();
+    let mut stored = read(connection, sealer, &ids).await?;
+    let mut notes = Vec::new();
+    for row in rows {
+        let before = stored.remove(&row.id).unwrap_or_default();
+        let mut after = before.clone();
+        for party in parties {
+            let known = KnownTerms { share: row.shares.get(party).map(StoredShare::terms), kept: after.remove(party) };
+            after.extend(new(row, known).map(|terms| (*party, terms)));
+        }
+        if after != before {
+            let matter = row.id.to_string();
+            let document = canonical::to_vec(&after);
+            notes.push(Judgement { position: 0, kind: KIND, matter, document, author: row.author.clone(), at });
+        }
     }
-    if after == before {
-        return Ok(());
-    }
-    let document = canonical::to_vec(&after);
-    let note =
-        Judgement { position: 0, kind: KIND, matter: row.id.to_string(), document, author: row.author.clone(), at };
-    judgements::append(connection, sealer, vec![note]).await
+    judgements::append(connection, sealer, notes).await
 }
 
 /// The kept terms of those of the records that have any.

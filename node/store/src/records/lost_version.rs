@@ -4,11 +4,12 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::share_terms::{KnownTerms, ShareTerms};
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
-use super::ended_terms::{self, EndedTerms};
+use super::ended_terms;
 use super::rows::{self, Doubt};
-use super::types::{LostVersion, RecordError, RecordState, StoredRecord};
+use super::types::{LostVersion, RecordError, RecordState, StoredRecord, StoredShare};
 use crate::columns;
 use crate::database::Connection;
 use crate::erasures::Erasures;
@@ -57,7 +58,8 @@ async fn keep_terms(
     at: Timestamp,
 ) -> Result<(), StoreError> {
     let Some(row) = rows::load(connection, sealer, record).await? else { return Ok(()) };
-    ended_terms::keep_shares(connection, sealer, &row, |_| true, at).await
+    let parties: Vec<MemberId> = row.shares.keys().copied().collect();
+    ended_terms::keep_shares(connection, sealer, &[row], &parties, at).await
 }
 
 /// Notes those of the reported copies whose records this store has, but not in that version. Returns their records.
@@ -92,7 +94,7 @@ pub(crate) async fn note_reported(
     Ok(lost)
 }
 
-/// Keeps the terms of a copy, which people may have given it after the backup.
+/// Keeps the terms of a copy, which people may have given it after the backup, and pauses a share that would loosen them.
 async fn note_terms(
     connection: &mut Connection,
     sealer: &Sealer,
@@ -100,12 +102,25 @@ async fn note_terms(
     copy: &HeldRecord,
     at: Timestamp,
 ) -> Result<(), StoreError> {
-    let Some(terms) = EndedTerms::new(copy.version, copy.purpose.as_deref(), copy.access.until) else { return Ok(()) };
-    let kept = async {
+    let terms = terms_of(copy);
+    if terms == ShareTerms::default() {
+        return Ok(());
+    }
+    let noted = async {
         let Some(row) = rows::load(connection, sealer, copy.record).await? else { return Ok(()) };
-        ended_terms::keep(connection, sealer, &row, vec![(party, Some(terms))], at).await
+        let in_force = row.shares.get(&party).filter(|share| share.until.is_none_or(|until| until > at));
+        let known = KnownTerms { share: in_force.map(StoredShare::terms), kept: None };
+        if known.would_loosen(&terms) && row.state != RecordState::Withdrawn {
+            withheld::withhold_record(connection, party, row.id).await?;
+        }
+        let kept = |_: &StoredRecord, known: KnownTerms| known.kept_at_report(&terms, copy.version, at);
+        ended_terms::change(connection, sealer, &[row], &[party], at, kept).await
     };
-    sealer.unless_damaged(copy.record, kept.await).map(drop)
+    sealer.unless_damaged(copy.record, noted.await).map(drop)
+}
+
+fn terms_of(copy: &HeldRecord) -> ShareTerms {
+    ShareTerms::new(copy.purpose.as_deref(), copy.access.until)
 }
 
 /// Notes what a lost version says about its record.
@@ -127,7 +142,9 @@ async fn note_record(
     } else {
         note_replaced(connection, sealer, row.id, at).await?;
     }
-    let terms = EndedTerms::new(row.version, copy.purpose.as_deref(), copy.access.until);
-    let kept = ended_terms::keep(connection, sealer, &row, vec![(party, terms)], at).await;
-    sealer.unless_damaged(row.id, kept).map(drop)
+    // The marking of the lost version is unknown, so its terms get that of the present one.
+    let terms = terms_of(copy);
+    let reported = KnownTerms::default().kept_at_report(&terms, row.version, at);
+    let kept = ended_terms::change(connection, sealer, &[row], &[party], at, |_, _| reported).await;
+    sealer.unless_damaged(copy.record, kept).map(drop)
 }

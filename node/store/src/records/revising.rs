@@ -55,12 +55,13 @@ pub(super) async fn revise(
     queue::enqueue_record(connection, id).await?;
     // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.
     let ends = |party: &MemberId| !matches!(&change, Change::Addition { kept } if kept.contains(party));
-    ended_terms::keep_shares(connection, sealer, &found, ends, revision.at).await?;
-    if found.shares.keys().all(ends) {
+    let ending: Vec<MemberId> = found.shares.keys().copied().filter(ends).collect();
+    ended_terms::keep_shares(connection, sealer, std::slice::from_ref(&found), &ending, revision.at).await?;
+    if ending.len() == found.shares.len() {
         rows::delete_shares(connection, id).await?;
     } else {
-        for party in found.shares.keys().filter(|party| ends(party)) {
-            rows::delete_share(connection, id, *party).await?;
+        for party in ending {
+            rows::delete_share(connection, id, party).await?;
         }
         rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
     }

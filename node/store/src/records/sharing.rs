@@ -13,7 +13,7 @@ use crate::outbox::{queue, refused};
 use crate::records::later_decisions::{self, LaterDecision};
 use crate::records::rows::{self, Doubt};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
-use crate::records::{Records, insert, lost_version};
+use crate::records::{Records, ended_terms, insert, lost_version};
 use crate::seal::Sealer;
 use crate::taken_back;
 
@@ -44,9 +44,10 @@ impl Records {
         records: BTreeSet<RecordId>,
         may_hold_any: bool,
     ) -> Result<(), StoreError> {
+        let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
         let ended = self.database.write(move |c| {
-            Box::pin(async move { taken_back::end_shares(c, &erasures, party, &records, may_hold_any).await })
+            Box::pin(async move { taken_back::end_shares(c, &sealer, &erasures, party, &records, may_hold_any).await })
         });
         self.notified(ended.await)
     }
@@ -144,6 +145,7 @@ async fn share(
     erasures: &Erasures,
     new: &NewShare,
 ) -> Result<(), RecordError> {
+    let parties: Vec<MemberId> = new.parties.iter().copied().collect();
     for (id, expected) in &new.records {
         let found = rows::require(connection, sealer, *id).await?;
         found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
@@ -155,7 +157,9 @@ async fn share(
             refused::offer_again(connection, *party, *id).await?;
             queue::enqueue(connection, *party, *id).await?;
         }
-        // Two people have been told of the lost version now.
+        // Two people have been shown the earlier terms now.
+        ended_terms::change(connection, sealer, std::slice::from_ref(&found), &parties, new.at, |_, _| None).await?;
+        // They have been told of the lost version, too.
         if found.lost_version.is_some() {
             rows::set_doubt(connection, *id, Doubt::None).await?;
         }

@@ -6,6 +6,7 @@ use std::str::FromStr;
 
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
+use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;
@@ -96,6 +97,10 @@ pub struct StoredShare {
 impl StoredShare {
     /// No end, and no onward release.
     pub const PLAIN: Self = Self { until: None, onward: None };
+
+    pub fn terms(&self) -> ShareTerms {
+        ShareTerms::new(self.onward.as_ref().map(|onward| onward.purpose.as_str()), self.until)
+    }
 }
 
 /// The reason for an onward release.

@@ -90,6 +90,10 @@ pub(super) struct Party {
     had_timed_rule: bool,
     /// Then it does not accept the record again.
     may_have_destroyed: [bool; RECORDS],
+    /// The terms of its last copy, until both people have been shown that they end.
+    unshown_terms: [Terms; RECORDS],
+    /// When it last reported what it holds.
+    reported: Number,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,6 +107,10 @@ enum Erasure {
 impl Terms {
     fn hold_at(self, hour: Hour) -> bool {
         self.until.is_none_or(|until| hour < until)
+    }
+
+    pub(super) fn loosen(self, earlier: Self) -> bool {
+        earlier.until.is_some_and(|end| self.hold_at(end)) || (earlier.grant.is_some() && self.grant != earlier.grant)
     }
 
     fn are_within(self, other: Self) -> bool {
@@ -141,6 +149,10 @@ impl Model {
             || stored.shares[party].is_some_and(|share| share.approved > asked && share.terms != terms);
         if is_overtaken || self.goes_nowhere(record) {
             return Some(false);
+        }
+        // The party may have reported terms since which the author could not be shown.
+        if self.parties[party].reported >= asked {
+            return None;
         }
         // A grant that would give nothing may be refused.
         let is_empty_grant = terms.grant.is_some() && self.allowed(party, self.now).is_none();
@@ -291,6 +303,7 @@ impl Model {
     /// A party calls FR. An active one reports what it holds, if FR was restored.
     pub(super) fn call(&mut self, party: usize) {
         if !self.parties[party].is_suspended && std::mem::take(&mut self.parties[party].owes_report) {
+            self.parties[party].reported = self.step;
             (0..RECORDS).for_each(|record| self.report((record, party)));
         }
     }
@@ -307,7 +320,7 @@ impl Model {
         }
         match &mut stored.shares[party] {
             _ if is_lost && stored.version <= since => self.note_replaced(record),
-            Some(share) if is_lost => share.restored = Restored::Paused,
+            Some(share) if is_lost || share.terms.loosen(held.terms) => share.restored = Restored::Paused,
             Some(share) if share.restored == Restored::No => {}
             Some(share) if held.version == stored.version && share.terms.are_within(held.terms) => {
                 let has_all = Some(held.view) == most_allowed && share.terms == held.terms;
@@ -388,8 +401,22 @@ impl Model {
             self.store.records[record].is_with[party] = held.is_some();
         }
         let party = &mut self.parties[party];
+        // A restored node cannot learn the terms of a copy that is gone before it is reported.
+        if party.owes_report && held.is_none() {
+            party.unshown_terms[record] = Terms::default();
+        }
         if std::mem::replace(&mut party.holds[record], held) != held {
             party.since[record] = self.step;
+            party.unshown_terms[record] = held.map_or(party.unshown_terms[record], |held| held.terms);
         }
+    }
+
+    pub(super) fn unshown_terms(&self, (record, party): Pair) -> Terms {
+        self.parties[party].unshown_terms[record]
+    }
+
+    /// Both people have been shown terms that their decision ends.
+    pub(super) fn note_shown(&mut self, (record, party): Pair) {
+        self.parties[party].unshown_terms[record] = Terms::default();
     }
 }

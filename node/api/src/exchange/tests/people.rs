@@ -1,6 +1,7 @@
 //! What FR's people do and read, as calls of `app`.
 
-use comity_app::{AppError, Asked, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
+use comity_app::{AppError, ApprovalView, Asked, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
+use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::conditions::ConditionChange;
@@ -28,6 +29,7 @@ pub(super) struct Desk {
 pub(super) struct Approved {
     pub(super) is_shown_as_futile: bool,
     pub(super) reaches: Vec<Reached>,
+    pub(super) cautions: Vec<Attention>,
     pub(super) outcome: Result<Option<Outcome>, String>,
 }
 
@@ -77,7 +79,12 @@ impl Desk {
     }
 
     /// Returns the approval, or `None` if it needed none. A grant has `number` as its purpose.
-    pub(super) async fn ask(&self, node: &Node, request: Request, number: usize) -> Result<Option<String>, AppError> {
+    pub(super) async fn ask(
+        &self,
+        node: &Node,
+        request: Request,
+        number: usize,
+    ) -> Result<Option<ApprovalView>, AppError> {
         let author = &operator();
         let time = |until: Option<Hour>| until.map(|hour| self.time(hour));
         let asked = match request {
@@ -112,7 +119,7 @@ impl Desk {
                 node.policies.ask_policy(&officer(), member(PARTIES[party]), self.cedar(policy), None).await?
             }
         };
-        Ok(Some(node.approvals.ask(asked).await?.approval.id))
+        node.approvals.ask(asked).await.map(Some)
     }
 
     pub(super) async fn edit(&self, node: &Node, record: usize, number: usize) -> Result<(), AppError> {
@@ -158,7 +165,7 @@ pub(super) async fn approve(node: &Node, id: &str, is_hidden: bool) -> Approved 
         done.approval.outcome.and_then(|outcome| Outcome::from_raw(&outcome.code?))
     });
     let is_shown_as_futile = is_refused || !shown.details.changed_since.is_empty();
-    Approved { is_shown_as_futile, reaches: shown.details.reaches, outcome }
+    Approved { is_shown_as_futile, reaches: shown.details.reaches, cautions: view.warnings.cautions, outcome }
 }
 
 /// The node may refuse, but never fail.

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Node, Origin, Simulated};
+use comity_app::{ApprovalView, Node, Origin, Simulated};
 use comity_core::VersionId;
+use comity_core::approval::Attention;
 use comity_core::holder::HolderState;
 use comity_core::release::Action as View;
 use comity_core::testing::member;
@@ -29,7 +30,8 @@ struct Run {
 }
 
 struct Waiting {
-    approval: String,
+    /// As its author was shown it.
+    approval: ApprovalView,
     request: Request,
     asked: Number,
 }
@@ -154,7 +156,7 @@ impl Run {
             }
             _ => (Vec::new(), false),
         };
-        let approved = people::approve(self.fr(), &approval, is_hidden).await;
+        let approved = people::approve(self.fr(), &approval.approval.id, is_hidden).await;
         let has_failed = approved.outcome.is_err();
         assert_eq!(approved.is_shown_as_futile, has_failed, "the page of {request:?}: {approved:?}");
         assert_ne!(self.model.must_succeed(request, asked), Some(has_failed), "{request:?}: {approved:?}");
@@ -164,10 +166,15 @@ impl Run {
         let before = self.model.clone();
         self.model.carry_out(request, asked);
         match request {
-            Request::Share(pair, _) | Request::Grant(pair, _) => {
+            Request::Share(pair, until) | Request::Grant(pair, until) => {
+                let terms = Terms { until, grant: matches!(request, Request::Grant(..)).then_some(asked) };
+                self.note_shown_terms(pair, terms, [&approval.warnings.cautions, &approved.cautions]);
                 let reached = approved.reaches.iter().find(|reached| reached.record == self.desk.records[pair.0]);
                 let sees = reached.unwrap().sees;
                 assert_eq!(sees, self.model.views_ahead(pair)[0], "the preview of {request:?}");
+                let gains_later = self.model.views_ahead(pair).iter().any(|view| *view > sees);
+                let is_later = |it: &Attention| matches!(it, Attention::TakesEffectLater { at: Some(_), .. });
+                assert_eq!(approved.cautions.iter().any(is_later), gains_later, "what {request:?} gives later");
                 self.promises.push((pair, vec![sees]));
             }
             Request::Policy { party, is_hidden: false, .. } => {
@@ -175,6 +182,24 @@ impl Run {
             }
             Request::Policy { is_hidden: true, .. } => assert_eq!(approved.reaches, [], "hidden records are shown"),
             Request::Handover(_) | Request::TakeBack(_) | Request::Recall(_) => {}
+        }
+    }
+
+    /// `cautions` are those of the author and of the approver of a share on new terms. Neither has identical terms.
+    fn note_shown_terms(&mut self, pair: Pair, new: Terms, cautions: [&Vec<Attention>; 2]) {
+        let is_shown_in = |cautions: &Vec<Attention>, terms: Terms| {
+            let expected = (terms.until.map(|hour| self.desk.time(hour)), Some(terms.grant.is_some()));
+            cautions.iter().any(|caution| {
+                matches!(caution, Attention::ReplacesTerms { until, has_purpose, .. } if (*until, *has_purpose) == expected)
+            })
+        };
+        // Each grant has a purpose of its own.
+        assert!(new.grant.is_some() || !is_shown_in(cautions[1], new), "identical terms are warned of");
+        let earlier = self.model.unshown_terms(pair);
+        // The text of a purpose is not kept with ended terms, so only its presence can be compared.
+        let is_alike = earlier.until == new.until && earlier.grant.is_some() == new.grant.is_some();
+        if is_alike && earlier != new || cautions.into_iter().all(|cautions| is_shown_in(cautions, earlier)) {
+            self.model.note_shown(pair);
         }
     }
 
@@ -209,6 +234,9 @@ impl Run {
                 let held = self.held(pair).await;
                 let expected = self.model.expected(pair);
                 assert!(expected.contains(&held), "{pair:?} is held as {held:?}, and not as one of {expected:?}");
+                let earlier = self.model.unshown_terms(pair);
+                let is_looser = held.is_some_and(|held| held.terms.loosen(earlier));
+                assert!(!is_looser, "{pair:?} is held as {held:?}, and nobody was shown the end of {earlier:?}");
                 self.model.observe(pair, held);
             }
         }

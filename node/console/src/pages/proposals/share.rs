@@ -86,7 +86,9 @@ pub(in crate::pages) async fn offer(
     let groups = group_choices(visit, &parties).await;
     let evidence = Box::pin(shared_evidence::choices(visit, evidence, &parties)).await?;
     let request = ShareRequest::one(record.id, Some(record.etag), parties);
-    let (reached, cautions) = request.preview_with_cautions(visit.node()).await?;
+    let (reached, mut cautions) = request.preview_with_cautions(visit.node()).await?;
+    let end = earliest_end(&cautions);
+    cautions.retain(|caution| !is_only_the_end(caution, end));
     let has_assessment = record.own_proposal().is_ok_and(|proposal| proposal.assessment.is_some());
     let parties = reached.iter().map(|reached| {
         let choice = Choice::new(reached.party.as_str(), language.member(reached.party.as_str()));
@@ -97,7 +99,6 @@ pub(in crate::pages) async fn offer(
     });
     let parties = visit.choices("parties", words.parties, parties.chain(groups).collect()).hint(words.hint).many();
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let end = earliest_end(&cautions);
     let items = [parties.into()].into_iter().chain(evidence).chain([last_day::field(visit, end).into()]).collect();
     let form = CompleteForm::new(visit.form(), items, confirm).hidden("etag", record.etag.to_string());
     Ok(Some(form.hidden(last_day::PRESENT_END, end.map(|end| end.to_string()).unwrap_or_default())))
@@ -109,7 +110,13 @@ fn earliest_end(cautions: &[Coded<Attention>]) -> Option<Timestamp> {
         Some(Attention::ReplacesTerms { until, .. }) => until.map(|until| until.to_jiff()),
         _ => None,
     };
-    cautions.iter().filter_map(end).min()
+    cautions.iter().filter_map(end).filter(|end| *end > Timestamp::now()).min()
+}
+
+/// Whether a caution is of terms that the form offers again, because they are only this end.
+fn is_only_the_end(caution: &Coded<Attention>, end: Option<Timestamp>) -> bool {
+    matches!(caution.code, Some(Attention::ReplacesTerms { has_purpose: Some(false), until, .. })
+        if until.map(|until| until.to_jiff()) == end)
 }
 
 /// One choice for each group with several of these parties. Its value is their codes, so that what was shown is what is requested.

@@ -2,7 +2,7 @@
 
 use comity_core::release::Action;
 
-use super::world::{Decided, Line, Noted, PartyCopy, Policy, Sharing, Terms, VIEWS, Version, World};
+use super::world::{Decided, Line, Noted, PartyCopy, Policy, Sharing, Terms, VERSION, VIEWS, Version, World};
 use crate::comparison::Comparison;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -126,6 +126,7 @@ impl Event {
                     decided,
                     noted: Noted::Nothing,
                     is_told: false,
+                    is_strictness_unshown: copy.map_or(world.is_strictness_unshown, |it| it.terms == Terms::Strict),
                     ..world
                 }
             }
@@ -154,6 +155,7 @@ fn shared(world: World, terms: Terms, preview: &Comparison) -> World {
         cap: None,
         is_withheld: false,
         decided,
+        kept: None,
         ..decided_on(world)
     }
 }
@@ -177,7 +179,8 @@ fn revised(mut world: World) -> World {
 
 /// Only a new share can follow, and that ends every pause. So these need not be remembered.
 fn ended(world: World, sharing: Sharing) -> World {
-    World { sharing, is_annulled: false, cap: None, is_withheld: false, decided: World::START.decided, ..world }
+    let kept = world.known_terms().kept_at_end(VERSION);
+    World { sharing, is_annulled: false, cap: None, is_withheld: false, decided: World::START.decided, kept, ..world }
 }
 
 fn with_policy(mut world: World, new: Policy, is_hidden: bool, preview: &Comparison) -> World {

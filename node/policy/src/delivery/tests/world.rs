@@ -3,9 +3,10 @@
 //! The node does what the sender of pages does with the answer of [`deliver`]. [`Decided`] is what people know to have
 //! decided, and the node never reads it.
 
-use comity_core::Timestamp;
 use comity_core::no_access::NoAccess;
 use comity_core::release::{Action, PartyStatus, Share};
+use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
+use comity_core::{Timestamp, VersionId};
 
 use crate::comparison::Step;
 use crate::delivery::{
@@ -14,6 +15,9 @@ use crate::delivery::{
 };
 
 pub(super) type View = Option<Action>;
+
+/// Kept terms name a version only for its marking, which never changes here.
+pub(super) const VERSION: VersionId = VersionId::new([0; 16]);
 
 pub(super) const VIEWS: [View; 3] = [None, Some(Action::Read), Some(Action::ReadSources)];
 
@@ -104,6 +108,10 @@ pub(super) struct World {
     pub(super) noted: Noted,
     /// A person was told that the party's lost version will go, or the manual says that nobody can be.
     pub(super) is_told: bool,
+    /// What the store has kept of the party's terms.
+    pub(super) kept: Option<EndedTerms>,
+    /// The party's last copy had strict terms, and nobody has been shown that they end.
+    pub(super) is_strictness_unshown: bool,
 }
 
 pub(super) fn second(second: i64) -> Timestamp {
@@ -129,6 +137,10 @@ impl Terms {
             Self::Strict => Share { until: Some(second(3)), granted: true },
         }
     }
+
+    pub(super) fn in_full(self) -> ShareTerms {
+        ShareTerms::new((self == Self::Strict).then_some("an inquiry"), self.share().until)
+    }
 }
 
 impl World {
@@ -144,6 +156,8 @@ impl World {
         decided: Decided { most_seen: None, is_in_doubt: false },
         noted: Noted::Nothing,
         is_told: false,
+        kept: None,
+        is_strictness_unshown: false,
     };
 
     pub(super) fn view(&self) -> View {
@@ -205,6 +219,15 @@ impl World {
         }
     }
 
+    pub(super) fn known_terms(&self) -> KnownTerms {
+        let share = match self.sharing {
+            Sharing::On(terms) => Some(terms.in_full()),
+            Sharing::Expired => Some(Terms::Strict.in_full()),
+            Sharing::NotShared | Sharing::TakenBack | Sharing::Withdrawn => None,
+        };
+        KnownTerms { share, kept: self.kept }
+    }
+
     pub(super) fn delivery(&self, situation: &Situation) -> Delivery {
         deliver(situation, permission(self.policy.now), now())
     }
@@ -242,12 +265,18 @@ impl World {
     /// The party calls after a restore, and proves what it has. That alone takes no paused copy away.
     pub(super) fn report(self) -> Self {
         let mut open = Self { line: Line::Open, ..self };
+        if let Some(terms) = open.copy.filter(|copy| copy.terms == Terms::Strict).map(|copy| copy.terms.in_full()) {
+            open.is_withheld |= open.known_terms().would_loosen(&terms);
+            open.decided.is_in_doubt |= open.known_terms().would_loosen(&terms);
+            open.kept = open.known_terms().kept_at_report(&terms, VERSION, now());
+        }
         if open.has_lost_version() && !matches!(open.sharing, Sharing::TakenBack | Sharing::Withdrawn) {
             open.is_withheld = true;
             open.decided.is_in_doubt = true;
             if open.noted == Noted::SavedUnaware {
                 open.noted = Noted::SavedAgain;
             } else {
+                open.kept = open.known_terms().kept_at_end(VERSION);
                 open =
                     Self { noted: Noted::Replaced, sharing: Sharing::NotShared, is_annulled: false, cap: None, ..open };
             }

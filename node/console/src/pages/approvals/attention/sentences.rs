@@ -214,12 +214,12 @@ impl Writer {
             A::ConditionHidden { record, is_removed } => {
                 say(if *is_removed { words.condition_removed } else { words.condition }, words.not_cleared, &[record])
             }
-            A::ReplacesTerms { record, party, purpose, intended_use, until } => {
-                let terms = self.terms(purpose, *intended_use, *until);
+            A::ReplacesTerms { record, party, purpose, has_purpose, intended_use, until } => {
+                let terms = self.terms(purpose, *has_purpose, *intended_use, *until);
                 say(words.replaces_terms, words.earlier_terms, &[record, &language.to_state(party.as_str()), &terms])
             }
             A::Granted { record, party, purpose, intended_use, until, .. } => {
-                let terms = self.terms(purpose, *intended_use, *until);
+                let terms = self.terms(purpose, None, *intended_use, *until);
                 let values: [&dyn ToString; 3] = [record, &language.to_state(party.as_str()), &terms];
                 match intended_use {
                     Some(IntendedUse::Proceedings) => say(words.in_court, words.tell_court, &values),
@@ -279,14 +279,24 @@ impl Writer {
         self.language.quotations(&attacks)
     }
 
-    fn terms(self, purpose: &str, intended_use: Option<IntendedUse>, until: Option<Timestamp>) -> String {
+    fn terms(
+        self,
+        purpose: &str,
+        has_purpose: Option<bool>,
+        intended_use: Option<IntendedUse>,
+        until: Option<Timestamp>,
+    ) -> String {
         let Self { language, words } = self;
         let mut terms = Vec::new();
-        terms.extend((!purpose.is_empty()).then(|| language.quoted(purpose)));
+        if !purpose.is_empty() {
+            terms.push(language.quoted(purpose));
+        } else if intended_use.is_none() && has_purpose.unwrap_or(until.is_none()) {
+            // Once a share has ended, only its grant has the text of the purpose.
+            terms.push(words.purpose_of_grant.to_owned());
+        }
         terms.extend(intended_use.map(|intended| language.term("use", intended.as_str())));
         terms.extend(until.map(|until| fill(words.expiry, &[&language.end(Some(until.to_jiff()))])));
-        // After an edit, only the grant has the text of its purpose.
-        if terms.is_empty() { words.purpose_of_grant.to_owned() } else { terms.join(", ") }
+        terms.join(", ")
     }
 
     fn later(self, parties: &[MemberId], at: Option<Timestamp>, gained: usize, lost: usize) -> Sentences {
