@@ -16,6 +16,9 @@ use crate::session::Session;
 /// The fields of documents and measures that can hold dates.
 const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];
 
+/// So many parties' codes fit into the column of labels.
+const CODES_IN_LABEL: usize = 3;
+
 /// Warns if the details have fewer documents than there are records to approve.
 pub(super) fn warn_if_incomplete(page: &mut Page, details: &Details) {
     if let Some((shown, records)) = details.partly_shown() {
@@ -50,12 +53,17 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     if !reaches.is_empty() || !parties.is_empty() {
         page.heading("Whom it reaches");
     }
-    for Reached { party, record, sees, missing, .. } in reaches {
+    for (parties, Reached { record, sees, missing, .. }) in Reached::grouped(&reaches) {
         let sees = match sees {
             None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
-            Some(sees) => crate::policy_preview::seen(record, sees),
+            Some(sees) => crate::policy_preview::seen(*record, *sees),
         };
-        page.field(party.as_str(), sees);
+        let codes = member_codes::joined(&parties, ", ");
+        if parties.len() <= CODES_IN_LABEL {
+            page.field(&codes, sees);
+        } else {
+            page.field(&format!("{} partners", parties.len()), format!("{sees}: {codes}"));
+        }
     }
     page.field("members", member_codes::joined(&parties, ", "));
     if !rest.remains.is_empty() {
@@ -221,6 +229,18 @@ mod tests {
         assert!(!text.contains("subject.names\n    old"), "{text}");
         assert_eq!((rest.get("change"), rest.get("reaches")), (None, None));
         assert_eq!(rest["records"][0]["document"], json!({ "date": "about 2017-04", "title": "1960/1962" }));
+    }
+
+    #[test]
+    fn equal_partners_have_one_row() {
+        let reach = |party: &str, sees: &str| json!({ "party": party, "record": ID, "sees": sees });
+        let mut reaches = Vec::from(["AU", "CA", "DE", "JP"].map(|party| reach(party, "read")));
+        reaches.extend(["GB", "US"].map(|party| reach(party, "read_sources")));
+        let (text, _) = shown(json!({ "reaches": reaches }));
+        let rows: Vec<String> = text.lines().map(|line| Vec::from_iter(line.split_whitespace()).join(" ")).collect();
+        let expected =
+            [format!("4 partners {ID} without its sources: AU, CA, DE, JP"), format!("GB, US {ID} with its sources")];
+        assert_eq!(rows[1..], expected);
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! What a partner would see of a record.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::code::{Code as _, RawCode};
@@ -31,6 +33,20 @@ impl Reached {
         let missing_codes = missing.iter().map(Obstacle::to_raw).collect();
         let missing = missing.iter().map(ToString::to_string).collect();
         Self { party, record, sees, missing, missing_codes, widens: None }
+    }
+
+    /// Joins the partners that see the same of a record, for the same reasons. Each group stands where its first partner did.
+    pub fn grouped(all: &[Self]) -> Vec<(Vec<MemberId>, &Self)> {
+        let mut groups: Vec<(Vec<MemberId>, &Self)> = Vec::new();
+        let mut places = BTreeMap::new();
+        for reached in all {
+            let place = *places.entry((reached.record, reached.sees, &reached.missing)).or_insert(groups.len());
+            match groups.get_mut(place) {
+                Some((parties, _)) => parties.push(reached.party),
+                None => groups.push((vec![reached.party], reached)),
+            }
+        }
+        groups
     }
 
     /// Whether the partner sees nothing only because its node cannot read the record. It gets the record after an upgrade.

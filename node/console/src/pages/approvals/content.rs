@@ -255,7 +255,7 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
     let (words, records) = (Words::of(language), details.records.len());
     let title = |it: &RecordDetails| Some((it.id, it.document.get("title")?.as_str()?.to_owned()));
     let titles = BTreeMap::from_iter(details.records.iter().filter_map(title));
-    let rows = details.reaches.iter().map(|reached| {
+    let rows = Reached::grouped(&details.reaches).into_iter().map(|(parties, reached)| {
         let has_assessment =
             proposals.iter().any(|(id, proposal)| *id == reached.record && proposal.assessment.is_some());
         let sees = match reached.sees {
@@ -277,7 +277,8 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
             Some(title) => format!("{title} ({})", reached.record),
             None => reached.record.to_string(),
         };
-        vec![Cell::from(language.member(reached.party.as_str())).note(record), sees]
+        let names: Vec<&str> = parties.iter().map(|party| language.member(party.as_str())).collect();
+        vec![Cell::from(names.join(", ")).note(record), sees]
     });
     (!details.reaches.is_empty())
         .then(|| Table::new(language, words.reaches, &[words.party, words.sees], rows.collect()))
