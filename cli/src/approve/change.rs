@@ -7,6 +7,7 @@ use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::edtf::DateRange;
 use comity_core::reached::Reached;
 use comity_core::whole_text::Amendment;
+use comity_core::word_runs::differing_places;
 use serde_json::{Value, json};
 
 use crate::member_codes;
@@ -112,16 +113,19 @@ pub(super) fn show_change(page: &mut Page, details: &Details, is_pending: bool) 
     if let Some(amendment) = details.amendment() {
         show_amendment(page, &amendment, is_pending);
     } else if let Some(change) = &details.change {
-        show_differences(page, [change.before.clone(), change.after.clone()], is_pending);
+        let texts = [change.before.clone(), change.after.clone()];
+        let field = if details.action.correction().is_some() { field_word_by_word } else { field };
+        show_differences(page, texts, is_pending, field);
     }
 }
 
 pub(crate) fn show_amendment(page: &mut Page, amendment: &Amendment, is_pending: bool) {
-    show_differences(page, [amendment.before(), amendment.after()].map(|text| Some(json!(**text))), is_pending);
+    let texts = [amendment.before(), amendment.after()].map(|text| Some(json!(**text)));
+    show_differences(page, texts, is_pending, field);
     page.fields("stays, from a merger", amendment.staying());
 }
 
-fn show_differences(page: &mut Page, texts: [Option<Value>; 2], is_pending: bool) {
+fn show_differences(page: &mut Page, texts: [Option<Value>; 2], is_pending: bool, field: fn(&mut Page, &Difference)) {
     let [before, after] = texts.map(|text| text.map(with_dates_in_words));
     let found = differences(before.as_ref(), after.as_ref());
     if is_pending || !found.is_empty() {
@@ -190,6 +194,16 @@ fn field(page: &mut Page, difference: &Difference) {
     }
 }
 
+/// After both values, names the words in which they differ. One word in a long text is hard to find otherwise.
+fn field_word_by_word(page: &mut Page, difference: &Difference) {
+    field(page, difference);
+    let ([old], [new]) = (difference.before.as_slice(), difference.after.as_slice()) else { return };
+    for (label, text, other) in [("  removed", old, new), ("  added", new, old)] {
+        let words = differing_places(text, other).into_iter().filter_map(|place| text.get(place));
+        page.fields(label, words.filter(|words| *words != text.trim()));
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -229,6 +243,16 @@ mod tests {
         assert!(!text.contains("subject.names\n    old"), "{text}");
         assert_eq!((rest.get("change"), rest.get("reaches")), (None, None));
         assert_eq!(rest["records"][0]["document"], json!({ "date": "about 2017-04", "title": "1960/1962" }));
+    }
+
+    #[test]
+    fn the_words_that_a_correction_changes_are_named() {
+        let text = |verb: &str| vec![format!("It is said that he {verb} the order on that day.")];
+        let difference = Difference { path: "title".to_owned(), before: text("gave"), after: text("passed on") };
+        let mut page = Page::new(&Style { colour: false, is_terminal: false });
+        field_word_by_word(&mut page, &difference);
+        let words = Vec::from_iter(page.finish().split_whitespace()).join(" ");
+        assert!(words.ends_with("removed gave added passed on"), "{words}");
     }
 
     #[test]

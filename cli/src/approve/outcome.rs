@@ -87,8 +87,10 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         | Outcome::Shared { .. }
         | Outcome::ShareExpired { .. }
         | Outcome::Released { .. }
+        | Outcome::ReleaseStopped { .. }
         | Outcome::ReleaseRefused { .. }
         | Outcome::HandoverAdded { .. }
+        | Outcome::Corrected { .. }
         | Outcome::Tabled { .. }
         | Outcome::Voted { .. }
         | Outcome::BallotWithdrawn { .. }

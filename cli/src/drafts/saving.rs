@@ -72,7 +72,10 @@ pub(super) async fn save(
     missing.notes().iter().for_each(|note| session.output.note(note));
     withdrawn?;
     if rows.iter().any(|row| row.is_stored && !row.withdrawn_from.is_empty()) {
-        session.output.note("a changed proposal is a draft, and partners do not have it until it is shared again");
+        session.output.note(
+            "a changed proposal is a draft, and partners do not have it until it is shared again. \
+             `proposal edit --keep-shares` changes one and keeps its partners",
+        );
     }
     match count(&rows, RowResult::Refused) {
         0 => Ok(()),

@@ -1,7 +1,8 @@
 //! Printing the document of an own record, and replacing it.
 
-use comity_client::Node;
-use comity_client::answer::{Record, Share};
+use clap::Args;
+use comity_client::answer::{Record, RecordChange, Share};
+use comity_client::{Node, StatusCode};
 use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
@@ -9,10 +10,13 @@ use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
 
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
+use crate::approve;
 use crate::draft_file::{self, Versioned};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::session::Session;
+
+const KEEP_SHARES: &str = ". If the marking stays the same, `edit --keep-shares` keeps the partners and their terms";
 
 /// Prints the document of an own record, with its version.
 pub(super) async fn print_document(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Result<(), Failure> {
@@ -62,17 +66,27 @@ impl Replaced<'_> {
     }
 }
 
+/// What an edit does to the record's shares.
+#[derive(Debug, Clone, Copy, Default, Args)]
+pub(crate) struct Shares {
+    /// Keep the partners and their terms: another person approves, and then each gets the new version. The marking must
+    /// stay the same
+    #[arg(long)]
+    keep_shares: bool,
+}
+
 /// Replaces the document of an own record.
 pub(super) async fn edit(
     session: &mut Session<'_>,
     id: RecordId,
     replaced: Replaced<'_>,
     document: &Document,
+    shares: Shares,
 ) -> Result<(), Failure> {
     let node = session.node().await?;
     let before = get(&node, id).await?;
     let etag = replaced.etag(&before)?;
-    replace(session, &node, etag, &before, document).await
+    replace(session, &node, etag, &before, document, shares).await
 }
 
 /// Replaces a version, and names the partners that had the record `before`.
@@ -82,15 +96,18 @@ pub(super) async fn replace(
     etag: VersionId,
     before: &Record,
     document: &Document,
+    shares: Shares,
 ) -> Result<(), Failure> {
     let id = before.id;
+    if shares.keep_shares {
+        return correct(session, node, etag, id, document).await;
+    }
     confirm_other_marking(session, before, document)?;
     let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
+    show_saved(session, etag, &updated)?;
     if updated.etag == etag {
-        return session.output.show(&updated, |_| format!("{id}  {}  unchanged: version {etag}", updated.banner));
+        return Ok(());
     }
-    show_changed(session, &updated)?;
-    crate::approve::warnings::caution(session, &updated.cautions);
     for party in before.keeping_after_edit() {
         let next = format!("comity recall take-back {id} --from {party}");
         session.output.note(&format!("{party} is suspended or expelled, and keeps the earlier version\nnext:  {next}"));
@@ -101,6 +118,36 @@ pub(super) async fn replace(
     Ok(())
 }
 
+/// Requests a new version that keeps the shares.
+async fn correct(
+    session: &mut Session<'_>,
+    node: &Node,
+    etag: VersionId,
+    id: RecordId,
+    document: &Document,
+) -> Result<(), Failure> {
+    match Record::correct(node, id, etag, document).await {
+        Ok(RecordChange::Done(saved)) => show_saved(session, etag, &saved),
+        // A correction makes no command for the list, so there is nothing to sign.
+        Ok(RecordChange::Pending(approval)) => approve::deferred(session, node, *approval, |_| false).await,
+        Err(error) if error.code() == Some(StatusCode::Unimplemented) => Err(Failure::error(format!(
+            "{id}: this node is too old for --keep-shares, and nothing was stored: ask your administrator to upgrade it \
+             to 0.8.0 or later"
+        ))),
+        Err(error) => Err(asked(id).refused(error)),
+    }
+}
+
+/// `etag` is the version that was to be replaced.
+fn show_saved(session: &mut Session<'_>, etag: VersionId, saved: &Record) -> Result<(), Failure> {
+    if saved.etag == etag {
+        return session.output.show(saved, |_| format!("{}  {}  unchanged: version {etag}", saved.id, saved.banner));
+    }
+    show_changed(session, saved)?;
+    approve::warnings::caution(session, &saved.cautions);
+    Ok(())
+}
+
 /// Another marking may end the last copy of a lost version at once. A program that cannot be asked is only warned.
 fn confirm_other_marking(session: &mut Session<'_>, before: &Record, document: &Document) -> Result<(), Failure> {
     let mut last_copies = before.cautions.clone();
@@ -108,7 +155,7 @@ fn confirm_other_marking(session: &mut Session<'_>, before: &Record, document: &
     if last_copies.is_empty() || before.marking().as_ref() == Some(document.marking()) {
         return Ok(());
     }
-    crate::approve::warnings::caution(session, &last_copies);
+    approve::warnings::caution(session, &last_copies);
     let is_unattended = !session.output.can_ask();
     session.confirm("this changes the marking: first get the lost version's text", "marking", is_unattended)
 }
@@ -141,7 +188,8 @@ fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::
     let next = if commands.is_empty() { String::new() } else { format!("\nnext:  {}", commands.join(", and  ")) };
     let note =
         format!("{id} is withdrawn from {}: a changed record is a draft until it is shared again", parties.join(", "));
-    (!parties.is_empty()).then(|| format!("{note}{next}"))
+    let flag = if id.kind().can_be_corrected() { KEEP_SHARES } else { "" };
+    (!parties.is_empty()).then(|| format!("{note}{flag}{next}"))
 }
 
 #[cfg(test)]
@@ -186,8 +234,8 @@ mod tests {
         assert_eq!(
             note(&[onward, share("DE"), share("JP")]).unwrap(),
             format!(
-                "{ID} is withdrawn from CA, DE, JP: a changed record is a draft until it is shared again\nnext:  comity evidence share \
-                 {ID} --with DE, and  comity release grant {ID} --to CA --purpose TEXT --use proceedings"
+                "{ID} is withdrawn from CA, DE, JP: a changed record is a draft until it is shared again{KEEP_SHARES}\nnext:  \
+                 comity evidence share {ID} --with DE, and  comity release grant {ID} --to CA --purpose TEXT --use proceedings"
             )
         );
     }

@@ -14,7 +14,7 @@ use comity_core::document::{CustodyEvent, Document, Evidence, LinkTarget, Source
 use comity_core::{RecordId, RecordKind, VersionId};
 
 use self::own::own;
-use super::editing::{self, Replaced};
+use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approve;
 use crate::draft_file::{self, Versioned};
@@ -69,7 +69,7 @@ pub(crate) enum EvidenceCommand {
     Custody(Custody),
     /// Replace the description of one of this member's references; custody and hash stay unchanged
     ///
-    /// A shared reference becomes a draft again, and partners no longer have it.
+    /// Partners lose a shared reference until it is shared again, unless you add --keep-shares.
     Edit {
         /// The reference
         id: RecordId,
@@ -79,6 +79,8 @@ pub(crate) enum EvidenceCommand {
         /// Replace only this version [default: the file's `version`, or else the current one]
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
+        #[command(flatten)]
+        shares: Shares,
     },
     /// Check that a file or a delivery is the material of a reference: this member's, or one that a partner released with its sources
     #[command(after_long_help = "Examples:\n  comity evidence check FR-E-8K3M9QXT2V4N6R7W tape.wav")]
@@ -159,13 +161,13 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
         }
         EvidenceCommand::Conditions(options) => conditions::run(session, options).await,
         EvidenceCommand::Custody(custody) => hand_over(session, custody).await,
-        EvidenceCommand::Edit { id, file, etag } => {
+        EvidenceCommand::Edit { id, file, etag, shares } => {
             let Versioned { version, document: described } = read_description(session, &file).await?;
             let (now, record) = own(session, id).await?;
             let etag = Replaced { etag, file: &file, in_file: version }.etag(&record)?;
             let document = checked(with_kept_fields(described, &now))?;
             let node = session.node().await?;
-            editing::replace(session, &node, etag, &record, &document).await
+            editing::replace(session, &node, etag, &record, &document, shares).await
         }
         EvidenceCommand::Check { id, material } => check(session, id, &material).await,
         EvidenceCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
@@ -254,7 +256,7 @@ async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Fa
         Ok(RecordChange::Pending(approval)) => approve::deferred(session, &node, *approval, |_| false).await,
         // Older nodes can only replace the document, which ends its shares.
         Err(error) if error.code() == Some(StatusCode::Unimplemented) => {
-            editing::replace(session, &node, record.etag, &record, &document).await
+            editing::replace(session, &node, record.etag, &record, &document, Shares::default()).await
         }
         Err(error) => Err(asked(id).refused(error)),
     }

@@ -4,7 +4,7 @@ use clap::Subcommand;
 use comity_core::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
 
-use super::editing::{self, Replaced};
+use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::draft_file::{self, Versioned};
 use crate::failure::Failure;
@@ -37,7 +37,9 @@ pub(crate) enum IncidentCommand {
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
     },
-    /// Replace the document of one of this member's incidents; if it was shared, it must be shared again
+    /// Replace the document of one of this member's incidents
+    ///
+    /// Partners lose a shared incident until it is shared again, unless you add --keep-shares.
     Edit {
         /// The incident
         id: RecordId,
@@ -47,6 +49,8 @@ pub(crate) enum IncidentCommand {
         /// Replace only this version [default: the file's `version`, or else the current one]
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
+        #[command(flatten)]
+        shares: Shares,
     },
     /// Show one of this member's incidents, or the released part of a partner's
     Show {
@@ -87,10 +91,10 @@ pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> 
             }
             super::create(session, &document, request_id).await
         }
-        IncidentCommand::Edit { id, file, etag } => {
+        IncidentCommand::Edit { id, file, etag, shares } => {
             ensure_kind(KIND, id)?;
             let Versioned { version, document } = read_document(session, KIND, &file).await?;
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document).await
+            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, shares).await
         }
         IncidentCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
         IncidentCommand::Show { id, document: false } => super::show(session, KIND, id).await,

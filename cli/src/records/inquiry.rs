@@ -7,7 +7,7 @@ use comity_client::answer::{InquiryState, InquiryStatus};
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind};
 
-use super::editing::{self, Replaced};
+use super::editing::{self, Replaced, Shares};
 use super::view::{RecordsView, title};
 use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
@@ -118,7 +118,8 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
             ensure_kind(KIND, id)?;
             let Versioned { version, document } = read_document(session, KIND, &file).await?;
             warn_if_overdue(session, &document);
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document).await
+            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, Shares::default())
+                .await
         }
         InquiryCommand::Share(options) => super::share(session, KIND, options).await,
         InquiryCommand::List { open, selection } => list(session, open, &selection).await,

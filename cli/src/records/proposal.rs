@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
 
-use super::editing::{self, Replaced};
+use super::editing::{self, Replaced, Shares};
 use super::tabling::{self, TableOptions};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::draft_file::Versioned;
@@ -43,10 +43,10 @@ pub(crate) enum ProposalCommand {
     },
     /// Replace the document of one of this member's proposals
     ///
-    /// A shared proposal becomes a draft again, and partners no longer have it. Sharing it again needs another person's
-    /// approval. A file from `show --document` is refused if the proposal has changed since.
+    /// Partners lose a shared proposal until it is shared again, unless you add --keep-shares.
+    /// A file from `show --document` is refused if the proposal has changed since.
     #[command(
-        after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml"
+        after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml --keep-shares"
     )]
     Edit {
         /// The proposal
@@ -57,6 +57,8 @@ pub(crate) enum ProposalCommand {
         /// Replace only this version [default: the file's `version`, or else the current one]
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
+        #[command(flatten)]
+        shares: Shares,
         /// Check it and send nothing
         #[arg(long)]
         dry_run: bool,
@@ -113,7 +115,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
             }
             super::create(session, &document, request_id).await
         }
-        ProposalCommand::Edit { id, file, etag, dry_run } => {
+        ProposalCommand::Edit { id, file, etag, shares, dry_run } => {
             ensure_kind(KIND, id)?;
             let Versioned { version, document } = party_groups::read_document(session, KIND, &file).await?;
             if dry_run {
@@ -122,7 +124,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
                 }
                 return show_dry_run(session, &document);
             }
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document).await
+            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, shares).await
         }
         ProposalCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
         ProposalCommand::Show { id, document: false } => super::show(session, KIND, id).await,

@@ -9,6 +9,7 @@ mod arrivals;
 mod cautions;
 mod clearances;
 mod conditions;
+mod corrections;
 pub(crate) mod custody;
 mod damage;
 mod draft_pages;
@@ -38,6 +39,7 @@ pub(crate) mod shown;
 mod texts;
 pub(crate) mod titles;
 pub(crate) mod view;
+pub(crate) mod waiting_document;
 
 use comity_consensus::Consensus;
 use comity_core::action::CommandAction;
@@ -331,6 +333,8 @@ impl From<RecordError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod correction_tests;
 #[cfg(test)]
 mod lost_version_tests;
 #[cfg(test)]

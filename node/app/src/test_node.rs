@@ -57,8 +57,13 @@ impl TestNode {
 
     /// A node with an empty list, and with the store in this folder if it has one.
     pub(crate) async fn in_folder(folder: TempDir, version: u32) -> Self {
+        Self::among(3, folder, version).await
+    }
+
+    /// The same in a federation of so many members.
+    pub(crate) async fn among(members: usize, folder: TempDir, version: u32) -> Self {
         let fr = member("FR");
-        let federation = Federation::with(3, |document| {
+        let federation = Federation::with(members, |document| {
             document.rules_version = version;
             for row in &mut document.members {
                 row.voting = row.member == fr;

@@ -27,7 +27,7 @@ pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
 pub use self::recalls::{Erasure, RecallAction, TakeBack};
-pub use self::records::{PlannedReply, RecordAction, SharedVersion};
+pub use self::records::{Correction, PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
 use crate::{Marking, RecordId, RecordKind, VersionId};
@@ -109,6 +109,10 @@ impl Action {
         }
     }
 
+    pub fn correction(&self) -> Option<&Correction> {
+        if let Self::Record(RecordAction::Correction(correction)) = self { Some(correction) } else { None }
+    }
+
     /// Its one command, or the items of a set. Empty for other actions.
     pub fn commands(&self) -> &[CommandAction] {
         match self {
@@ -154,6 +158,7 @@ impl Action {
                 planned.all_records().map(shared).chain([(planned.reply.about, planned.reply.about_version)]).collect()
             }
             Self::Record(RecordAction::Grant { grant, version, .. }) => [(grant.about, *version)].into(),
+            Self::Record(RecordAction::Correction(correction)) => [(correction.record, correction.replaces)].into(),
             Self::Recall(RecallAction::Erase(erasure)) => [(erasure.record, erasure.version)].into(),
             _ => self.commands().iter().filter_map(tabled).collect(),
         }
@@ -229,6 +234,11 @@ mod tests {
                 let fields =
                     format!(r#""record":"{id}","event":{event},"parties":["DE"],"version":"{version}",{salts}"#);
                 (ApprovalKind::Share, id, format!(r#"{{"custody":{{{fields}}}}}"#))
+            }
+            ActionName::Correction => {
+                let change = format!(r#""record":"{id}","replaces":"{version}","document":"{{}}""#);
+                let fields = format!(r#"{change},"parties":["DE"],"version":"{version}",{salts}"#);
+                (ApprovalKind::Share, id, format!(r#"{{"correction":{{{fields}}}}}"#))
             }
             ActionName::Reply => {
                 let reply =

@@ -5,6 +5,7 @@ crate::words! {
         Share = "share",
         Grant = "grant",
         Custody = "custody",
+        Correction = "correction",
         Reply = "reply",
         Dossier = "dossier",
         Table = "table",

@@ -64,6 +64,7 @@ impl ErasedRecord {
                 [&mut event.from, &mut event.to].into_iter().for_each(erase);
                 (event.seal, event.note) = (None, None);
             }
+            Action::Record(RecordAction::Correction(correction)) => correction.document = None,
             Action::Record(RecordAction::Dossier(selection)) => {
                 for omitted in selection.left_out.iter_mut().filter(|it| it.record == self.record) {
                     if let Omission::Reason(reason) = &mut omitted.why {

@@ -12,7 +12,7 @@ use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::reason::Reason;
-use crate::record::RecordId;
+use crate::record::{RecordId, VersionId};
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {
@@ -57,6 +57,15 @@ crate::code::codes! {
             unseen_by: Option<MemberId>,
             cause: Option<NoAccess>,
         },
+        /// The grant is stored, but `stopped_by` keeps the record from its receiver now.
+        ReleaseStopped = "RELEASE_STOPPED" {
+            record: RecordId,
+            to: MemberId,
+            grant: RecordId,
+            stopped_by: NoAccess,
+            unseen_by: Option<MemberId>,
+            cause: Option<NoAccess>,
+        },
         ReleaseRefused = "RELEASE_REFUSED" {
             record: RecordId,
             to: MemberId,
@@ -66,6 +75,13 @@ crate::code::codes! {
         },
         /// `parties` are those that the record is still shared with.
         HandoverAdded = "HANDOVER_ADDED" { record: RecordId, parties: Vec<MemberId> },
+        /// `parties` get the new version on the terms that they have. `without` have shares that give them nothing now.
+        Corrected = "CORRECTED" {
+            record: RecordId,
+            version: VersionId,
+            parties: Vec<MemberId>,
+            without: BTreeMap<MemberId, NoAccess>,
+        },
         DossierApproved = "DOSSIER_APPROVED",
 
         Tabled = "TABLED" { ballot: BallotId },

@@ -34,6 +34,7 @@ pub const RPCS: &[Rpc] = &[
         .repeatable().for_drafters(),
     Rpc::for_people("RecordService/UpdateRecord", OPERATORS, ["saved a new version", "enregistrement d’une nouvelle version"])
         .repeatable().for_drafters(),
+    Rpc::for_people("RecordService/CorrectRecord", OPERATORS, ["requested a correction", "demande de correction"]).repeatable(),
     Rpc::for_people("RecordService/AddCustodyEvent", OPERATORS, ["recorded a handover of its material", "consignation d’une remise de sa pièce"]).repeatable(),
     Rpc::for_people("RecordService/ChangeConditions", OPERATORS,
         ["changed its provider’s conditions", "modification des conditions du fournisseur"]).repeatable(),

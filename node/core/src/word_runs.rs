@@ -8,6 +8,25 @@ pub type Word = (String, Range<usize>);
 /// One way to divide a text into words.
 pub type Division = fn(&str) -> Vec<Word>;
 
+/// In two versions of a text, sequences of at least this many equal words count as unchanged.
+const SAME_WORDS: usize = 3;
+
+/// The places of the words of a text that its other version lacks, in bytes and in order.
+pub fn differing_places(text: &str, other: &str) -> Vec<Range<usize>> {
+    let same = WordRuns::of(SAME_WORDS, &[between_spaces], [other]).places_in(text);
+    let ends = same.iter().map(|place| place.end);
+    let begins = same.iter().map(|place| place.start).chain([text.len()]);
+    std::iter::once(0).chain(ends).zip(begins).filter_map(|(from, to)| without_blanks(text, from..to)).collect()
+}
+
+/// A place in a text without the spaces around it. `None` if nothing is left.
+fn without_blanks(text: &str, place: Range<usize>) -> Option<Range<usize>> {
+    let words = text.get(place.clone())?;
+    let from = place.start + (words.len() - words.trim_start().len());
+    let words = words.trim();
+    (!words.is_empty()).then_some(from..from + words.len())
+}
+
 /// Sequences with a certain number of words, in the form in which they are compared.
 #[derive(Debug, Clone, Default)]
 pub struct WordRuns {

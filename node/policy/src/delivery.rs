@@ -182,9 +182,9 @@ impl Situation {
         Self { share: ShareState::Shared(terms), pauses: Pauses::default(), holds, ..self }
     }
 
-    /// After a handover, which makes a new version and keeps the share.
+    /// After a handover or a correction, which makes a new version and keeps the share.
     #[must_use]
-    pub fn handed_over(self) -> Self {
+    pub fn revised(self) -> Self {
         match self.holds {
             Holding::Copy(copy) => {
                 Self { holds: Holding::Copy(HeldCopy { is_present_version: false, ..copy }), ..self }

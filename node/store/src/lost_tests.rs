@@ -363,7 +363,7 @@ async fn a_reported_version_that_the_store_lacks_ends_the_shares_and_keeps_their
     outbox.decide_again_at(de, vec![(id, at(700))]).await.unwrap();
     assert_eq!(outbox.next_end(at(0)).await.unwrap(), Some(at(700)));
 
-    let added = records.revise_for(id, version(1), revision(3, "Added"), [].into()).await;
+    let added = records.revise_for(id, version(1), revision(3, "Added"), [].into(), None).await;
     assert!(matches!(added, Err(RecordError::VersionLost { .. })), "{added:?}");
     records.take_back(de, [id].into(), false).await.unwrap();
     assert_eq!(outbox.lost_copies(&[id]).await.unwrap(), []);

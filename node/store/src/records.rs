@@ -118,7 +118,7 @@ impl Records {
         expected: VersionId,
         revision: Revision,
     ) -> Result<StoredRecord, RecordError> {
-        self.revise_by(id, expected, revision, Change::Save { closed: None }).await
+        self.revise_by(id, expected, revision, Change::default()).await
     }
 
     /// As [`Records::revise`], for a proposal whose ballot the caller knows to have closed without adopting it. It becomes a draft.
@@ -133,11 +133,11 @@ impl Records {
         revision: Revision,
         closed: Hex32,
     ) -> Result<StoredRecord, RecordError> {
-        self.revise_by(id, expected, revision, Change::Save { closed: Some(closed) }).await
+        self.revise_by(id, expected, revision, Change { closed: Some(closed), kept: None }).await
     }
 
-    /// Stores a version that adds to the one before, as a handover does. The shares of the parties in `kept` stay, on the
-    /// same terms.
+    /// Stores the version of a handover or a correction. The shares of the parties in `kept` stay, on the same terms.
+    /// `closed` is as for [`Records::revise_after_ballot`].
     ///
     /// # Errors
     /// As [`Records::revise`] and [`Records::expect_up_to_date`].
@@ -148,8 +148,9 @@ impl Records {
         expected: VersionId,
         revision: Revision,
         kept: BTreeSet<MemberId>,
+        closed: Option<Hex32>,
     ) -> Result<StoredRecord, RecordError> {
-        self.revise_by(id, expected, revision, Change::Addition { kept }).await
+        self.revise_by(id, expected, revision, Change { closed, kept: Some(kept) }).await
     }
 
     async fn revise_by(
@@ -342,7 +343,7 @@ async fn save_all(
     create_all(connection, sealer, new).await?;
     let mut versions = BTreeMap::new();
     for (id, expected, revision) in revised {
-        let row = revise(connection, sealer, erasures, id, expected, revision, Change::Save { closed: None }).await?;
+        let row = revise(connection, sealer, erasures, id, expected, revision, Change::default()).await?;
         versions.insert(id, row.version);
     }
     Ok(versions)

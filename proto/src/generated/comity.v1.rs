@@ -247,7 +247,8 @@ pub struct Caution {
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
-    /// For a share or a grant: REPLACES_TERMS (record, party, purpose, intended_use, until).
+    /// For a share or a grant: REPLACES_TERMS (record, party, purpose, has_purpose, intended_use, until).
+    /// For those, an answer, a handover and a policy: TAKES_EFFECT_LATER (parties, at, gained, lost).
     /// After a restore: LOST_VERSION (record, holders, is_saved_again) and LAST_COPY (record, party, is_ended).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
@@ -1100,6 +1101,10 @@ pub struct Record {
     /// Own records, if GetRecord asks for them: GRANTED for each consent and onward grant, in force or not.
     #[prost(message, repeated, tag = "28")]
     pub grants: ::prost::alloc::vec::Vec<Caution>,
+    /// Own records: whether any party has ever received a version, so that it can be recalled. Only from GetRecord.
+    /// Since 0.8.0.
+    #[prost(bool, tag = "29")]
+    pub was_released: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchRecordsRequest {
@@ -1253,6 +1258,35 @@ pub struct UpdateRecordRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CorrectRecordRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that is replaced.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    #[prost(bytes = "vec", tag = "3")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CorrectRecordResponse {
+    #[prost(oneof = "correct_record_response::Result", tags = "1, 2")]
+    pub result: ::core::option::Option<correct_record_response::Result>,
+}
+/// Nested message and enum types in `CorrectRecordResponse`.
+pub mod correct_record_response {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Result {
+        /// The document is unchanged, or it is shared with nobody and was saved at once.
+        #[prost(message, tag = "1")]
+        Record(super::Record),
+        #[prost(message, tag = "2")]
+        Approval(super::Approval),
+    }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangeConditionsRequest {
@@ -1796,6 +1830,32 @@ pub mod record_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecordService", "UpdateRecord"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// As UpdateRecord, for a proposal, incident or evidence reference with the same marking, but the shares stay. If it is
+        /// shared, this waits for another person. Each partner then gets the new version on the terms that it has. Since 0.8.0.
+        pub async fn correct_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CorrectRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CorrectRecordResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/CorrectRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "CorrectRecord"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// Adds a handover to one of this member's evidence references. If that is shared, it waits for another person, and the shares stay.
         pub async fn add_custody_event(
             &mut self,
@@ -2188,6 +2248,15 @@ pub mod record_service_server {
             &self,
             request: tonic::Request<super::UpdateRecordRequest>,
         ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
+        /// As UpdateRecord, for a proposal, incident or evidence reference with the same marking, but the shares stay. If it is
+        /// shared, this waits for another person. Each partner then gets the new version on the terms that it has. Since 0.8.0.
+        async fn correct_record(
+            &self,
+            request: tonic::Request<super::CorrectRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CorrectRecordResponse>,
+            tonic::Status,
+        >;
         /// Adds a handover to one of this member's evidence references. If that is shared, it waits for another person, and the shares stay.
         async fn add_custody_event(
             &self,
@@ -2459,6 +2528,51 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = UpdateRecordSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/CorrectRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct CorrectRecordSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::CorrectRecordRequest>
+                    for CorrectRecordSvc<T> {
+                        type Response = super::CorrectRecordResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CorrectRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::correct_record(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CorrectRecordSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -18989,6 +19103,7 @@ pub struct ActionState {
     pub allow: bool,
     #[prost(string, repeated, tag = "3")]
     pub because: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// When `allow` changes, because a rule or the share ends.
     #[prost(message, optional, tag = "4")]
     pub until: ::core::option::Option<::prost_types::Timestamp>,
     #[prost(message, repeated, tag = "5")]

@@ -113,7 +113,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
         outcome_code: outcome_code.map(raw_code),
         obstacles: Vec::new(),
         supplies: Vec::new(),
-        details: if whole { a.payload } else { Vec::new() },
+        details: if whole { canonical::to_vec(&view.action) } else { Vec::new() },
         to_sign,
         signatures_needed,
         signed_by,

@@ -5,7 +5,7 @@ mod feed;
 
 use std::sync::Arc;
 
-use comity_app::{Node, Origin, RecordFilter, ShownRecord, Withdrawal};
+use comity_app::{Asked, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
 use comity_core::access::Touched;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
@@ -77,6 +77,15 @@ impl Records {
     }
 }
 
+/// Names the approval that waits from now on. Its id is empty if the change needed none.
+async fn store_request(node: &Node, asked: Option<Asked>) -> Result<v1::GetApprovalRequest, Status> {
+    let id = match asked {
+        Some(asked) => node.approvals.ask(asked).await.map_err(status::of)?.approval.id,
+        None => String::new(),
+    };
+    Ok(v1::GetApprovalRequest { id, page: 0 })
+}
+
 /// The consents and onward grants of a record that the person may know. Each is recorded as read.
 pub(super) async fn grants_of(
     node: &comity_app::Node,
@@ -143,6 +152,31 @@ impl v1::record_service_server::RecordService for Records {
         Ok(Response::new(stored))
     }
 
+    async fn correct_record(
+        &self,
+        request: Request<v1::CorrectRecordRequest>,
+    ) -> Result<Response<v1::CorrectRecordResponse>, Status> {
+        use v1::correct_record_response::Result as Answer;
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let request = request.into_inner();
+        let id = record_id("id", &request.id, &scope)?;
+        let expected: VersionId = parse("etag", &request.etag)?;
+        let correct = move |node: Arc<Node>, author| async move {
+            let asked = node.records.correct_record(&author, id, expected, &request.document).await;
+            store_request(&node, asked.map_err(status::of)?).await
+        };
+        let author = &caller.peer.id;
+        let result = match call.answer_once(correct).await?.id.as_str() {
+            "" => {
+                let saved = self.node.records.record(author, id).await.map_err(status::of)?;
+                Answer::Record(self.stored(author, saved, &scope).await?)
+            }
+            waits => Answer::Approval(self.waiting(author, waits, &scope).await?),
+        };
+        Ok(Response::new(v1::CorrectRecordResponse { result: Some(result) }))
+    }
+
     async fn add_custody_event(
         &self,
         request: Request<v1::AddCustodyEventRequest>,
@@ -152,13 +186,9 @@ impl v1::record_service_server::RecordService for Records {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
-        // The approval that waits; empty if the event was added at once.
         let add = move |node: Arc<Node>, author| async move {
-            let id = match node.records.add_custody_event(&author, id, &request.event).await.map_err(status::of)? {
-                None => String::new(),
-                Some(asked) => node.approvals.ask(asked).await.map_err(status::of)?.approval.id,
-            };
-            Ok(v1::GetApprovalRequest { id, page: 0 })
+            let asked = node.records.add_custody_event(&author, id, &request.event).await;
+            store_request(&node, asked.map_err(status::of)?).await
         };
         let result = match call.answer_once(add).await?.id.as_str() {
             "" => Answer::Record(self.reload(&caller.peer.id, id, &scope).await?),
@@ -208,6 +238,7 @@ impl v1::record_service_server::RecordService for Records {
         }
         let cleared = format!("clearance:{}", self.node.policies.cleared_to(&caller.peer.id));
         Ok(Response::new(v1::Record {
+            was_released: self.node.records.was_released(&view).await.map_err(status::of)?,
             amends,
             cautions,
             grants,

@@ -64,6 +64,15 @@ impl Approvals {
             Action::Record(RecordAction::Custody { event, .. }) => {
                 (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))
             }
+            Action::Record(RecordAction::Correction(correction)) => {
+                let before = self.records.show_version(person, correction.record, correction.replaces).await?;
+                let after = match self.records.show_waiting(person, shown.approval, correction).await? {
+                    None => self.records.show_version(person, correction.record, correction.version).await?,
+                    waiting => waiting,
+                };
+                let Some((before, after)) = before.zip(after) else { return Ok(None) };
+                (Some(json(&before.to_json())?), Some(json(&after.to_json())?))
+            }
             Action::Log(_) if shown.closed.is_none() => (None, Some(self.returning(person).await?)),
             action => match action.about().ballot {
                 Some(ballot) => return self.change_by(shown, ballot).await,

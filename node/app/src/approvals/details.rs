@@ -122,7 +122,7 @@ impl Approvals {
             details.change = self.change(person, shown).await?;
         }
         let inactive = if shown.closed.is_none() { Inactive::AsIfActive } else { Inactive::GetsNothing };
-        details.reaches = self.reaches(person, action, records, inactive).await?;
+        details.reaches = self.reaches(person, shown, records, inactive).await?;
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
             // Today's decision says what a partner got only if record and policy are those of that day.
             let policies = self.policies.versions_in_force().await?;
@@ -153,6 +153,9 @@ impl Approvals {
             if let Some(draft) = shown.draft {
                 let document = Document::Proposal(Box::new(draft.clone()));
                 details.records.push(record_details(*id, document.kind(), &document.to_json())?);
+            } else if let Some(correction) = action.correction().filter(|_| shown.is_as_requested()) {
+                let waiting = self.records.show_waiting(person, shown.approval, correction).await?;
+                details.records.extend(waiting.map(|it| record_details(*id, it.kind(), &it.to_json())).transpose()?);
             } else if let Some(version) = shown.version(*id) {
                 details.records.extend(self.records.show_in_approval(person, *id, version).await?);
             }

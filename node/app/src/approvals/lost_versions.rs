@@ -17,6 +17,7 @@ impl Approvals {
                 self.records.lost_versions(&exhibits).await
             }
             Action::Record(RecordAction::Custody { record, .. }) => self.records.lost_versions(&[*record]).await,
+            Action::Record(RecordAction::Correction(it)) => self.records.lost_versions(&[it.record]).await,
             Action::Record(
                 action @ (RecordAction::Share { .. } | RecordAction::Grant { .. } | RecordAction::Reply(_)),
             ) => {

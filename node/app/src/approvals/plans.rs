@@ -87,6 +87,7 @@ impl Approvals {
             RecordAction::Custody { record, event, parties, version, salts } => {
                 self.records.plan_handover(occasion, (*record, *version), event, parties, *salts).await
             }
+            RecordAction::Correction(correction) => self.records.plan_correction(occasion, correction).await,
         }
     }
 
@@ -108,6 +109,10 @@ impl Approvals {
             Action::Record(action) => {
                 let plan = self.plan_on_records(occasion, action).await?;
                 self.records.commit(occasion, plan).await?;
+                // The text is a version of the record now, so the approval needs no copy of it.
+                if let RecordAction::Correction(_) = action {
+                    self.store_action_as_shown(view).await?;
+                }
                 self.outcome_on_records(author, action).await
             }
             Action::Recall(action) => {
@@ -115,9 +120,7 @@ impl Approvals {
                 let outcome = self.recalls.commit(action, author, approver).await?;
                 // From now on the approval shows what was taken back, which may be less than was requested.
                 if let RecallAction::TakeBack(_) = action {
-                    let done = comity_core::canonical::to_vec(&view.action);
-                    let replaced = self.store.approvals().replace_payload(&view.approval.id, done).await;
-                    replaced.map_err(InternalError::Store)?;
+                    self.store_action_as_shown(view).await?;
                 }
                 Ok(outcome)
             }
@@ -144,6 +147,11 @@ impl Approvals {
         }
     }
 
+    async fn store_action_as_shown(&self, view: &ApprovalView) -> Result<(), InternalError> {
+        let payload = comity_core::canonical::to_vec(&view.action);
+        self.store.approvals().replace_payload(&view.approval.id, payload).await.map_err(InternalError::Store)
+    }
+
     /// What a committed action has done.
     async fn outcome_on_records(&self, author: &SpiffeId, action: &RecordAction) -> Result<Outcome, AppError> {
         match action {
@@ -158,6 +166,7 @@ impl Approvals {
             }
             RecordAction::Dossier(_) => Ok(Outcome::DossierApproved),
             RecordAction::Custody { record, .. } => self.records.outcome_of_handover(*record).await,
+            RecordAction::Correction(correction) => self.records.outcome_of_correction(author, correction).await,
         }
     }
 }

@@ -1,26 +1,29 @@
-//! What the partners get by a share, a grant, an answer or a handover that waits for approval.
+//! What the partners get by a share, a grant, an answer, a handover or a correction that waits for approval.
 
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Attention;
-use comity_core::document::GrantDecision;
+use comity_core::document::{Document, GrantDecision};
 use comity_core::reached::Reached;
 use comity_core::release::Share;
 use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_store::approvals::Approval;
 
 use crate::approvals::Approvals;
-use crate::error::AppError;
+use crate::approvals::shown::Shown;
+use crate::error::{AppError, InternalError};
 use crate::policies::releases::{Inactive, Proposed};
+use crate::records::waiting_document::waiting_document;
 
 /// Which records an action gives to whom.
-struct Giving {
+struct Giving<'a> {
     parties: Vec<MemberId>,
     records: Vec<RecordId>,
-    proposed: Proposed,
+    proposed: Proposed<'a>,
 }
 
-impl Giving {
-    /// With a page, a share and an answer have only the records on it.
-    fn of(action: &Action, page: Option<&[RecordId]>) -> Option<Self> {
+impl<'a> Giving<'a> {
+    /// With a page, a share and an answer have only the records on it. `waiting` is the text of a correction.
+    fn of(action: &Action, page: Option<&[RecordId]>, waiting: Option<&'a Document>) -> Option<Self> {
         let Action::Record(action) = action else { return None };
         let is_wanted = |record: &RecordId| page.is_none_or(|page| page.contains(record));
         Some(match action {
@@ -40,8 +43,13 @@ impl Giving {
                 proposed: Proposed::Share(Share::PLAIN),
             },
             RecordAction::Custody { record, parties, .. } => {
-                Self { parties: parties.clone(), records: vec![*record], proposed: Proposed::Handover }
+                Self { parties: parties.clone(), records: vec![*record], proposed: Proposed::Revision(None) }
             }
+            RecordAction::Correction(correction) => Self {
+                parties: correction.parties.clone(),
+                records: vec![correction.record],
+                proposed: Proposed::Revision(waiting),
+            },
             RecordAction::Grant { .. } | RecordAction::Dossier(_) => return None,
         })
     }
@@ -52,21 +60,33 @@ impl Approvals {
     pub(super) async fn reaches(
         &self,
         reader: &SpiffeId,
-        action: &Action,
+        shown: Shown<'_>,
         page: &[RecordId],
         inactive: Inactive,
     ) -> Result<Vec<Reached>, AppError> {
-        let Some(giving) = Giving::of(action, Some(page)) else { return Ok(Vec::new()) };
+        let waiting = waiting_text(shown.approval, shown.action)?;
+        let Some(giving) = Giving::of(shown.action, Some(page), waiting.as_ref()) else { return Ok(Vec::new()) };
         self.policies.reached(reader, &giving.parties, &giving.records, giving.proposed, inactive).await
     }
 
     /// What an action changes only when a rule ends, or when a party is readmitted. For a policy, also the last
     /// copies that it ends.
-    pub(super) async fn later_changes(&self, reader: &SpiffeId, action: &Action) -> Result<Vec<Attention>, AppError> {
+    pub(super) async fn later_changes(
+        &self,
+        reader: &SpiffeId,
+        approval: &Approval,
+        action: &Action,
+    ) -> Result<Vec<Attention>, AppError> {
         if let Action::Policy(action) = action {
             return self.policies.cautions_of_policy(reader, action).await;
         }
-        let Some(giving) = Giving::of(action, None) else { return Ok(Vec::new()) };
+        let waiting = waiting_text(approval, action)?;
+        let Some(giving) = Giving::of(action, None, waiting.as_ref()) else { return Ok(Vec::new()) };
         self.policies.later_gains(&giving.parties, &giving.records, giving.proposed).await
     }
+}
+
+/// The stored action is read again only for a correction, because that of a set is large.
+fn waiting_text(approval: &Approval, action: &Action) -> Result<Option<Document>, InternalError> {
+    if action.correction().is_some() { waiting_document(approval) } else { Ok(None) }
 }

@@ -60,6 +60,9 @@ impl Approvals {
                 Action::Record(RecordAction::Dossier(selection)) => {
                     self.dossiers.cautions_of_dossier(selection).await?
                 }
+                Action::Record(RecordAction::Correction(correction)) => {
+                    self.records.cautions_of_correction(person, &approval, correction.record).await?
+                }
                 Action::Record(action) => self.records.cautions_of_share(person, action).await?,
                 Action::Recall(RecallAction::Erase(erasure)) => {
                     let others = self.recalls.remaining_records(person, erasure.record).await?;
@@ -84,7 +87,7 @@ impl Approvals {
             warnings.cautions.extend(more);
             warnings.markings.extend(markings);
             warnings.cautions.extend(self.cautions_of_lost_versions(&action).await?);
-            warnings.cautions.extend(self.later_changes(person, &action).await?);
+            warnings.cautions.extend(self.later_changes(person, &approval, &action).await?);
             if can_take_back(&action) {
                 warnings.cautions.extend(self.upkeep.caution_if_cut_off());
             }

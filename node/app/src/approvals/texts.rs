@@ -70,6 +70,11 @@ impl Approvals {
         let mut candidate =
             Candidate::new(Holding { marking, ..Holding::new(Place::Approval, approval.id.clone(), "") });
         let without_name = self.summary_without_name(&action, &approval.summary).await?;
+        if let Some(correction) = action.correction()
+            && let Some(waiting) = self.records.show_waiting(person, &approval, correction).await?
+        {
+            candidate.add_json(&waiting.to_json(), Some("request"), None);
+        }
         candidate.add("request", without_name.unwrap_or(approval.summary), None);
         candidate.add_json(&canonical::to_vec(&action), Some("request"), None);
         let mut outcomes = Vec::from_iter(approval.outcome);

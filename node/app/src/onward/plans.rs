@@ -110,7 +110,10 @@ impl OnwardReleases {
         let record = grant.about;
         let to = grant.to;
         Ok(match grant.decision {
-            GrantDecision::Granted => Outcome::Released { record, to, grant: id, unseen_by, cause },
+            GrantDecision::Granted => match self.policies.causes(author, to, &[record]).await?.remove(&record) {
+                Some(stopped_by) => Outcome::ReleaseStopped { record, to, grant: id, stopped_by, unseen_by, cause },
+                None => Outcome::Released { record, to, grant: id, unseen_by, cause },
+            },
             GrantDecision::Refused => Outcome::ReleaseRefused { record, to, grant: id, unseen_by, cause },
         })
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::approval::Attention;
+use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
@@ -11,23 +12,25 @@ use comity_core::release::{Action as View, Party, PartyStatus, Share};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, Explanation, Situation, deliver, gains_by_share};
 use comity_store::outbox::Candidate;
+use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
 use crate::policies::change_cautions::ChangeCautions;
 use crate::policies::deliveries::times_of_change;
+use crate::policies::situations::Reading;
 
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
 
 /// What an action does to shares.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Proposed {
+pub(crate) enum Proposed<'a> {
     /// A share or a grant on these terms.
     Share(Share),
-    /// A new version for the present shares.
-    Handover,
+    /// A new version for the present shares. Without a document, it has the links and the format of the present one.
+    Revision(Option<&'a Document>),
 }
 
 /// How a suspended or expelled party counts.
@@ -63,7 +66,7 @@ impl Policies {
         reader: &SpiffeId,
         parties: &[MemberId],
         records: &[RecordId],
-        proposed: Proposed,
+        proposed: Proposed<'_>,
         inactive: Inactive,
     ) -> Result<Vec<Reached>, AppError> {
         let mut reached = Vec::new();
@@ -97,7 +100,7 @@ impl Policies {
         &self,
         parties: &[MemberId],
         records: &[RecordId],
-        proposed: Proposed,
+        proposed: Proposed<'_>,
     ) -> Result<Vec<Attention>, AppError> {
         let mut later = ChangeCautions::default();
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
@@ -118,16 +121,22 @@ impl Policies {
         &self,
         party: &Party,
         records: &[RecordId],
-        proposed: Proposed,
+        proposed: Proposed<'_>,
     ) -> Result<Vec<(Candidate, Situation)>, AppError> {
-        let mut found = self.situations_of(party, records).await?;
-        for (_, situation) in &mut found {
-            *situation = match proposed {
-                Proposed::Share(terms) => situation.shared_on(terms),
-                Proposed::Handover => situation.handed_over(),
-            };
+        let candidates = self.store.outbox().candidates(party.member, records).await;
+        let mut candidates = candidates.map_err(InternalError::Store)?;
+        if let Proposed::Revision(Some(document)) = proposed {
+            for candidate in &mut candidates {
+                candidate.links = document.links().to_vec();
+                candidate.document_version = document.version();
+            }
         }
-        Ok(found)
+        let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
+        let situations = situations.into_iter().map(|situation| match proposed {
+            Proposed::Share(terms) => situation.shared_on(terms),
+            Proposed::Revision(_) => situation.revised(),
+        });
+        Ok(candidates.into_iter().zip(situations).collect())
     }
 
     /// Explains a partner's access to one of this member's records, and what prevents more.
@@ -168,36 +177,56 @@ impl Policies {
         Ok(explained)
     }
 
-    /// Refuses a change of a record that would not reach one of the parties with which it is shared.
-    pub(crate) async fn ensure_change_arrives(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
+    /// Refuses a new version of a record that would not reach one of the parties with which it is shared.
+    pub(crate) async fn ensure_change_arrives(
+        &self,
+        row: &StoredRecord,
+        document: &Document,
+        parties: &[MemberId],
+    ) -> Result<(), AppError> {
+        let record = row.id;
+        let has_other_links = document.links() != row.document.links();
         for &party in parties {
-            match self.pause_against_change(record, party).await? {
+            let problem = match self.pause_against_change(record, party, None).await? {
                 Some(NoAccess::Withheld) => return Err(paused_by_restore(record, party)),
                 Some(_) => {
-                    let problem = format!(
+                    format!(
                         "{party} gets no new version of {record} by its share: first take it back, or share it again"
-                    );
-                    return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+                    )
                 }
-                None => {}
-            }
+                None if has_other_links
+                    && self.pause_against_change(record, party, Some(document)).await?.is_some() =>
+                {
+                    format!(
+                        "the new text links {record} to an annulled entry, which would pause its share with {party}: \
+                         edit the record, which ends its shares, and share it again"
+                    )
+                }
+                None => continue,
+            };
+            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
         }
         Ok(())
     }
 
     /// Refuses while a party may have a record on other terms than this store knows.
     pub(crate) async fn ensure_terms_are_known(&self, record: RecordId, party: MemberId) -> Result<(), AppError> {
-        match self.pause_against_change(record, party).await? {
+        match self.pause_against_change(record, party, None).await? {
             Some(NoAccess::Withheld) => Err(paused_by_restore(record, party)),
             _ => Ok(()),
         }
     }
 
     /// The pause that would keep a new version from a party under any policy, although it could have the present one.
-    async fn pause_against_change(&self, record: RecordId, party: MemberId) -> Result<Option<NoAccess>, AppError> {
+    async fn pause_against_change(
+        &self,
+        record: RecordId,
+        party: MemberId,
+        document: Option<&Document>,
+    ) -> Result<Option<NoAccess>, AppError> {
         let Some(party) = self.members.party(party) else { return Ok(None) };
-        let Some((_, situation)) = self.situations_of(&party, &[record]).await?.pop() else { return Ok(None) };
-        Ok(situation.pause_against_change())
+        let found = self.situations_after(&party, &[record], Proposed::Revision(document)).await?.pop();
+        Ok(found.and_then(|(_, situation)| situation.pause_against_change()))
     }
 }
 

@@ -6,7 +6,7 @@ use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
-use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_core::{RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
@@ -20,20 +20,15 @@ impl Note for SharedAgain {
 }
 
 impl Records {
-    /// The annulled entries that the records of a share are about, as far as the reader may know, and the
-    /// translations that may still say what was taken out of a statement.
-    pub(crate) async fn cautions_of_share(
+    /// The annulled entries that these records are about, as far as the reader may know.
+    pub(super) async fn cautions_of_annulments(
         &self,
         reader: &SpiffeId,
-        action: &RecordAction,
+        records: &[RecordId],
     ) -> Result<Vec<Attention>, AppError> {
-        let mut records = shared_by(action).0;
-        let found = self.annulled_among(Some(reader), &records).await?;
+        let found = self.annulled_among(Some(reader), records).await?;
         let entries: BTreeMap<_, _> = found.into_iter().map(|(_, it)| (it.entry, it.ground)).collect();
-        let annulled = entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground });
-        records.retain(|id| id.kind() == RecordKind::Proposal);
-        let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();
-        Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
+        Ok(entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground }).collect())
     }
 
     /// The links of a record that a person may see.
@@ -74,5 +69,5 @@ impl Records {
 
 /// Whether an action gives a partner something that it does not have.
 pub(crate) fn releases_records(action: &RecordAction) -> bool {
-    matches!(action, RecordAction::Custody { .. }) || !shared_by(action).1.is_empty()
+    matches!(action, RecordAction::Custody { .. } | RecordAction::Correction(_)) || !shared_by(action).1.is_empty()
 }

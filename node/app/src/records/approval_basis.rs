@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, RecallAction, TakeBack};
+use comity_core::action::{Action, RecallAction, RecordAction, TakeBack};
 use comity_core::{Marking, RecordId, Role, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 
@@ -53,7 +53,11 @@ impl Records {
             };
             let at = |time| history.iter().rfind(|it| it.since <= time).map(|it| it.version);
             // The reason for a refusal was written by somebody who saw the version of that moment.
-            let (named, at_decision) = (basis.decided.get(&record).copied(), closed.map_or(Some(newest), at));
+            let at_decision = closed.map_or(Some(newest), at);
+            // A correction that was carried out is shown with the version that it made.
+            let made =
+                action.correction().map(|it| it.version).filter(|made| history.iter().any(|it| it.version == *made));
+            let named = made.or(basis.decided.get(&record).copied());
             let versions = [named, approval.resource_version, at(approval.created), at_decision, Some(newest)];
             let marked = history
                 .iter()
@@ -69,7 +73,11 @@ impl Records {
     ///
     /// INVARIANT: taking back "all" covers only the records that both people are cleared for.
     pub(crate) async fn action_for(&self, person: &SpiffeId, approval: &Approval) -> Result<Action, AppError> {
-        let action = approval.action().map_err(InternalError::Store)?;
+        let mut action = approval.action().map_err(InternalError::Store)?;
+        // The text reaches people through `show_waiting`, without the links that are hidden from them.
+        if let Action::Record(RecordAction::Correction(correction)) = &mut action {
+            correction.document = None;
+        }
         let Action::Recall(RecallAction::TakeBack(all @ TakeBack { is_all: true, .. })) = &action else {
             return Ok(action);
         };

@@ -2,14 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::RecordId;
+use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::proposal::PublicPart;
+use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_store::approvals::Approval;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::shared_by::shared_by;
 use crate::records::shown::ShownRecord;
+use crate::records::waiting_document::waiting_document;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Records {
@@ -21,16 +25,49 @@ impl Records {
     #[boxed]
     pub async fn cautions(&self, record: &ShownRecord) -> Result<Vec<Attention>, AppError> {
         let Some(document) = record.own_document() else { return Ok(Vec::new()) };
-        let mut found = self.unknown_entries(document);
-        found.extend(self.cautions_of_text(record.id, document).await?);
+        let mut found = self.cautions_of_document(record.id, document).await?;
         found.extend(self.lost_versions(&[record.id]).await?);
         let last_copies = self.policies.last_copies(&[record.id]).await?.into_iter();
         found.extend(last_copies.map(|(record, party)| Attention::LastCopy { record, party, is_ended: false }));
+        Ok(found)
+    }
+
+    /// The annulled entries that the records of a share are about, as far as the reader may know, and the
+    /// translations that may still say what was taken out of a statement.
+    pub(crate) async fn cautions_of_share(
+        &self,
+        reader: &SpiffeId,
+        action: &RecordAction,
+    ) -> Result<Vec<Attention>, AppError> {
+        let mut records = shared_by(action).0;
+        let annulled = self.cautions_of_annulments(reader, &records).await?.into_iter();
+        records.retain(|id| id.kind() == RecordKind::Proposal);
+        let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();
+        Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
+    }
+
+    /// Those of the text that waits in a correction, and the annulled entries that its record is about.
+    pub(crate) async fn cautions_of_correction(
+        &self,
+        reader: &SpiffeId,
+        approval: &Approval,
+        record: RecordId,
+    ) -> Result<Vec<Attention>, AppError> {
+        let mut found = self.cautions_of_annulments(reader, &[record]).await?;
+        if let Some(document) = waiting_document(approval)? {
+            found.extend(self.cautions_of_document(record, &document).await?);
+        }
+        Ok(found)
+    }
+
+    async fn cautions_of_document(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
+        let mut found = self.unknown_entries(document);
+        found.extend(self.cautions_of_text(id, document).await?);
         if let Document::Proposal(proposal) = document
             && !proposal.incidents.is_empty()
             && self.agreed_list.ensure_holds_list().is_ok()
         {
-            let amends = self.amended(record.id).await?;
+            let amends = self.amended(id).await?;
             found.extend(self.agreed_list.attacks().await?.other_spellings(&proposal.incidents, amends.as_ref()));
         }
         Ok(found)

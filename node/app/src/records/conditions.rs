@@ -81,6 +81,7 @@ impl Records {
             RecordAction::Reply(planned) => planned.all_records().map(|it| it.record).collect(),
             RecordAction::Dossier(selection) => selection.exhibits.iter().map(|it| it.record).collect(),
             RecordAction::Custody { record, .. } => vec![*record],
+            RecordAction::Correction(correction) => vec![correction.record],
         };
         self.conditions_of_all(reader, released).await
     }

@@ -1,4 +1,4 @@
-//! Handovers of the material of an evidence reference. Unlike other changes, they keep the reference's shares.
+//! Handovers of the material of an evidence reference. Like corrections, they keep the reference's shares.
 
 use comity_core::action::RecordAction;
 use comity_core::canonical::{self, Hex32};
@@ -12,9 +12,8 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::plan::{ActionObstacle, Occasion, Planned};
-use crate::policies::terms::share_of;
 use crate::records::Records;
-use crate::records::plans::RecordPlan;
+use crate::records::plans::{RecordPlan, holders};
 use crate::records::sharing::joined;
 
 impl Records {
@@ -63,16 +62,10 @@ impl Records {
             return Ok(RecordPlan::Nothing);
         }
         self.ensure_may_leave(&row).map_err(|error| ActionObstacle::of_changed(record, error))?;
-        let holders = holders(&row);
-        if holders.iter().any(|party| !parties.contains(party)) {
-            return Err(ActionObstacle::of_other_version(record));
-        }
         let document = with_event(&row, event)?;
-        self.policies.ensure_change_arrives(record, &holders).await?;
         let revision =
             Revision { version, document, author: occasion.author().clone(), at: comity_system::now(), salts };
-        let kept = parties.iter().copied().collect();
-        Ok(RecordPlan::Handover { record, after: row.version, revision: Box::new(revision), kept })
+        self.plan_revision(row, revision, parties).await
     }
 
     pub(crate) async fn outcome_of_handover(&self, record: RecordId) -> Result<Outcome, AppError> {
@@ -92,10 +85,4 @@ fn with_event(row: &StoredRecord, event: &CustodyEvent) -> Result<Document, AppE
     evidence.custody.push(event.clone());
     // Checks the size, too: the store reads no larger document.
     Ok(Document::from_json(row.id.kind(), &Document::Evidence(evidence).to_json())?)
-}
-
-/// The parties whose shares have not ended, whatever their policies allow now.
-fn holders(row: &StoredRecord) -> Vec<MemberId> {
-    let now = comity_system::now();
-    row.shares.iter().filter(|(_, share)| share_of(share).holds(now)).map(|(party, _)| *party).collect()
 }

@@ -85,12 +85,11 @@ impl Records {
             let problem = format!("{id} is a reply, which cannot be edited: withdraw it, and reply again");
             return Err(AppError::Precondition { reason: Reason::RecordState, problem });
         }
-        let mut document = self.read_document(author, before.document.kind(), document).await?;
-        self.keep_hidden_links(author, &before.document, &mut document).await?;
+        let document = self.edited_document(author, &before, document).await?;
         self.note_dropped_links(author, &before, &document).await?;
         let revision = Revision {
             version: fresh::version()?,
-            document: self.stored_if_unchanged(&before.document, document).await,
+            document,
             author: author.clone(),
             at: comity_system::now(),
             salts: [fresh::salt()?, fresh::salt()?],
@@ -100,6 +99,18 @@ impl Records {
             None => self.store.records().revise(id, expected, revision).await?,
         };
         self.show_own(author, row).await
+    }
+
+    /// The checked document that replaces a record's, with the links that were hidden from its author.
+    pub(super) async fn edited_document(
+        &self,
+        author: &SpiffeId,
+        before: &StoredRecord,
+        document: &[u8],
+    ) -> Result<Document, AppError> {
+        let mut document = self.read_document(author, before.document.kind(), document).await?;
+        self.keep_hidden_links(author, &before.document, &mut document).await?;
+        Ok(self.stored_if_unchanged(&before.document, document).await)
     }
 }
 

@@ -6,7 +6,7 @@ use comity_core::approval::Attention;
 use comity_core::calendar::days_after;
 use comity_core::document::{Document, LinkTarget};
 use comity_core::list::EntryId;
-use comity_core::{SpiffeId, Timestamp};
+use comity_core::{RecordId, SpiffeId, Timestamp};
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};
 
@@ -44,12 +44,22 @@ impl Records {
     /// The store cannot be written.
     #[boxed]
     pub async fn note_unknown_entries(&self, author: &SpiffeId, record: &ShownRecord) -> Result<(), AppError> {
-        let mut entries = record.own_document().map(|it| self.unknown_numbers(it)).unwrap_or_default();
+        let Some(document) = record.own_document() else { return Ok(()) };
+        self.note_unknown_numbers(author, record.id, document).await
+    }
+
+    pub(super) async fn note_unknown_numbers(
+        &self,
+        author: &SpiffeId,
+        record: RecordId,
+        document: &Document,
+    ) -> Result<(), AppError> {
+        let mut entries = self.unknown_numbers(document);
         if entries.is_empty() {
             return Ok(());
         }
-        entries.extend(self.note::<EarlyLinks>(record.id).await?.unwrap_or_default().entries);
-        self.add_notes(author, vec![(record.id, EarlyLinks { entries })]).await
+        entries.extend(self.note::<EarlyLinks>(record).await?.unwrap_or_default().entries);
+        self.add_notes(author, vec![(record, EarlyLinks { entries })]).await
     }
 
     /// Whether a record linked to a number before the entry was listed under it.

@@ -51,10 +51,8 @@ impl Records {
             return Ok(row);
         }
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
-        let (revision, records) = (Revision { version, document, author, at, salts }, self.store.records());
-        Ok(match self.unsuccessful_ballot(&row) {
-            Some(closed) => records.revise_after_ballot(row.id, row.version, revision, closed).await?,
-            None => records.revise_for(row.id, row.version, revision, row.shares.keys().copied().collect()).await?,
-        })
+        let revision = Revision { version, document, author, at, salts };
+        let kept = row.shares.keys().copied().collect();
+        Ok(self.store.records().revise_for(row.id, row.version, revision, kept, self.unsuccessful_ballot(&row)).await?)
     }
 }

@@ -10,6 +10,7 @@ use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRe
 use crate::error::{AppError, InternalError};
 use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::policies::annulled::SharedAgain;
+use crate::policies::terms::share_of;
 use crate::policies::unseen_conditions::ShareCap;
 use crate::records::notes::Note as _;
 use crate::records::{ROWS_PER_PAGE, Records};
@@ -20,8 +21,8 @@ pub(crate) enum RecordPlan {
     Nothing,
     /// `new` is the grant or the reply that goes with the shares.
     Release { new: Vec<NewRecord>, shares: Vec<NewShare> },
-    /// A version after `after`, which the parties in `kept` get on their present terms.
-    Handover { record: RecordId, after: VersionId, revision: Box<Revision>, kept: BTreeSet<MemberId> },
+    /// The version after `before`, which the parties in `kept` get on their present terms.
+    Revision { before: Box<StoredRecord>, revision: Box<Revision>, kept: BTreeSet<MemberId> },
 }
 
 impl Records {
@@ -43,6 +44,23 @@ impl Records {
         }
         self.ensure_no_later_decision(occasion, &share).await?;
         Ok(RecordPlan::Release { new: Vec::new(), shares: vec![share] })
+    }
+
+    /// A new version that keeps the shares. `parties` are those that its author knew of.
+    pub(super) async fn plan_revision(
+        &self,
+        row: StoredRecord,
+        revision: Revision,
+        parties: &[MemberId],
+    ) -> Planned<RecordPlan> {
+        let holders = holders(&row);
+        if holders.iter().any(|party| !parties.contains(party)) {
+            return Err(ActionObstacle::of_other_version(row.id));
+        }
+        row.expect_revisable_to(row.version, &revision.document, self.unsuccessful_ballot(&row))?;
+        self.policies.ensure_change_arrives(&row, &revision.document, &holders).await?;
+        let kept = parties.iter().copied().collect();
+        Ok(RecordPlan::Revision { before: Box::new(row), revision: Box::new(revision), kept })
     }
 
     /// The records in their order, if each still has its version and may leave this member. The caller has checked
@@ -103,8 +121,10 @@ impl Records {
                 // INVARIANT: this is one transaction, so a share that fails ends no pause.
                 self.store.records().create_and_share(new, shares, notes, approval).await?;
             }
-            RecordPlan::Handover { record, after, revision, kept } => {
-                self.store.records().revise_for(record, after, *revision, kept).await?;
+            RecordPlan::Revision { before, revision, kept } => {
+                self.note_dropped_links(occasion.author(), &before, &revision.document).await?;
+                let closed = self.unsuccessful_ballot(&before);
+                self.store.records().revise_for(before.id, before.version, *revision, kept, closed).await?;
             }
         }
         Ok(())
@@ -128,4 +148,10 @@ impl Records {
         }
         Ok(notes)
     }
+}
+
+/// The parties whose shares have not ended, whatever their policies allow now.
+pub(super) fn holders(row: &StoredRecord) -> Vec<MemberId> {
+    let now = comity_system::now();
+    row.shares.iter().filter(|(_, share)| share_of(share).holds(now)).map(|(party, _)| *party).collect()
 }

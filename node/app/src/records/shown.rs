@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
+use comity_core::action::Correction;
 use comity_core::approval::RecordDetails;
 use comity_core::canonical;
 use comity_core::document::{Document, Title};
@@ -15,11 +16,14 @@ use comity_core::list::BallotId;
 use comity_core::no_access::NoAccess;
 use comity_core::view::{ItemDocument, LinksView, Terms, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
+use comity_store::approvals::Approval;
 use comity_store::records::{StoredRecord, StoredShare};
 
+use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
 use crate::records::view::{OwnRecord, ReceivedCopy, RecordStanding, RecordView};
+use crate::records::waiting_document::waiting_document;
 
 /// A record as one person may see it.
 #[derive(Debug, Clone)]
@@ -143,6 +147,15 @@ impl Records {
         Ok(shown)
     }
 
+    /// Whether any party has ever received a version of a record that the person may see.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn was_released(&self, record: &ShownRecord) -> Result<bool, AppError> {
+        Ok(!self.store.outbox().ever_received(record.id).await.map_err(InternalError::Store)?.is_empty())
+    }
+
     /// A record without its document. `None` if the person may not see it.
     pub(crate) fn show_in_list(&self, person: &SpiffeId, record: &RecordView) -> Option<ShownRecord> {
         if !self.may_see_view(person, record) {
@@ -186,6 +199,21 @@ impl Records {
         let history = self.marking_history(id).await?;
         let written = history.iter().find(|it| it.version == version).map_or_else(comity_system::now, |it| it.since);
         if !self.policies.is_cleared(person, id.originator(), document.marking(), written) {
+            return Ok(None);
+        }
+        self.without_hidden_links(person, document).await.map(Some)
+    }
+
+    /// The text of a correction that was not carried out. `None` if the record is erased, or if the person is not cleared
+    /// for the version that it replaces, whose marking it has.
+    pub(crate) async fn show_waiting(
+        &self,
+        person: &SpiffeId,
+        approval: &Approval,
+        correction: &Correction,
+    ) -> Result<Option<ShownDocument>, AppError> {
+        let Some(document) = waiting_document(approval)? else { return Ok(None) };
+        if self.show_version(person, correction.record, correction.replaces).await?.is_none() {
             return Ok(None);
         }
         self.without_hidden_links(person, document).await.map(Some)

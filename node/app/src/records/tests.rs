@@ -143,3 +143,15 @@ async fn a_share_that_ends_before_the_present_one_is_warned_of() {
         assert_eq!(Vec::from_iter(waiting.warnings.lose_earlier), parties);
     }
 }
+
+#[tokio::test]
+async fn a_grant_that_the_policy_stops_is_not_called_released() {
+    let node = TestNode::new().await;
+    let record = evidence(&node, "free").await;
+    let waiting = node.approvals.ask(grant_to_ca(&node, record, None).await.unwrap()).await.unwrap();
+    let nothing = r#"@id("none") forbid(principal, action, resource);"#.to_owned();
+    node.approve(node.policies.ask_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
+    let done = node.approve_with(&waiting.approval.id, SetDecision::default()).await.unwrap();
+    let outcome = done.approval.outcome.unwrap().english;
+    assert!(outcome.ends_with(&format!("CA gets nothing of {record} now: no policy for it allows that")), "{outcome}");
+}

@@ -113,6 +113,7 @@ impl Pending {
                 Action::Command(_) | Action::Set(_) => action.commands().iter().for_each(|it| pending.add(it, basis)),
                 // A request for assistance has a deadline, and stays a task. The others settle none.
                 Action::Record(RecordAction::Reply(_) | RecordAction::Dossier(_) | RecordAction::Custody { .. })
+                | Action::Record(RecordAction::Correction(_))
                 | Action::Recall(_)
                 | Action::Pins(_)
                 | Action::Log(_) => {}

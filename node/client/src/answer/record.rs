@@ -75,6 +75,9 @@ pub struct Record {
     /// The node's store has lost something, so there may be further holders. Not in lists.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub held_by_may_be_incomplete: bool,
+    /// Whether any party has ever received an own record. False in lists, and from nodes before 0.8.0.
+    #[serde(skip)]
+    pub was_released: bool,
     /// Its consents and onward grants. Only from [`Self::get_with_grants`].
     #[serde(skip)]
     pub grants: Vec<Coded<Attention>>,
@@ -126,6 +129,12 @@ impl Record {
     pub fn readers(&self) -> Vec<MemberId> {
         let holders = self.held_by.iter().filter(|holder| holder.can_read()).map(|holder| holder.party);
         Vec::from_iter(BTreeSet::from_iter(self.shared_with.iter().copied().chain(holders)))
+    }
+
+    /// Whether it has shares that [`Self::correct`] would keep, and an edit would end.
+    pub fn has_shares_to_keep(&self) -> bool {
+        let is_in_force = |share: &Share| share.until.is_none_or(|until| until > Timestamp::now());
+        self.kind.can_be_corrected() && self.all_shares.iter().any(is_in_force)
     }
 
     /// The parties that lose it with an edit.
@@ -328,6 +337,7 @@ impl Record {
             // A share without special terms is shown only by its party's code.
             shares: shares.iter().filter(has_terms).cloned().collect(),
             all_shares: shares,
+            was_released: record.was_released,
             held_by: record.holders.iter().map(Holder::read).collect::<Result<_, _>>()?,
             held_by_may_be_incomplete: record.may_have_more_holders,
             grants: super::approval::read_cautions(record.grants),

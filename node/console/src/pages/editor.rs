@@ -1,5 +1,6 @@
 //! Edits a draft on short pages, each of which saves its own part.
 
+pub(super) mod correction;
 pub(super) mod input;
 pub(super) mod lines;
 pub(super) mod marking;

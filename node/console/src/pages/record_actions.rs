@@ -100,8 +100,7 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
         // An open ballot is withdrawn on its own page, and an adopted one not at all.
         RecordState::Draft | RecordState::Shared | RecordState::Tabled => [
             record.ballot.is_none().then_some((words.withdraw, "withdraw")),
-            (record.state != RecordState::Draft || !record.all_shares.is_empty() || !record.held_by.is_empty())
-                .then_some((words.recall, "recall")),
+            may_have_left(record).then_some((words.recall, "recall")),
         ],
     };
     let needs_consent = record.state == RecordState::Received
@@ -120,4 +119,12 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
         })
         .chain(erase)
         .collect()
+}
+
+/// Whether a partner may ever have received an own record. An older node only says who has it now.
+fn may_have_left(record: &Record) -> bool {
+    record.was_released
+        || record.state != RecordState::Draft
+        || !record.all_shares.is_empty()
+        || !record.held_by.is_empty()
 }

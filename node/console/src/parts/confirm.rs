@@ -10,11 +10,23 @@ pub(crate) struct Confirm {
     pub(crate) sentence: String,
     pub(crate) button: String,
     pub(crate) is_warning: bool,
+    /// It comes before the usual button, which is then the secondary one.
+    pub(crate) preferred: Option<Preferred>,
+}
+
+/// Another way to send the same form.
+#[derive(Debug)]
+pub(crate) struct Preferred {
+    pub(crate) sentence: &'static str,
+    pub(crate) button: &'static str,
+    /// The field that its button sends, with the value `yes`.
+    pub(crate) name: &'static str,
 }
 
 impl Confirm {
     pub(crate) fn new(language: Language, sentence: impl Into<String>, button: impl Into<String>) -> Self {
-        Self { words: PartWords::of(language), sentence: sentence.into(), button: button.into(), is_warning: false }
+        let words = PartWords::of(language);
+        Self { words, sentence: sentence.into(), button: button.into(), is_warning: false, preferred: None }
     }
 
     /// Makes the button red, for what cannot be undone.

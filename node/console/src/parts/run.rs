@@ -1,10 +1,8 @@
 //! Text of which some words are marked: `parts/runs.html`.
 
-use comity_core::word_runs::{WordRuns, between_spaces};
 use std::ops::Range;
 
-/// Sequences of at least this many equal words count as unchanged.
-const SAME_WORDS: usize = 3;
+use comity_core::word_runs::differing_places;
 
 /// A piece of a text, marked or not.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,23 +29,8 @@ impl Run {
 
     /// Compares two texts and marks the words that differ.
     pub(crate) fn compare(before: &str, after: &str) -> [Vec<Self>; 2] {
-        let differing = |text: &str, other: &str| {
-            let same = WordRuns::of(SAME_WORDS, &[between_spaces], [other]).places_in(text);
-            let ends = same.iter().map(|place| place.end);
-            let begins = same.iter().map(|place| place.start).chain([text.len()]);
-            let between = std::iter::once(0).chain(ends).zip(begins);
-            Self::of(text, &between.filter_map(|(from, to)| without_blanks(text, from..to)).collect::<Vec<_>>())
-        };
-        [differing(before, after), differing(after, before)]
+        [Self::of(before, &differing_places(before, after)), Self::of(after, &differing_places(after, before))]
     }
-}
-
-/// A place in a text without the spaces around it. `None` if nothing is left.
-fn without_blanks(text: &str, place: Range<usize>) -> Option<Range<usize>> {
-    let words = text.get(place.clone())?;
-    let from = place.start + (words.len() - words.trim_start().len());
-    let words = words.trim();
-    (!words.is_empty()).then_some(from..from + words.len())
 }
 
 #[cfg(test)]

@@ -47,6 +47,7 @@ pub enum ActKind {
     Share,
     Grant(GrantDecision),
     Custody,
+    Correction,
     AnswerInquiry,
     DeclineInquiry,
     Dossier {
@@ -90,6 +91,7 @@ impl ActKind {
             Self::Share => ActionName::Share,
             Self::Grant(_) => ActionName::Grant,
             Self::Custody => ActionName::Custody,
+            Self::Correction => ActionName::Correction,
             Self::Dossier { .. } => ActionName::Dossier,
             Self::AnswerInquiry | Self::DeclineInquiry => ActionName::Reply,
             Self::Table => ActionName::Table,
@@ -148,6 +150,7 @@ impl ActKind {
             ActionName::Reply => vec![Self::AnswerInquiry, Self::DeclineInquiry],
             ActionName::Share => vec![Self::Share],
             ActionName::Custody => vec![Self::Custody],
+            ActionName::Correction => vec![Self::Correction],
             ActionName::Dossier => vec![Self::Dossier { authority: word.to_owned() }],
             ActionName::Table => vec![Self::Table],
             ActionName::Motion => vec![Self::Motion],

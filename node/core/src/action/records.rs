@@ -8,7 +8,7 @@ use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
 use crate::document::{CustodyEvent, Grant, GrantDecision, InquiryReply, Purpose};
 use crate::dossier::Selection;
-use crate::{MemberId, RecordId, Timestamp, VersionId};
+use crate::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 /// A decision on who gets a record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,10 +45,39 @@ pub enum RecordAction {
         /// The salts of its documents.
         salts: [Hex32; 2],
     },
+    /// Replace the text of a shared record, and give the new version to the parties that have the record.
+    Correction(Box<Correction>),
     /// Allow its author to write a dossier.
     Dossier(Box<Selection>),
     /// Answer a request for assistance, or decline it.
     Reply(Box<PlannedReply>),
+}
+
+/// A new version of a record, which its parties get on the terms that they have.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Correction {
+    pub record: RecordId,
+    /// The version that it replaces.
+    pub replaces: VersionId,
+    /// The JSON of the new document, until it is stored as a version or the record is erased.
+    ///
+    /// INVARIANT: only the stored action has it, because it can have links that are hidden from a reader.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub document: Option<String>,
+    /// The parties that the record was shared with when the author asked.
+    pub parties: Vec<MemberId>,
+    /// The id of the new version.
+    pub version: VersionId,
+    /// The salts of its documents.
+    pub salts: [Hex32; 2],
+}
+
+impl RecordKind {
+    /// Whether a record of this kind can get a [`Correction`]. The others ask or answer, and replies name their versions.
+    pub const fn can_be_corrected(self) -> bool {
+        matches!(self, Self::Proposal | Self::Incident | Self::Evidence)
+    }
 }
 
 /// A reply with the id, version and salts that its record will have.
@@ -101,6 +130,7 @@ impl RecordAction {
                 ..About::record(ApprovalKind::Share, planned.reply.about)
             },
             Self::Custody { record, .. } => About::record(ApprovalKind::Share, *record),
+            Self::Correction(correction) => About::record(ApprovalKind::Share, correction.record),
         }
     }
 
@@ -123,6 +153,7 @@ impl RecordAction {
                 Act { parties: vec![planned.reply.about.originator()], ..Act::new(kind) }
             }
             Self::Custody { parties, .. } => Act { parties: parties.clone(), ..Act::new(ActKind::Custody) },
+            Self::Correction(it) => Act { parties: it.parties.clone(), ..Act::new(ActKind::Correction) },
         }
     }
 }

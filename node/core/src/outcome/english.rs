@@ -47,6 +47,12 @@ impl fmt::Display for Outcome {
             Self::Released { record, to, grant, unseen_by, cause } => {
                 write!(f, "{record} is released onward to {to} by {grant}{}", answer_unseen(*unseen_by, *cause))
             }
+            Self::ReleaseStopped { record, to, grant, stopped_by, unseen_by, cause } => write!(
+                f,
+                "the grant {grant} is stored, but {to} gets nothing of {record} now: {}{}",
+                stopped_by.in_words(),
+                answer_unseen(*unseen_by, *cause)
+            ),
             Self::ReleaseRefused { record, to, grant, unseen_by, cause } => {
                 write!(f, "{record} is not released to {to}: {grant}{}", answer_unseen(*unseen_by, *cause))
             }
@@ -59,6 +65,13 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
                 "the handover is added to {record}, which stays shared with {}, as far as the policy for each allows",
                 joined(parties)
             ),
+            Self::Corrected { record, version, parties, without } => {
+                write!(f, "{record} is corrected: version {version}")?;
+                if !parties.is_empty() {
+                    write!(f, "; it stays shared with {} on the same terms, as far as the policy for each allows", joined(parties))?;
+                }
+                without.iter().try_for_each(|(party, cause)| write!(f, "; {party} does not get it now: {}", cause.in_words()))
+            }
             Self::Tabled { ballot } => write!(f, "tabled as ballot {ballot}"),
             Self::Voted { choice, ballot } => write!(f, "voted {choice} on {ballot}"),
             Self::VoteNotCounted { choice, member, counted, ballot } => {

@@ -6,6 +6,7 @@ use crate::canonical::Hex32;
 use crate::erasure::Remainder;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
+use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::reason::Reason;
 use crate::record::RecordId;
@@ -39,8 +40,22 @@ impl Outcome {
             },
             Self::ShareExpired { record: Some(record), count: 1, until: Timestamp::from_micros(0).unwrap() },
             Self::Released { record, to: party, grant: record, unseen_by: Some(ca), cause: None },
+            Self::ReleaseStopped {
+                record,
+                to: party,
+                grant: record,
+                stopped_by: NoAccess::Policy,
+                unseen_by: None,
+                cause: None,
+            },
             Self::ReleaseRefused { record, to: party, grant: record, unseen_by: None, cause: None },
             Self::HandoverAdded { record, parties: vec![party] },
+            Self::Corrected {
+                record,
+                version: crate::VersionId::new([1; 16]),
+                parties: vec![party],
+                without: [(ca, NoAccess::Suspended)].into(),
+            },
             Self::DossierApproved,
             Self::Tabled { ballot: id },
             Self::Voted { choice, ballot: open() },

@@ -18,7 +18,7 @@ use crate::comparison::{Comparison, When, compare, gains_by_share};
 enum Rule {
     /// “Three things decide together what Germany sees: the record's marking, the share, and the policy.”
     OnlyWhatIsSharedAndAllowed,
-    /// “After an edit, partners lose a shared record”, and they lose “what they may no longer see”.
+    /// “After a plain edit, partners lose a shared record”, and they lose “what they may no longer see”.
     NoCopyOutlastsItsShareOrPolicy,
     /// “A paused share gives a partner nothing new, until two people share the record again.”
     APausedShareGivesNothingNew,

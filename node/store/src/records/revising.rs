@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
 use comity_core::{MemberId, RecordId, VersionId};
 
 use super::rows::{self, Doubt};
@@ -16,13 +15,13 @@ use crate::outbox::queue;
 use crate::seal::Sealer;
 use crate::taken_back;
 
-/// How a new version comes about.
-#[derive(Debug)]
-pub(super) enum Change {
-    /// A person has saved the whole document. `closed` is the record's ballot, if that has not adopted it.
-    Save { closed: Option<Hex32> },
-    /// Something is added, and nobody has looked at the rest. The shares of these parties stay.
-    Addition { kept: BTreeSet<MemberId> },
+/// How a new version comes about. The default is a save that ends all shares.
+#[derive(Debug, Default)]
+pub(super) struct Change {
+    /// The record's ballot, if that has closed without adopting it.
+    pub(super) closed: Option<Hex32>,
+    /// The parties whose shares stay. Such a version is no check of a record whose later version was lost.
+    pub(super) kept: Option<BTreeSet<MemberId>>,
 }
 
 pub(super) async fn revise(
@@ -35,7 +34,10 @@ pub(super) async fn revise(
     change: Change,
 ) -> Result<StoredRecord, RecordError> {
     let found = rows::require(connection, sealer, id).await?;
-    check(erasures, &found, expected, &revision.document, &change)?;
+    found.expect_revisable_to(expected, &revision.document, change.closed)?;
+    if change.kept.is_some() {
+        lost_version::expect_up_to_date(erasures, &found)?;
+    }
     if found.is_unchanged_by(&revision.document) {
         return Ok(found);
     }
@@ -54,8 +56,8 @@ pub(super) async fn revise(
     }
     queue::enqueue_record(connection, id).await?;
     // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.
-    let ends = |party: &MemberId| !matches!(&change, Change::Addition { kept } if kept.contains(party));
-    let ending: Vec<MemberId> = found.shares.keys().copied().filter(ends).collect();
+    let kept = change.kept.unwrap_or_default();
+    let ending: Vec<MemberId> = found.shares.keys().copied().filter(|party| !kept.contains(party)).collect();
     ended_terms::keep_shares(connection, sealer, std::slice::from_ref(&found), &ending, revision.at).await?;
     if ending.len() == found.shares.len() {
         rows::delete_shares(connection, id).await?;
@@ -66,32 +68,4 @@ pub(super) async fn revise(
         rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
     }
     rows::require(connection, sealer, id).await
-}
-
-fn check(
-    erasures: &Erasures,
-    found: &StoredRecord,
-    expected: VersionId,
-    document: &Document,
-    change: &Change,
-) -> Result<(), RecordError> {
-    let id = found.id;
-    match change {
-        Change::Save { closed: Some(closed) } if found.ballot == Some(*closed) => {
-            found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
-            found.expect_version(expected)?;
-        }
-        Change::Save { .. } => found.expect_revisable(expected)?,
-        Change::Addition { .. } => {
-            found.expect_revisable(expected)?;
-            lost_version::expect_up_to_date(erasures, found)?;
-        }
-    }
-    if found.document.kind() != document.kind() {
-        return Err(RecordError::Kind { id, kind: document.kind() });
-    }
-    if let (Document::Evidence(new), Document::Evidence(old)) = (document, &found.document) {
-        new.continues(old).map_err(|reason| RecordError::NotAppended { id, reason })?;
-    }
-    Ok(())
 }

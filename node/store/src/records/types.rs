@@ -159,6 +159,32 @@ impl StoredRecord {
         self.expect_version(expected)
     }
 
+    /// The same, and that this document can be that version. `closed` is a ballot that has not adopted the record.
+    ///
+    /// # Errors
+    /// As [`Self::expect_revisable`], or the document is of another kind or does not continue the present one.
+    pub fn expect_revisable_to(
+        &self,
+        expected: VersionId,
+        document: &Document,
+        closed: Option<Hex32>,
+    ) -> Result<(), RecordError> {
+        let id = self.id;
+        if closed.is_some() && self.ballot == closed {
+            self.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
+            self.expect_version(expected)?;
+        } else {
+            self.expect_revisable(expected)?;
+        }
+        if self.document.kind() != document.kind() {
+            return Err(RecordError::Kind { id, kind: document.kind() });
+        }
+        if let (Document::Evidence(new), Document::Evidence(old)) = (document, &self.document) {
+            new.continues(old).map_err(|reason| RecordError::NotAppended { id, reason })?;
+        }
+        Ok(())
+    }
+
     /// Whether saving this document changes nothing. A version that is known to be replaced is always saved anew.
     pub(super) fn is_unchanged_by(&self, document: &Document) -> bool {
         self.document == *document && self.lost_version.as_ref().is_none_or(|lost| lost.is_saved_again)

@@ -134,6 +134,7 @@ const STEPS: &[&str] = &[
 
 /// The calls that nobody makes here, each with the reason.
 const EXEMPT: &[(&str, &str)] = &[
+    ("RecordService/CorrectRecord", "a new version that keeps its shares; the exchange's model corrects records"),
     ("RecordService/AddCustodyEvent", "a new version that keeps its shares; `records::custody` has its tests"),
     ("RecordService/GiveOpinion", "a draft and a share in one call; `exchange_oracle` gives opinions"),
     ("RecordService/SaveDrafts", "many drafts and edits in one call, with the same checks"),

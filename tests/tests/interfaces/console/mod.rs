@@ -10,6 +10,7 @@ mod cards;
 mod cases;
 mod consequences;
 mod conversation;
+mod corrections;
 mod court;
 mod demonstration;
 mod design;

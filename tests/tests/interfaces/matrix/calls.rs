@@ -110,6 +110,13 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "RecordService/CorrectRecord" => v1::CorrectRecordRequest {
+                id: record,
+                etag: subject.etag.clone(),
+                document: document("A corrected title", &GRANTED),
+                ..Default::default()
+            }
+            .encode_to_vec(),
             "RecordService/AddCustodyEvent" => {
                 let event = br#"{"from":"a","to":"b","at":"2026-01-01T00:00:00Z","hash_checked":false}"#.to_vec();
                 v1::AddCustodyEventRequest { id: record, event, ..Default::default() }.encode_to_vec()

@@ -42,7 +42,8 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         let proposal = exchange(&setup, "FR", "CA").await;
         release_as_a_lead(&setup, &proposal, &release).await;
         consent_to_use_in_court(&setup, &proposal).await;
-        exchange(&setup, "AU", "DE").await;
+        let of_australia = exchange(&setup, "AU", "DE").await;
+        correction_reaches_an_old_node(&setup, &of_australia).await;
         old.commands_work_at(&setup, "CA").await;
         old.take_part_in_a_set(&setup).await;
         let keys = setup.federation.folder.display().to_string();
@@ -268,6 +269,18 @@ async fn release_as_a_lead(setup: &Setup, proposal: &str, release: &Release) {
     setup.approved("FR", Operator, &grant[..3]).await;
     let is_lead = |shown: &Value| shown["use"] == "lead" && shown["purpose"] == "an inquiry";
     setup.runner.until("the record", &setup.context("DE", Operator), &["proposal", "show", proposal], is_lead).await;
+}
+
+/// A new node corrects what it has shared with an old one, which keeps its terms.
+async fn correction_reaches_an_old_node(setup: &Setup, proposal: &str) {
+    let grant = ["release", "grant", proposal, "--to", "DE", "--purpose", "an inquiry", "--use", "lead"];
+    setup.approved("AU", Operator, &grant).await;
+    let document = setup.ok("AU", Operator, &["proposal", "show", proposal]).await["document"].to_string();
+    let file = setup.file("corrected.json", &document.replace("The quiet title", "The right title"));
+    setup.approved("AU", Operator, &["proposal", "edit", proposal, "-f", &file, "--keep-shares"]).await;
+    let is_corrected = |shown: &Value| shown["title"] == "The right title" && shown["use"] == "lead";
+    let germany = setup.context("DE", Operator);
+    setup.runner.until("the correction", &germany, &["proposal", "show", proposal], is_corrected).await;
 }
 
 /// A new node asks an old originator for consent.

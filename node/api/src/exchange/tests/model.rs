@@ -129,6 +129,7 @@ impl Model {
             Request::Share(pair, until) => self.must_share(pair, Terms { until, grant: None }, asked),
             Request::Grant(pair, until) => self.must_share(pair, Terms { until, grant: Some(asked) }, asked),
             Request::Handover(record) => self.goes_nowhere(record).then_some(false),
+            Request::Correction(record) => self.must_correct(record, asked),
             Request::TakeBack((record, party)) => {
                 let stored = &self.store.records[record];
                 let is_known = self.parties[party].holds[record].is_some() && !self.parties[party].owes_report;
@@ -159,6 +160,17 @@ impl Model {
         (!self.parties[party].is_suspended && !is_empty_grant && terms.hold_at(self.now)).then_some(true)
     }
 
+    fn must_correct(&self, record: usize, asked: Number) -> Option<bool> {
+        let stored = &self.store.records[record];
+        let in_force = || stored.shares.iter().flatten().filter(|share| share.terms.hold_at(self.now));
+        let is_annulled = record == 0 && self.is_annulled && in_force().any(|share| !share.is_after_annulment);
+        if self.goes_nowhere(record) || stored.version > asked || is_annulled {
+            return Some(false);
+        }
+        // A pause by a restore may have ended, and a later share may be with a party that the author knew of.
+        in_force().all(|share| share.restored == Restored::No && share.approved < asked).then_some(true)
+    }
+
     fn goes_nowhere(&self, record: usize) -> bool {
         self.store.records[record].is_withdrawn || self.store.records[record].is_replaced
     }
@@ -171,7 +183,7 @@ impl Model {
         match request {
             Request::Share(pair, until) => self.share(pair, Terms { until, grant: None }),
             Request::Grant(pair, until) => self.share(pair, Terms { until, grant: Some(asked) }),
-            Request::Handover(record) => self.revise(record, true),
+            Request::Handover(record) | Request::Correction(record) => self.revise(record, true),
             Request::TakeBack(pair) => {
                 self.take_back(pair);
                 self.store.records[pair.0].is_with[pair.1] |= self.parties[pair.1].is_suspended;
@@ -207,7 +219,7 @@ impl Model {
         self.parties[party].has_lost_version[record] = false;
     }
 
-    /// An edit ends all shares, and a handover none.
+    /// An edit ends all shares, and a handover or a correction none.
     pub(super) fn revise(&mut self, record: usize, keeps_shares: bool) {
         let stored = &mut self.store.records[record];
         if stored.was_shared {
@@ -269,7 +281,11 @@ impl Model {
         for share in self.store.records.iter_mut().flat_map(|record| &mut record.shares).flatten() {
             share.restored = Restored::Paused;
         }
-        self.parties.iter_mut().for_each(|party| party.owes_report = true);
+        for party in &mut self.parties {
+            party.owes_report = true;
+            // The store may have lost the terms of a copy that is gone.
+            party.unshown_terms = party.holds.map(|held| held.map(|held| held.terms).unwrap_or_default());
+        }
         if !has_erasures {
             self.erasures.truncate(self.erasures_in_backup);
         }

@@ -110,6 +110,12 @@ impl Desk {
                 let Some(asked) = asked else { return Ok(None) };
                 asked
             }
+            Request::Correction(record) => {
+                let (shown, document) = self.retitled(node, record, number).await;
+                let asked = node.records.correct_record(author, shown.id, shown.version, document.as_bytes()).await?;
+                let Some(asked) = asked else { return Ok(None) };
+                asked
+            }
             Request::TakeBack((record, party)) => {
                 let chosen = Chosen::Records([self.records[record]].into());
                 node.recalls.ask_take_back(author, member(PARTIES[party]), chosen).await?
@@ -123,11 +129,16 @@ impl Desk {
     }
 
     pub(super) async fn edit(&self, node: &Node, record: usize, number: usize) -> Result<(), AppError> {
+        let (shown, document) = self.retitled(node, record, number).await;
+        node.records.update_record(&operator(), shown.id, shown.version, document.as_bytes()).await.map(drop)
+    }
+
+    /// A record, and its document with this number in the title.
+    async fn retitled(&self, node: &Node, record: usize, number: usize) -> (ShownRecord, String) {
         let shown = self.read(node, record).await.unwrap();
         let mut document: Value = serde_json::from_slice(&shown.document_json().unwrap()).unwrap();
         document["title"] = format!("Tape {number}").into();
-        let document = document.to_string();
-        node.records.update_record(&operator(), shown.id, shown.version, document.as_bytes()).await.map(drop)
+        (shown, document.to_string())
     }
 
     pub(super) async fn simulate(&self, node: &Node, party: usize, policy: Policy) -> Vec<Simulated> {

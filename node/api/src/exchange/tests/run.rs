@@ -181,6 +181,12 @@ impl Run {
                 (0..RECORDS).for_each(|record| self.compare_simulation(&before, (record, party), &simulated));
             }
             Request::Policy { is_hidden: true, .. } => assert_eq!(approved.reaches, [], "hidden records are shown"),
+            Request::Correction(record) => {
+                for reached in &approved.reaches {
+                    let party = PARTIES.iter().position(|code| member(code) == reached.party).unwrap();
+                    self.promises.push(((record, party), vec![reached.sees]));
+                }
+            }
             Request::Handover(_) | Request::TakeBack(_) | Request::Recall(_) => {}
         }
     }

@@ -45,6 +45,7 @@ pub(super) enum Request {
     Share(Pair, Option<Hour>),
     Grant(Pair, Option<Hour>),
     Handover(usize),
+    Correction(usize),
     TakeBack(Pair),
     Recall(usize),
     /// If `is_hidden`, its approver is cleared for no record.
@@ -79,7 +80,7 @@ impl Request {
         match &mut self {
             Self::Share(_, until) | Self::Grant(_, until) => *until = until.map(|hours| now + hours),
             Self::Policy { policy, .. } => policy.until += now,
-            Self::Handover(_) | Self::TakeBack(_) | Self::Recall(_) => {}
+            Self::Handover(_) | Self::Correction(_) | Self::TakeBack(_) | Self::Recall(_) => {}
         }
         self
     }
@@ -107,7 +108,8 @@ fn request() -> impl Strategy<Value = Request> {
     prop_oneof![
         14 => (pair(), until()).prop_map(|(pair, until)| Request::Share(pair, until)),
         7 => (pair(), until()).prop_map(|(pair, until)| Request::Grant(pair, until)),
-        5 => index().prop_map(Request::Handover),
+        3 => index().prop_map(Request::Handover),
+        4 => index().prop_map(Request::Correction),
         6 => pair().prop_map(Request::TakeBack),
         1 => index().prop_map(Request::Recall),
         10 => (index(), policy, any::<bool>())

@@ -31,6 +31,7 @@ pub(super) enum Row {
     Consent,
     Refusal,
     Handover,
+    Correction,
     Answer,
     Decline,
     Dossier,
@@ -64,6 +65,7 @@ pub(super) fn rows_of(name: ActionName) -> Vec<Row> {
         ActionName::Share => vec![Row::Renewal],
         ActionName::Grant => vec![Row::Grant, Row::Consent, Row::Refusal],
         ActionName::Custody => vec![Row::Handover],
+        ActionName::Correction => vec![Row::Correction],
         ActionName::Reply => vec![Row::Answer, Row::Decline],
         ActionName::Dossier => vec![Row::Dossier],
         ActionName::Table => vec![Row::Listing, Row::Amendment],
@@ -116,7 +118,14 @@ impl Scene {
             scene.entry = Some(listed(node).await);
         }
         match row {
-            Row::Renewal | Row::Grant | Row::Consent | Row::Refusal | Row::Handover | Row::Recall | Row::TakeBack => {
+            Row::Renewal
+            | Row::Grant
+            | Row::Consent
+            | Row::Refusal
+            | Row::Handover
+            | Row::Correction
+            | Row::Recall
+            | Row::TakeBack => {
                 let record = evidence(node, None).await;
                 let until = "2090-01-01T00:00:00Z".parse().ok();
                 let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
@@ -185,6 +194,12 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Aske
         Row::Grant | Row::Consent => answer_request(node, copy(), GrantDecision::Granted).await,
         Row::Refusal => answer_request(node, copy(), GrantDecision::Refused).await,
         Row::Handover => hand_over(node, record()).await.map(Option::unwrap),
+        Row::Correction => {
+            let row = node.stored(record()).await;
+            let document = String::from_utf8(row.document.to_json()).unwrap().replace("A title", "A better title");
+            let asked = node.records.correct_record(author, row.id, row.version, document.as_bytes()).await?;
+            asked.ok_or(AppError::NotFound("change"))
+        }
         Row::Answer => node.inquiries.ask_reply(author, (copy(), None), vec![(record(), None)]).await,
         Row::Decline => node.inquiries.ask_reply(author, (copy(), None), Vec::new()).await,
         Row::Dossier => node.dossiers.ask_dossier(author, dossier(entry())).await,

@@ -83,6 +83,8 @@ fn must_succeed(row: Row, event: Event) -> Option<bool> {
         (Row::Renewal | Row::Grant | Row::Consent | Row::Answer, Event::TakeBack | Event::OtherTerms) => Some(false),
         // A consent gives nobody access.
         (Row::Consent, Event::Expiry) => Some(false),
+        (Row::Correction, Event::Edit | Event::Handover | Event::Twin | Event::LostVersion) => Some(false),
+        (Row::Correction, Event::TakeBack | Event::Expiry | Event::NarrowerPolicies | Event::Suspension) => Some(true),
         (Row::Renewal, Event::Twin) => Some(true),
         (Row::Recall | Row::TakeBack, Event::OtherTerms | Event::TakeBack | Event::Edit) => Some(true),
         _ => None,

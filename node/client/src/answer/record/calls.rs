@@ -128,6 +128,27 @@ impl Record {
         Self::read(node.records().update_record(request).await?.into_inner())
     }
 
+    /// Replaces a version, and keeps the shares with their terms. It needs approval if the record is shared.
+    pub async fn correct(
+        node: &Node,
+        id: RecordId,
+        etag: VersionId,
+        document: &Document,
+    ) -> Result<RecordChange, CallError> {
+        use v1::correct_record_response::Result as Answer;
+        let request = v1::CorrectRecordRequest {
+            id: id.to_string(),
+            etag: etag.to_string(),
+            document: document.to_json(),
+            request_id: node.request_id(),
+        };
+        match node.records().correct_record(request).await?.into_inner().result {
+            Some(Answer::Record(record)) => RecordChange::done(record),
+            Some(Answer::Approval(approval)) => RecordChange::pending(approval),
+            None => Err(CallError::InvalidAnswer { field: "result" }),
+        }
+    }
+
     /// Adds a handover to an evidence reference. It needs approval if the reference is shared.
     pub async fn add_custody_event(node: &Node, id: RecordId, event: &CustodyEvent) -> Result<RecordChange, CallError> {
         use v1::add_custody_event_response::Result as Answer;

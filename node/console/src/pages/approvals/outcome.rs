@@ -25,6 +25,9 @@ texts! { struct Words {
     held_back: "It is held back for {} until their node is upgraded.", "La transmission est différée pour {} jusqu’à la mise à jour de leur nœud.";
     share_expired: "Nothing was shared: the share expired before it was approved.", "Rien n’a été partagé : le partage a expiré avant son approbation.";
     released: "{} is released {}.", "{} est communiqué {}.";
+    release_stopped: "The grant is recorded, but {} has not been sent {}.",
+        "L’autorisation est consignée, mais {} n’a pas été transmis {}.";
+    because: "Reason: {}.", "Motif : {}.";
     release_refused: "{} is not released {}.", "{} n’est pas communiqué {}.";
     answer_unseen: "Your sharing policy for {} blocks your reply. Ask your policy officer to review it.", "Votre politique de partage pour {} bloque votre réponse. Demandez à votre responsable des politiques de la réexaminer.";
     of_reply: "Your reply is held up.", "Votre message de réponse est bloqué.";
@@ -33,6 +36,9 @@ texts! { struct Words {
         "Tous les documents pour lesquels les deux personnes sont habilitées ont été repris {}.";
     until_acknowledged: "That partner holds each of them until its node has acknowledged the retraction.",
         "Ce partenaire détient chacun d’eux tant que son nœud n’a pas confirmé le retrait.";
+    corrected: "The record has been corrected.", "Le document a été corrigé.";
+    stays_shared: "It remains shared with {} on the same terms, as far as your policies allow.",
+        "Il reste partagé avec {} aux mêmes conditions, dans la mesure où vos politiques le permettent.";
     handover: "The handover has been recorded. The reference remains shared with {}.", "La remise a été consignée. La référence reste partagée avec {}.";
     handover_unshared: "The handover has been recorded. The reference is no longer shared.", "La remise a été consignée. La référence n’est plus partagée.";
     tabled: "It was tabled for decision by all states.", "Le texte a été déposé pour décision de tous les États.";
@@ -143,11 +149,24 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::ShareExpired { .. } => one(words.share_expired, &[]),
         Outcome::Released { record, to, unseen_by, cause, .. } => answer(words.released, record, to, unseen_by, cause),
+        Outcome::ReleaseStopped { record, to, stopped_by, unseen_by, cause, .. } => {
+            let mut sentences: Vec<String> = answer(words.release_stopped, record, to, unseen_by, cause);
+            sentences.insert(1, fill(words.because, &[&language.no_access(*stopped_by)]));
+            sentences
+        }
         Outcome::ReleaseRefused { record, to, unseen_by, cause, .. } => {
             answer(words.release_refused, record, to, unseen_by, cause)
         }
         Outcome::HandoverAdded { parties, .. } => {
             vec![of_parties(words.handover, parties).unwrap_or_else(|| words.handover_unshared.to_owned())]
+        }
+        Outcome::Corrected { parties, without, .. } => {
+            let without = without.iter().map(|(party, cause)| language.not_sent_to(*party, *cause));
+            one(words.corrected, &[])
+                .into_iter()
+                .chain(of_parties(words.stays_shared, parties))
+                .chain(without)
+                .collect()
         }
         Outcome::DossierApproved => one(words.dossier, &[]),
         Outcome::Tabled { .. } => one(words.tabled, &[]),

@@ -55,7 +55,7 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         Action::Recall(RecallAction::CannotComply { because: reason, .. })
         | Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
         // These are shown as a change.
-        Action::Record(RecordAction::Custody { .. })
+        Action::Record(RecordAction::Custody { .. } | RecordAction::Correction(_))
         | Action::Pins(_)
         | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_) | PolicyAction::People { .. }) => {
             Vec::new()

@@ -1,14 +1,15 @@
 //! Shows and saves one page of a draft, and the page that creates a draft.
 
 use askama::Template;
+use comity_client::CallError;
 use comity_client::answer::Record;
 
 use super::input::{Group, Input};
-use super::marking;
 use super::merge::{Conflict, Merged, SEEN};
 use super::reader::Reader;
 use super::step::{Context, Draft, Step};
 use super::task_list::{is_editable, share_warning};
+use super::{correction, marking};
 use crate::fields::{address, is_own};
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -66,7 +67,8 @@ pub(crate) struct StepForm {
 /// A group as it is shown.
 struct Part {
     section: Section,
-    is_item: bool,
+    /// The list of which it is an item.
+    list: Option<&'static str>,
     folded_to: Option<String>,
     is_open: bool,
     buttons: Vec<(&'static str, &'static str)>,
@@ -96,6 +98,16 @@ impl StepForm {
             confirm: Confirm::new(visit.language, sentence, words.save),
         }
     }
+
+    /// For a shared record, only the button that says so saves at once and ends the shares.
+    fn offer_correction(&mut self, language: Language, record: &Record) {
+        correction::offer(language, record, &mut self.confirm);
+        if self.confirm.preferred.is_some() {
+            for part in &mut self.parts {
+                part.buttons.retain(|(value, _)| Some(*value) != part.list);
+            }
+        }
+    }
 }
 
 fn parts(visit: &Visit, groups: Vec<Group>) -> Vec<Part> {
@@ -109,7 +121,7 @@ fn parts(visit: &Visit, groups: Vec<Group>) -> Vec<Part> {
     let is_wrong = |input: &Input| wrong.iter().any(|(field, _)| is_within(field, &input.name));
     let first_new = groups.iter().position(|group| !group.buttons.is_empty()).filter(|_| wrong.is_empty());
     let parts = groups.into_iter().enumerate().map(|(at, group)| Part {
-        is_item: group.list.is_some(),
+        list: group.list,
         folded_to: group.folded_to.clone(),
         is_open: Some(at) == first_new || group.inputs.iter().any(is_wrong),
         buttons: group.buttons.clone(),
@@ -214,6 +226,10 @@ impl<'a, T: Draft> StepPage<'a, T> {
         form.hidden.extend([(PAGE, self.step.name.to_owned()), (ETAG, record.etag.to_string())]);
         form.hidden.push((marking::BACK, visit.carried(marking::BACK).to_owned()));
         form.is_stored = true;
+        // The node refuses a correction with another marking.
+        if self.step.name != marking::PAGE {
+            form.offer_correction(language, record);
+        }
         let banners = self.context.incidents.iter().chain([record]).map(|record| record.banner.as_str());
         let marking = HighestMarking::of(banners).and(&marking::chosen(visit));
         let address = format!("{}/{}", T::PATH, record.id);
@@ -258,8 +274,12 @@ impl<'a, T: Draft> StepPage<'a, T> {
             let is_repeated = edited.is_edited && edited.has_other_changes;
             return Ok(Done::new(to, if is_repeated { words.already } else { words.unchanged }));
         }
-        let saved = Record::update(visit.node(), record.id, record.etag, &edited.draft.into_document()).await;
-        let saved = saved.map_err(|error| edited.reader.on_page(error.into()))?;
+        let document = edited.draft.into_document();
+        let on_page = |error: CallError| edited.reader.on_page(error.into());
+        if correction::is_pressed(visit) {
+            return correction::request(visit, record, &document, format!("{}/{}", T::PATH, record.id), on_page).await;
+        }
+        let saved = Record::update(visit.node(), record.id, record.etag, &document).await.map_err(on_page)?;
         let sentences = [
             Some(self::saved(language, record, (self.step.title)(language))),
             edited.has_other_changes.then(|| words.combined.to_owned()),

@@ -16,6 +16,8 @@ texts! { struct Words {
     caption: "Edit the draft", "Modifier le projet";
     intro: "Complete the sections in any order. Each is saved on your ministry’s node, so you or a colleague can return to it later.", "Remplissez les rubriques dans l’ordre de votre choix. Chacune est enregistrée sur le nœud de votre ministère : vous pouvez y revenir plus tard, tout comme vos collègues.";
     shared: "This version is shared with {}. Saving a change ends their access until you share the new version.", "Cette version est partagée avec {}. L’enregistrement d’une modification met fin à cet accès jusqu’au partage de la nouvelle version.";
+    correction: "{} For anything but its marking, you can request a correction instead, which keeps their access and terms.",
+        "{} Sauf pour le marquage, vous pouvez plutôt demander une correction, qui maintient leur accès et leurs conditions.";
     closed: "This record was withdrawn or recalled, so it can no longer be edited.", "Ce document a été retiré ou rappelé : il ne peut plus être modifié.";
     tabled: "This proposal cannot be edited, because a ballot on it is open or has adopted it. To change an adopted text, propose an amendment to the entry.", "Cette proposition ne peut pas être modifiée, car un scrutin est en cours ou l’a adoptée. Pour changer un texte adopté, proposez une modification de l’inscription.";
     common: "These passages for publication also appear in your assessment or your sources. Reword them if they disclose anything sensitive:", "Ces passages destinés à la publication figurent aussi dans votre évaluation ou vos sources. Reformulez-les s’ils révèlent un élément sensible :";
@@ -46,8 +48,12 @@ pub(crate) fn is_editable(record: &Record) -> bool {
 pub(crate) fn share_warning(language: Language, record: &Record) -> Option<Cell> {
     let losing = record.losing_by_edit();
     let parties = language.the_states(losing.iter().map(|party| party.as_str()));
-    let applies = is_editable(record) && !losing.is_empty();
-    applies.then(|| fill(Words::of(language).shared, &[&parties]).into())
+    if !is_editable(record) || losing.is_empty() {
+        return None;
+    }
+    let words = Words::of(language);
+    let warning = fill(words.shared, &[&parties]);
+    Some(if record.has_shares_to_keep() { fill(words.correction, &[&warning]) } else { warning }.into())
 }
 
 /// `common`: the passages for publication that the secret parts have too. `next`: links to what follows the writing.

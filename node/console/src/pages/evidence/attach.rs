@@ -11,8 +11,8 @@ use super::targets::{self, ABOUT, Target};
 use crate::entry_search::CHOICES_MAX;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::editor::step_page;
 use crate::pages::editor::task_list::{self, is_editable, share_warning};
+use crate::pages::editor::{correction, step_page};
 use crate::pages::record_page::own_evidence;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
@@ -86,7 +86,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         visit.choices(REMOVE, words.remove, attached),
     ];
     let items = Vec::from_iter(lists.into_iter().filter(|it| !it.choices.is_empty()).map(|it| it.many().into()));
-    let confirm = Confirm::new(language, step_page::effect(language, &record), words.save);
+    let mut confirm = Confirm::new(language, step_page::effect(language, &record), words.save);
+    correction::offer(language, &record, &mut confirm);
     let form = (!items.is_empty()).then(|| CompleteForm::new(visit.form(), items, confirm));
     let page = Attach { words, search: visit.search(words.search, words.search_hint), nothing, form };
     let content = PageContent::new(words.title, marking, &page)?.caption(&evidence.title);
@@ -109,6 +110,10 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     if evidence.links == before {
         return Ok(Done::new(to, step_page::Words::of(language).unchanged));
     }
-    let saved = Record::update(visit.node(), record.id, record.etag, &Document::Evidence(evidence)).await?;
+    let document = Document::Evidence(evidence);
+    if correction::is_pressed(visit) {
+        return correction::request(visit, &record, &document, to, Problem::from).await;
+    }
+    let saved = Record::update(visit.node(), record.id, record.etag, &document).await?;
     Ok(Done::new(to, step_page::saved(language, &record, &language.record_title(&saved))).marked(&saved.banner))
 }

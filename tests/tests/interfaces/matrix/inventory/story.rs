@@ -167,6 +167,9 @@ async fn edit_and_share(typist: &mut Typist<'_>, Case { proposal, evidence, inci
         typist.approved("FR", "ShareRecords", &format!("records {{ id: '{id}' }} parties: 'DE'")).await;
         until(typist, "DE", &format!("{noun} show {id}"), |_| true).await;
     }
+    // This text goes on waiting, so only its approval has it.
+    let etag = text_at(&typist.call("FR", "GetRecord", &format!("id: '{attack}'")).await, "etag");
+    typist.call("FR", "CorrectRecord", &format!("id: '{attack}' etag: '{etag}' document: '{}'", incident())).await;
     typist.approved("DE", "GiveOpinion", &format!("about: '{proposal}' stance: 'support' text: '~'")).await;
     typist.approved("DE", "RequestRelease", &format!("record: '{evidence}' to: 'CA' purpose: '~'")).await;
     let consent = format!("about: '{evidence}' grant: true to: 'DE' purpose: '~' intended_use: 'proceedings'");

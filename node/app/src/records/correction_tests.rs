@@ -1,0 +1,213 @@
+//! Corrections of shared records, and what partners are sent of them.
+
+use std::collections::BTreeMap;
+
+use comity_core::approval::{Attention, Details};
+use comity_core::conditions::ConditionChange;
+use comity_core::document::{GrantDecision, IntendedUse};
+use comity_core::reason::Reason;
+use comity_core::testing::member;
+use comity_core::view::{Change, DiscoverView, PageItem, Terms, ViewName};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId, canonical};
+use comity_store::outbox::{PartyPosition, Restored};
+use serde_json::{Value, json};
+
+use crate::Decided;
+use crate::action::Asked;
+use crate::error::AppError;
+use crate::onward::NewGrant;
+use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_take_back, node, share, shared};
+use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
+
+/// Asks for a correction that replaces some words of the document.
+async fn correct(node: &TestNode, record: RecordId, old: &str, new: &str) -> Result<Option<Asked>, AppError> {
+    let row = node.stored(record).await;
+    let document = String::from_utf8(row.document.to_json()).unwrap().replace(old, new);
+    node.records.correct_record(&operator(), record, row.version, document.as_bytes()).await
+}
+
+/// The id of the approval of a correction of the title.
+async fn waiting(node: &TestNode, record: RecordId) -> String {
+    let asked = correct(node, record, "A title", "On Quorvath").await.unwrap().unwrap();
+    node.approvals.ask(asked).await.unwrap().approval.id
+}
+
+async fn approve(node: &TestNode, id: &str) -> Result<(), AppError> {
+    node.approvals.decide(&approver(), id, Decided::Yes(None)).await.map(drop)
+}
+
+async fn details(node: &TestNode, reader: &SpiffeId, id: &str) -> Details {
+    let view = node.approvals.approval(reader, id).await.unwrap();
+    node.approvals.approval_details(reader, &view, 1).await.unwrap().details
+}
+
+async fn evidence(node: &TestNode, tier: &str, links: &[RecordId]) -> RecordId {
+    let marking = json!({"tier": tier, "releasable_to": ["DE", "CA"]});
+    let document = json!({"title": "A title", "marking": marking, "material": "audio", "links": links}).to_string();
+    node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
+}
+
+/// The version and the terms of the last copy that each party is sent, from the beginning.
+async fn sent(node: &TestNode, parties: &[MemberId]) -> BTreeMap<MemberId, (VersionId, Option<Terms>)> {
+    let mut all = BTreeMap::new();
+    for &party in parties {
+        let mut acknowledged = 0;
+        while let Some(page) = node.exchange.next_page(party, acknowledged).await.unwrap() {
+            for sealed in &page.items {
+                let item: PageItem = canonical::from_slice(&sealed.bytes).unwrap();
+                acknowledged = item.number;
+                let Change::Upsert(documents) = item.change else { continue };
+                let discover = documents.iter().find(|it| it.view == ViewName::Discover).unwrap();
+                let discover: DiscoverView = canonical::from_slice(discover.text.as_bytes()).unwrap();
+                all.insert(party, (discover.version, discover.terms));
+            }
+        }
+    }
+    all
+}
+
+#[tokio::test]
+async fn each_of_39_partners_gets_the_correction_on_the_terms_that_it_had() {
+    let node = TestNode::among(40, tempfile::tempdir().unwrap(), 1).await;
+    let author = operator();
+    let mut parties: Vec<MemberId> = node.members.genesis().document().members.iter().map(|row| row.member).collect();
+    parties.retain(|party| *party != member("FR"));
+    let named: Vec<_> = parties.iter().map(|party| party.as_str().parse().unwrap()).collect();
+    let all = r#"@id("all") permit(principal, action, resource);"#.to_owned();
+    node.approve(node.policies.ask_policies(&policy_officer(), &named, all).await.unwrap()).await;
+    let text = proposal("A title").replace(r#"["DE","CA"]"#, &json!(parties).to_string());
+    let record = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
+    let (granted, with_shares) = parties.split_at(6);
+    let ends = ["", "2091", "2092", "2093", "2094"].map(|year| format!("{year}-01-01T00:00:00Z").parse().ok());
+    for (group, until) in with_shares.chunks(7).zip(ends) {
+        node.approve(node.records.ask_share(&author, vec![(record, None)], group.to_vec(), until).await.unwrap()).await;
+    }
+    for (party, intended_use) in granted.iter().zip([IntendedUse::Lead, IntendedUse::Proceedings].into_iter().cycle()) {
+        let grant = NewGrant {
+            about: record,
+            to: Some(*party),
+            purpose: Some(format!("the case of {party}")),
+            intended_use: Some(intended_use),
+            until: ends[1],
+            decision: GrantDecision::Granted,
+        };
+        node.approve(node.onward.ask_grant(&author, grant).await.unwrap()).await;
+    }
+    let before = sent(&node, &parties).await;
+    assert_eq!(before.len(), 39);
+    assert_eq!(before.values().filter(|(_, terms)| terms.is_some()).count(), 32);
+
+    let id = waiting(&node, record).await;
+    assert_eq!(sent(&node, &parties).await, before, "partners keep the old version until the approval");
+    approve(&node, &id).await.unwrap();
+
+    let corrected = node.stored(record).await;
+    assert_eq!(corrected.document.title(), "On Quorvath");
+    let expected = before.into_iter().map(|(party, (_, terms))| (party, (corrected.version, terms))).collect();
+    assert_eq!(sent(&node, &parties).await, expected);
+}
+
+#[tokio::test]
+async fn the_approver_sees_both_texts_and_the_conditions_and_afterwards_nothing_is_called_superseded() {
+    let node = node().await;
+    let record = evidence(&node, "restricted", &[]).await;
+    share(&node, record).await;
+    node.records.change_conditions(&operator(), record, ConditionChange::Add("Ask first.".into())).await.unwrap();
+    let id = waiting(&node, record).await;
+    let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
+    assert!(matches!(cautions[..], [Attention::Condition { .. }]), "{cautions:?}");
+
+    for is_decided in [false, true] {
+        if is_decided {
+            approve(&node, &id).await.unwrap();
+        }
+        let view = node.approvals.approval(&approver(), &id).await.unwrap();
+        let shown = node.approvals.approval_details(&approver(), &view, 1).await.unwrap();
+        let change = shown.details.change.unwrap();
+        let titles = [change.before, change.after].map(|text| text.unwrap()["title"].clone());
+        assert_eq!(titles, ["A title", "On Quorvath"]);
+        assert_eq!(shown.details.records[0].document["title"], "On Quorvath");
+        assert_eq!(shown.details.reaches.len(), 2);
+        assert_eq!(shown.details.changed_since, [""; 0]);
+        assert!(!shown.is_superseded);
+    }
+}
+
+#[tokio::test]
+async fn a_partner_that_was_taken_back_meanwhile_gets_nothing() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let mut germany = Partner::of(&node, "DE");
+    germany.fetch().await;
+    let id = waiting(&node, record).await;
+    node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+    approve(&node, &id).await.unwrap();
+    assert_eq!(germany.fetch().await, [(record, RETRACTION)].into());
+    assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
+}
+
+#[tokio::test]
+async fn another_marking_a_tabling_and_a_restore_prevent_a_correction() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let refusal = correct(&node, record, "restricted", "confidential").await.unwrap_err();
+    assert!(refusal.to_string().ends_with("and share it again"), "{refusal}");
+
+    let id = waiting(&node, record).await;
+    node.approve(node.ballots.ask_table(&operator(), record, None, None).await.unwrap()).await;
+    assert_eq!(approve(&node, &id).await.unwrap_err().reason(), Reason::RecordState);
+
+    let record = shared(&node, "restricted").await;
+    let position = PartyPosition { number: 0, cursor: Vec::new(), cannot_say: false };
+    let restored = Restored { incarnation: 2, at: comity_system::now() };
+    node.store.outbox().resume_after_known(member("DE"), position, restored).await.unwrap();
+    assert_eq!(correct(&node, record, "A title", "Another").await.unwrap_err().reason(), Reason::ShareWithheld);
+}
+
+#[tokio::test]
+async fn an_unchanged_text_and_an_unshared_record_need_no_approval() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let before = node.stored(record).await;
+    assert!(correct(&node, record, "A title", "A title").await.unwrap().is_none());
+    assert_eq!(node.stored(record).await, before);
+
+    let draft = evidence(&node, "restricted", &[]).await;
+    assert!(correct(&node, draft, "A title", "Another").await.unwrap().is_none());
+    assert_eq!(node.stored(draft).await.document.title(), "Another");
+}
+
+#[tokio::test]
+async fn a_waiting_text_is_hidden_like_its_record_and_its_hidden_links_stay() {
+    let node = node().await;
+    let low = person("approver", "low");
+    let secret = shared(&node, "secret").await;
+    assert!(matches!(node.approvals.approval(&low, &waiting(&node, secret).await).await, Err(AppError::NotFound(_))));
+
+    let record = evidence(&node, "restricted", &[secret]).await;
+    share(&node, record).await;
+    let id = waiting(&node, record).await;
+    let names_secret = |details: &Details| json!(details).to_string().contains(&secret.to_string());
+    assert!(names_secret(&details(&node, &approver(), &id).await));
+    assert!(!names_secret(&details(&node, &low, &id).await));
+    node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
+    let stored: Value = serde_json::from_slice(&node.stored(record).await.document.to_json()).unwrap();
+    assert_eq!(stored["links"], json!([secret]));
+}
+
+#[tokio::test]
+async fn the_text_of_a_refused_correction_stays_in_its_approval_until_the_record_is_erased() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let id = waiting(&node, record).await;
+    node.approvals.decide(&approver(), &id, Decided::No("Wrong.".into())).await.unwrap();
+    let has_text = async || {
+        let payload = node.store.approvals().get(&id).await.unwrap().unwrap().payload;
+        String::from_utf8(payload).unwrap().contains("Quorvath")
+    };
+    assert!(has_text().await);
+    node.records.withdraw_record(&operator(), record, None).await.unwrap();
+    node.erase(record).await;
+    assert!(!has_text().await);
+    assert_eq!(details(&node, &approver(), &id).await.change, None);
+}

@@ -1,0 +1,110 @@
+//! Corrections of shared records. Unlike an edit, they wait for another person and keep the shares with their terms.
+
+use std::collections::BTreeMap;
+
+use comity_core::action::{Correction, RecordAction};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
+use comity_store::records::Revision;
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::plan::{Occasion, Planned};
+use crate::records::plans::{RecordPlan, holders};
+use crate::records::sharing::joined;
+use crate::records::waiting_document::{document_of, waiting_document};
+use crate::records::{Records, ensure_not_taken_back};
+
+impl Records {
+    /// Replaces the document of an own record, and keeps its shares. If it has any, nothing changes yet, and the request
+    /// for another person's approval is returned. The same document changes nothing.
+    ///
+    /// # Errors
+    /// As [`Self::update_record`], or the marking differs, or a share is paused so that it would carry no new version.
+    #[boxed]
+    pub async fn correct_record(
+        &self,
+        author: &SpiffeId,
+        id: RecordId,
+        expected: VersionId,
+        document: &[u8],
+    ) -> Result<Option<Asked>, AppError> {
+        let row = self.current(author, id, Some(expected)).await?;
+        if !id.kind().can_be_corrected() {
+            let problem = Cause::RecordKind.explained("expected a proposal, an incident or an evidence reference");
+            return Err(Violations::one("id", problem).into());
+        }
+        ensure_not_taken_back(&row)?;
+        let document = self.edited_document(author, &row, document).await?;
+        // INVARIANT: people decided on each share under one marking, so another marking needs new decisions.
+        if document.marking() != row.document.marking() {
+            let problem = format!(
+                "a correction keeps the marking of {id}. To change the marking, edit the record, which ends its shares, \
+                 and share it again"
+            );
+            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+        }
+        if document == row.document {
+            return self.ensure_may_leave(&row).map(|()| None);
+        }
+        let correction = Correction {
+            record: id,
+            replaces: row.version,
+            document: Some(String::from_utf8_lossy(&document.to_json()).into_owned()),
+            parties: holders(&row),
+            version: fresh::version()?,
+            salts: [fresh::salt()?, fresh::salt()?],
+        };
+        let occasion = Occasion::Request(author);
+        let plan = self.plan_correction(occasion, &correction).await?;
+        // A number that is unused now may have an entry by the time of the approval.
+        self.note_unknown_numbers(author, id, &document).await?;
+        if correction.parties.is_empty() {
+            return self.commit(occasion, plan).await.map(|()| None);
+        }
+        // INVARIANT: a party gets only versions on which two people decided.
+        let summary =
+            format!("correct {id}, {}, which stays shared with {}", document.marking(), joined(&correction.parties));
+        Ok(Some(Asked::new(author, RecordAction::Correction(Box::new(correction)), summary, Some(row.version))))
+    }
+
+    pub(crate) async fn plan_correction(&self, occasion: Occasion<'_>, correction: &Correction) -> Planned<RecordPlan> {
+        let Correction { record, replaces, version, salts, .. } = *correction;
+        let row = self.stored_row(record).await?;
+        if self.store.records().version(record, version).await.map_err(InternalError::Store)?.is_some() {
+            if !occasion.is_open() {
+                self.ensure_version_may_leave(&row, version)?;
+            }
+            return Ok(RecordPlan::Nothing);
+        }
+        self.ensure_version_may_leave(&row, replaces)?;
+        let document = match occasion.approval() {
+            Some(approval) => waiting_document(approval)?,
+            None => document_of(correction)?,
+        };
+        let document = document.ok_or(AppError::NotFound(record.kind().as_str()))?;
+        let author = occasion.author().clone();
+        let revision = Revision { version, document, author, at: comity_system::now(), salts };
+        self.plan_revision(row, revision, &correction.parties).await
+    }
+
+    pub(crate) async fn outcome_of_correction(
+        &self,
+        author: &SpiffeId,
+        correction: &Correction,
+    ) -> Result<Outcome, AppError> {
+        let Correction { record, version, .. } = *correction;
+        let mut parties = Vec::new();
+        let mut without = BTreeMap::new();
+        for party in holders(&self.stored_row(record).await?) {
+            match self.policies.causes(author, party, &[record]).await?.remove(&record) {
+                Some(cause) => without.extend([(party, cause)]),
+                None => parties.push(party),
+            }
+        }
+        Ok(Outcome::Corrected { record, version, parties, without })
+    }
+}

@@ -1,0 +1,58 @@
+//! The editor's first button for a shared record, which requests a correction that keeps the partners and their terms.
+
+use comity_client::CallError;
+use comity_client::answer::{Record, RecordChange};
+use comity_core::document::Document;
+
+use crate::language::Language;
+use crate::page::Done;
+use crate::parts::{Confirm, Preferred};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    sentence: "Partners keep the present version until a second person approves the correction. Then each gets the new \
+        version on the terms that it has.",
+        "Les partenaires conservent la version actuelle jusqu’à l’approbation de la correction par une seconde \
+        personne. Chacun reçoit ensuite la nouvelle version, aux conditions qui sont les siennes.";
+    request: "Request the correction", "Demander la correction";
+    end: "Save, and end the sharing", "Enregistrer et mettre fin au partage";
+    saved: "Saved: {}. It is shared with nobody, so it needed no approval.",
+        "Enregistré : {}. Ce document n’étant partagé avec personne, aucune approbation n’était nécessaire.";
+} }
+
+/// The name of the button.
+const CORRECT: &str = "correct";
+
+/// Puts the button before the one that saves, if the record has shares to keep.
+pub(crate) fn offer(language: Language, record: &Record, save: &mut Confirm) {
+    if record.has_shares_to_keep() {
+        let words = Words::of(language);
+        save.preferred = Some(Preferred { sentence: words.sentence, button: words.request, name: CORRECT });
+        words.end.clone_into(&mut save.button);
+    }
+}
+
+pub(crate) fn is_pressed(visit: &Visit) -> bool {
+    !visit.typed(CORRECT).is_empty()
+}
+
+/// Requests the correction, and opens the record's page at `to`. `on_page` places a refusal in the form.
+pub(crate) async fn request(
+    visit: &Visit,
+    record: &Record,
+    document: &Document,
+    to: String,
+    on_page: impl FnOnce(CallError) -> Problem + Send,
+) -> Result<Done, Problem> {
+    match Record::correct(visit.node(), record.id, record.etag, document).await.map_err(on_page)? {
+        // There is no signed command for a correction.
+        RecordChange::Pending(approval) => signatures::deferred(visit, to, *approval, |_| false).await,
+        RecordChange::Done(saved) => {
+            let message = fill(Words::of(visit.language).saved, &[&visit.language.record_title(&saved)]);
+            Ok(Done::new(to, message).marked(&saved.banner))
+        }
+    }
+}
