@@ -26,7 +26,7 @@ texts! { struct Words {
     refuse_grant: "Refuse to release {}: “{}”", "Refuser de communiquer {} : « {} »";
     answer_inquiry: "Answer a request for assistance from {} by sharing records", "Répondre par des documents à une demande d’assistance émise par {}";
     decline_inquiry: "Decline a request for assistance from {}", "Décliner une demande d’assistance émise par {}";
-    correction: "Correct “{}”, which stays shared with {}", "Corriger le document « {} », qui reste partagé avec {}";
+    correction: "Correct “{}”, and keep its shares", "Corriger le document « {} » en maintenant ses partages";
     custody: "Record a handover of “{}”, whose reference stays shared with {}", "Consigner une remise de la pièce « {} », dont la référence reste partagée avec {}";
     table: "Table the proposal to designate {}", "Déposer la proposition de désigner {}";
     amend: "Table an amendment concerning {}, entry {} of the agreed list", "Déposer une modification concernant {}, inscription {} de la liste commune";
@@ -232,7 +232,7 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::Dossier { authority } => fill(words.dossier, &[name, authority]),
         ActKind::AnswerInquiry => fill(words.answer_inquiry, &[parties]),
         ActKind::DeclineInquiry => fill(words.decline_inquiry, &[parties]),
-        ActKind::Correction => fill(words.correction, &[name, parties]),
+        ActKind::Correction => fill(words.correction, &[name]),
         ActKind::Custody => fill(words.custody, &[name, parties]),
         ActKind::Table => match &act.entry {
             None => fill(words.table, &[name]),

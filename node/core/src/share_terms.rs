@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::document::{IntendedUse, Purpose};
-use crate::{Timestamp, VersionId};
+use crate::{RecordId, Timestamp, VersionId};
 
 /// The terms of a share, a grant or a copy. The default has no purpose and no end.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -28,6 +28,9 @@ pub struct EndedTerms {
     /// `None` if 0.7.0 has kept them, which did not note that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub has_purpose: Option<bool>,
+    /// The grant that has the text of the purpose, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grant: Option<RecordId>,
     /// When the party reported them after a restore. They are then newer than a share beside them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported: Option<Timestamp>,
@@ -64,16 +67,20 @@ impl ShareTerms {
             intended_use: self.intended_use(),
             until: self.until,
             has_purpose: Some(self.purpose.is_some()),
+            grant: None,
             reported: None,
         })
     }
 }
 
 impl EndedTerms {
-    /// Whether anything that is kept of them differs, or is not known to be the same.
-    fn differ_from(&self, new: &ShareTerms) -> bool {
-        let has_purpose = self.has_purpose.or(self.intended_use.map(|_| true));
-        (self.intended_use, self.until, has_purpose) != (new.intended_use(), new.until, Some(new.purpose.is_some()))
+    /// Whether they differ, or are not known to be the same. `purpose` is that of their grant, while that is stored.
+    fn differ_from(&self, new: &ShareTerms, purpose: Option<&Purpose>) -> bool {
+        let is_same_purpose = match &new.purpose {
+            None => self.has_purpose == Some(false),
+            Some(new) => purpose == Some(new),
+        };
+        !is_same_purpose || self.until != new.until
     }
 }
 
@@ -101,11 +108,12 @@ impl KnownTerms {
     }
 
     /// Those that people must be shown before they give the record on new terms. `is_paused` says that a restore has
-    /// paused the share: beside such a share, 0.7.0 kept reported terms without marking them.
+    /// paused the share: beside such a share, 0.7.0 kept reported terms without marking them. `kept_purpose` is that of
+    /// [`EndedTerms::grant`].
     #[must_use]
-    pub fn replaced_by(self, new: &ShareTerms, is_paused: bool) -> Self {
+    pub fn replaced_by(self, new: &ShareTerms, is_paused: bool, kept_purpose: Option<&Purpose>) -> Self {
         let is_newest = |kept: &EndedTerms| self.share.is_none() || kept.reported.is_some() || is_paused;
-        let kept = self.kept.filter(|kept| is_newest(kept) && kept.differ_from(new));
+        let kept = self.kept.filter(|kept| is_newest(kept) && kept.differ_from(new, kept_purpose));
         let share = self.share.filter(|share| share != new && *share != ShareTerms::default());
         Self { share, kept }
     }
@@ -120,7 +128,8 @@ mod tests {
 
     /// Every use, with and without an end.
     fn all_terms() -> Vec<ShareTerms> {
-        let purposes = [None, Some("an inquiry"), Some(LEAD), Some("[Use: in proceedings] an inquiry")];
+        let purposes =
+            [None, Some("an inquiry"), Some("a trial"), Some(LEAD), Some("[Use: in proceedings] an inquiry")];
         let ends = [None, Timestamp::from_micros(1), Timestamp::from_micros(2)];
         purposes.into_iter().flat_map(|purpose| ends.map(|until| ShareTerms::new(purpose, until))).collect()
     }
@@ -133,7 +142,7 @@ mod tests {
             for new in all_terms() {
                 let must_be_shown = earlier != new && earlier != ShareTerms::default();
                 for known in [in_force.clone(), ended.clone()] {
-                    let is_shown = known.replaced_by(&new, false) != KnownTerms::default();
+                    let is_shown = known.replaced_by(&new, false, earlier.purpose.as_ref()) != KnownTerms::default();
                     assert_eq!(is_shown, must_be_shown, "{earlier:?} replaced by {new:?}");
                 }
             }
@@ -141,9 +150,10 @@ mod tests {
     }
 
     #[test]
-    fn another_purpose_is_shown_while_its_text_is_stored() {
-        let known = KnownTerms { share: Some(ShareTerms::new(Some("an inquiry"), None)), kept: None };
-        assert_eq!(known.clone().replaced_by(&ShareTerms::new(Some("a trial"), None), false), known);
+    fn a_purpose_whose_text_is_erased_is_never_taken_for_the_same() {
+        let terms = ShareTerms::new(Some("an inquiry"), None);
+        let known = KnownTerms { share: None, kept: terms.ended(VERSION) };
+        assert_eq!(known.clone().replaced_by(&terms, false, None), known);
     }
 
     #[test]
@@ -151,9 +161,9 @@ mod tests {
         let until = Timestamp::from_micros(1);
         let new = ShareTerms::new(None, until);
         let kept = new.ended(VERSION).map(|terms| EndedTerms { has_purpose: None, ..terms });
-        assert_eq!(KnownTerms { share: None, kept }.replaced_by(&new, false).kept, kept);
+        assert_eq!(KnownTerms { share: None, kept }.replaced_by(&new, false, None).kept, kept);
         let beside_a_share = KnownTerms { share: Some(ShareTerms::default()), kept };
-        assert_eq!(beside_a_share.clone().replaced_by(&new, false).kept, None);
-        assert_eq!(beside_a_share.replaced_by(&new, true).kept, kept);
+        assert_eq!(beside_a_share.clone().replaced_by(&new, false, None).kept, None);
+        assert_eq!(beside_a_share.replaced_by(&new, true, None).kept, kept);
     }
 }

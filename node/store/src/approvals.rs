@@ -9,8 +9,9 @@ mod items;
 mod outcome;
 mod types;
 
+use comity_core::action::{Action, RecordAction};
 use comity_core::approval::ApprovalKind;
-use comity_core::canonical::Hex32;
+use comity_core::canonical::{self, Hex32};
 use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
@@ -424,9 +425,24 @@ async fn decide(
         .bind(decided.map(|(who, _)| who.to_string()))
         .bind(decided.map(|(_, at)| at.as_micros()))
         .bind(outcome)
-        .execute(connection)
+        .execute(&mut *connection)
         .await?;
+    if state == ApprovalState::Refused {
+        // A damaged approval must be refused all the same.
+        let dropped = drop_waiting_text(connection, sealer, id).await;
+        sealer.unless_damaged(id, dropped)?;
+    }
     Ok(())
+}
+
+/// The text of a refused correction may name the wrong person. If it stayed, only the record's erasure would remove it.
+async fn drop_waiting_text(connection: &mut Connection, sealer: &Sealer, id: &str) -> Result<(), StoreError> {
+    let action = load(connection, sealer, id).await?.and_then(|approval| approval.action().ok());
+    let Some(Action::Record(RecordAction::Correction(mut correction))) = action else { return Ok(()) };
+    correction.document = None;
+    let payload = canonical::to_vec(&Action::Record(RecordAction::Correction(correction)));
+    let sealed = key_of(connection, sealer, id).await?.seal(PAYLOAD, &payload)?;
+    query("UPDATE approval SET payload = $2 WHERE id = $1").bind(id).bind(sealed).execute(connection).await.map(drop)
 }
 
 async fn require_pending(connection: &mut Connection, sealer: &Sealer, id: &str) -> Result<Approval, ApprovalError> {

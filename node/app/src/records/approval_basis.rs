@@ -120,7 +120,9 @@ impl Records {
             Action::Recall(RecallAction::TakeBack(take_back)) if take_back.records.is_empty() => false,
             _ => self.hidden_in(person, &basis).next().is_none(),
         };
-        for record in &basis.unknown {
+        // INVARIANT: nobody approves a correction of which they would not be shown every change.
+        let changed_links = action.correction().into_iter().flat_map(|correction| &correction.changed_links);
+        for record in basis.unknown.iter().chain(changed_links) {
             if !self.may_know_existing(person, *record).await? {
                 return Ok(None);
             }

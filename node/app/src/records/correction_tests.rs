@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::approval::{Attention, Details};
 use comity_core::conditions::ConditionChange;
 use comity_core::document::{GrantDecision, IntendedUse};
+use comity_core::erased_record::ErasedRecord;
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::view::{Change, DiscoverView, PageItem, Terms, ViewName};
@@ -196,18 +197,43 @@ async fn a_waiting_text_is_hidden_like_its_record_and_its_hidden_links_stay() {
 }
 
 #[tokio::test]
-async fn the_text_of_a_refused_correction_stays_in_its_approval_until_the_record_is_erased() {
+async fn a_correction_that_changes_a_link_is_hidden_from_those_who_may_not_know_its_target() {
     let node = node().await;
-    let record = shared(&node, "restricted").await;
-    let id = waiting(&node, record).await;
-    node.approvals.decide(&approver(), &id, Decided::No("Wrong.".into())).await.unwrap();
+    let secret = shared(&node, "secret").await;
+    let open = shared(&node, "restricted").await;
+    let record = evidence(&node, "restricted", &[open]).await;
+    share(&node, record).await;
+    let asked = correct(&node, record, &open.to_string(), &secret.to_string()).await.unwrap().unwrap();
+    let id = node.approvals.ask(asked).await.unwrap().approval.id;
+    let refusal = node.approvals.decide(&person("approver", "low"), &id, Decided::Yes(None)).await;
+    assert!(matches!(refusal, Err(AppError::NotFound(_))));
+    approve(&node, &id).await.unwrap();
+}
+
+#[tokio::test]
+async fn the_text_of_a_correction_goes_with_its_refusal() {
+    let node = node().await;
+    let id = waiting(&node, shared(&node, "restricted").await).await;
     let has_text = async || {
         let payload = node.store.approvals().get(&id).await.unwrap().unwrap().payload;
         String::from_utf8(payload).unwrap().contains("Quorvath")
     };
     assert!(has_text().await);
-    node.records.withdraw_record(&operator(), record, None).await.unwrap();
-    node.erase(record).await;
+    node.approvals.decide(&approver(), &id, Decided::No("Wrong.".into())).await.unwrap();
     assert!(!has_text().await);
-    assert_eq!(details(&node, &approver(), &id).await.change, None);
+    let shown = details(&node, &approver(), &id).await;
+    assert_eq!((shown.change, shown.changed_since), (None, Vec::new()));
+}
+
+#[tokio::test]
+async fn the_erasure_of_a_record_reaches_the_text_of_its_correction() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let asked = correct(&node, record, "A title", "On Quorvath").await.unwrap().unwrap();
+    let id = node.approvals.ask(asked).await.unwrap().approval.id;
+    node.records.withdraw_record(&operator(), record, None).await.unwrap();
+    let erased = ErasedRecord { record, ballots: Default::default(), entries: Default::default() };
+    node.store.eraser().erase(erased, node.stored(record).await.version, comity_system::now()).await.unwrap();
+    let payload = node.store.approvals().get(&id).await.unwrap().unwrap().payload;
+    assert!(!String::from_utf8(payload).unwrap().contains("Quorvath"));
 }

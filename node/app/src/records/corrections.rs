@@ -1,8 +1,9 @@
 //! Corrections of shared records. Unlike an edit, they wait for another person and keep the shares with their terms.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Correction, RecordAction};
+use comity_core::document::{Document, LinkTarget};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
@@ -14,7 +15,6 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::plan::{Occasion, Planned};
 use crate::records::plans::{RecordPlan, holders};
-use crate::records::sharing::joined;
 use crate::records::waiting_document::{document_of, waiting_document};
 use crate::records::{Records, ensure_not_taken_back};
 
@@ -54,6 +54,7 @@ impl Records {
             record: id,
             replaces: row.version,
             document: Some(String::from_utf8_lossy(&document.to_json()).into_owned()),
+            changed_links: changed_links(&row.document, &document),
             parties: holders(&row),
             version: fresh::version()?,
             salts: [fresh::salt()?, fresh::salt()?],
@@ -66,8 +67,7 @@ impl Records {
             return self.commit(occasion, plan).await.map(|()| None);
         }
         // INVARIANT: a party gets only versions on which two people decided.
-        let summary =
-            format!("correct {id}, {}, which stays shared with {}", document.marking(), joined(&correction.parties));
+        let summary = format!("correct {id}, {}, and keep its shares", document.marking());
         Ok(Some(Asked::new(author, RecordAction::Correction(Box::new(correction)), summary, Some(row.version))))
     }
 
@@ -85,7 +85,12 @@ impl Records {
             Some(approval) => waiting_document(approval)?,
             None => document_of(correction)?,
         };
-        let document = document.ok_or(AppError::NotFound(record.kind().as_str()))?;
+        let document = match document {
+            Some(document) => document,
+            None if occasion.is_open() => return Err(AppError::NotFound(record.kind().as_str()).into()),
+            // It was refused, so nothing is left to plan.
+            None => return Ok(RecordPlan::Nothing),
+        };
         let author = occasion.author().clone();
         let revision = Revision { version, document, author, at: comity_system::now(), salts };
         self.plan_revision(row, revision, &correction.parties).await
@@ -107,4 +112,14 @@ impl Records {
         }
         Ok(Outcome::Corrected { record, version, parties, without })
     }
+}
+
+/// The records to which only one of the two documents links.
+fn changed_links(before: &Document, after: &Document) -> Vec<RecordId> {
+    let [before, after] = [before, after].map(|document| BTreeSet::from_iter(document.links()));
+    let records = before.symmetric_difference(&after).filter_map(|link| match link {
+        LinkTarget::Record(record) => Some(*record),
+        LinkTarget::Entry(_) => None,
+    });
+    records.collect()
 }

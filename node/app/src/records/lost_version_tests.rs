@@ -97,13 +97,13 @@ fn saved_again(record: RecordId) -> Attention {
     Attention::LostVersion { record, holders: vec![de()], is_saved_again: true }
 }
 
-fn as_a_lead(record: RecordId) -> Attention {
+fn as_a_lead(record: RecordId, purpose: &str) -> Attention {
     let intended_use = Some(IntendedUse::Lead);
     let until = END.parse().ok();
     Attention::ReplacesTerms {
         record,
         party: de(),
-        purpose: String::new(),
+        purpose: purpose.to_owned(),
         has_purpose: Some(true),
         intended_use,
         until,
@@ -125,9 +125,9 @@ async fn an_edit_in_bulk_keeps_the_terms_that_it_ends() {
     node.approve(ask_grant(&node, record).await.unwrap()).await;
     save_in_bulk(&node, record, &text().replace("A title", "Another title")).await;
     assert_eq!(node.stored(record).await.shares, [].into());
-    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record)]);
+    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "an inquiry")]);
     let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
-    assert_eq!(preview.cautions, [as_a_lead(record)]);
+    assert_eq!(preview.cautions, [as_a_lead(record, "an inquiry")]);
 }
 
 #[tokio::test]
@@ -282,7 +282,7 @@ async fn a_share_from_before_the_report_is_paused_and_does_not_replace_the_lost_
     assert_eq!(germany.fetch().await, [].into());
     assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
     let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
-    assert_eq!(told, [as_a_lead(record), saved_again(record), ends_last_copy(record)]);
+    assert_eq!(told, [as_a_lead(record, ""), saved_again(record), ends_last_copy(record)]);
 }
 
 #[tokio::test]
@@ -333,7 +333,7 @@ async fn terms_that_a_partner_got_after_the_backup_are_shown_however_the_restore
             _ => {}
         }
         let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
-        assert_eq!(told, [as_a_lead(record)], "{ending}");
+        assert_eq!(told, [as_a_lead(record, "")], "{ending}");
     }
 }
 
@@ -350,7 +350,7 @@ async fn what_was_requested_before_a_report_does_not_loosen_the_reported_terms()
     assert_eq!(germany.fetch().await, [].into());
     let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.map(drop).unwrap_err();
     assert_eq!(refusal.reason(), Reason::DecidedSince);
-    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record)]);
+    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "")]);
 }
 
 #[tokio::test]

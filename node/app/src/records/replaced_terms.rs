@@ -2,6 +2,7 @@
 
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
+use comity_core::document::{Document, Purpose};
 use comity_core::reason::Reason;
 use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
@@ -55,7 +56,7 @@ impl Records {
         for (record, by_party) in self.store.records().ended_terms(&records).await.map_err(InternalError::Store)? {
             for (party, kept) in by_party.into_iter().filter(|(party, _)| share.parties.contains(party)) {
                 let later = Some(kept).filter(|kept| kept.reported >= Some(approval.created));
-                if let Some(kept) = (KnownTerms { share: None, kept: later }).replaced_by(&new, false).kept
+                if let Some(kept) = (KnownTerms { share: None, kept: later }).replaced_by(&new, false, None).kept
                     && self.marking_if_cleared(&approval.author, record, kept.version).await?.is_some()
                 {
                     let problem = format!(
@@ -86,17 +87,29 @@ impl Records {
                     let is_paused = share.is_some()
                         && kept.is_some()
                         && !self.policies.after_restore(vec![(row.id, party)]).await?.is_empty();
-                    let KnownTerms { share, kept } = KnownTerms { share, kept }.replaced_by(new, is_paused);
+                    let purpose = self.purpose_of_grant(reader, kept.and_then(|kept| kept.grant)).await?;
+                    let known = KnownTerms { share, kept };
+                    let KnownTerms { share, kept } = known.replaced_by(new, is_paused, purpose.as_ref());
                     found.extend(share.map(|share| of_share(row.id, party, share)));
                     if let Some(kept) = kept
                         && let Some(marking) = self.marking_if_cleared(reader, row.id, kept.version).await?
                     {
-                        found.push(of_kept(&row, party, kept, marking));
+                        found.push(of_kept(&row, party, kept, purpose, marking));
                     }
                 }
             }
         }
         Ok(found)
+    }
+
+    /// `None` if the grant is erased, or hidden from the reader.
+    async fn purpose_of_grant(&self, reader: &SpiffeId, grant: Option<RecordId>) -> Result<Option<Purpose>, AppError> {
+        let Some(grant) = grant else { return Ok(None) };
+        let row = self.visible_rows(reader, &[grant]).await?.remove(&grant);
+        Ok(row.and_then(|row| match row.document {
+            Document::Grant(grant) => Some(Purpose::from_text(&grant.purpose)),
+            _ => None,
+        }))
     }
 
     /// INVARIANT: an edit that lowers a marking does not show who got the earlier version.
@@ -124,19 +137,27 @@ fn of_share(record: RecordId, party: MemberId, terms: ShareTerms) -> Replaced {
     Replaced { caution, marking: None, is_higher: false }
 }
 
-fn of_kept(row: &StoredRecord, party: MemberId, kept: EndedTerms, marking: Marking) -> Replaced {
+fn of_kept(
+    row: &StoredRecord,
+    party: MemberId,
+    kept: EndedTerms,
+    purpose: Option<Purpose>,
+    marking: Marking,
+) -> Replaced {
     let EndedTerms { has_purpose, intended_use, until, .. } = kept;
-    let caution =
-        Attention::ReplacesTerms { record: row.id, party, purpose: String::new(), has_purpose, intended_use, until };
+    let purpose = purpose.unwrap_or_default().text;
+    let caution = Attention::ReplacesTerms { record: row.id, party, purpose, has_purpose, intended_use, until };
     Replaced { caution, is_higher: !is_within(&marking, row.document.marking()), marking: Some(marking) }
 }
 
 #[cfg(test)]
 mod tests {
+    use comity_core::document::GrantDecision;
     use comity_core::testing::member;
 
     use super::*;
     use crate::Decided;
+    use crate::onward::NewGrant;
     use crate::recalls::take_back_tests::ask_take_back;
     use crate::test_node::{TestNode, approver, operator, proposal};
 
@@ -161,6 +182,37 @@ mod tests {
         assert_eq!(share(&node, record, None).await, end);
         node.edit(record, &proposal("Fourth")).await;
         assert_eq!(share(&node, record, None).await, None);
+    }
+
+    /// Grants a record to DE. Returns the earlier purpose that its approver is shown.
+    async fn grant(node: &TestNode, about: RecordId, purpose: &str) -> Option<String> {
+        let grant = NewGrant {
+            about,
+            to: Some(member("DE")),
+            purpose: Some(purpose.to_owned()),
+            intended_use: None,
+            until: None,
+            decision: GrantDecision::Granted,
+        };
+        let id =
+            node.approvals.ask(node.onward.ask_grant(&operator(), grant).await.unwrap()).await.unwrap().approval.id;
+        let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
+        node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+        cautions.into_iter().find_map(|it| match it {
+            Attention::ReplacesTerms { purpose, .. } => Some(purpose),
+            _ => None,
+        })
+    }
+
+    #[tokio::test]
+    async fn the_purpose_of_an_ended_grant_is_shown_if_the_next_one_has_another() {
+        let node = crate::recalls::take_back_tests::node().await;
+        let record = node.draft().await.id;
+        grant(&node, record, "only case A").await;
+        node.edit(record, &proposal("Second")).await;
+        assert_eq!(grant(&node, record, "only case A").await, None);
+        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        assert_eq!(grant(&node, record, "any case").await.as_deref(), Some("only case A"));
     }
 
     #[tokio::test]

@@ -60,11 +60,14 @@ pub struct Correction {
     pub record: RecordId,
     /// The version that it replaces.
     pub replaces: VersionId,
-    /// The JSON of the new document, until it is stored as a version or the record is erased.
+    /// The JSON of the new document, until the approval is decided or the record is erased.
     ///
     /// INVARIANT: only the stored action has it, because it can have links that are hidden from a reader.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub document: Option<String>,
+    /// The records to which it adds or removes a link. Only people who may know of them all see the approval.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub changed_links: Vec<RecordId>,
     /// The parties that the record was shared with when the author asked.
     pub parties: Vec<MemberId>,
     /// The id of the new version.

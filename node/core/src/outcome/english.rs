@@ -69,6 +69,8 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
                 write!(f, "{record} is corrected: version {version}")?;
                 if !parties.is_empty() {
                     write!(f, "; it stays shared with {} on the same terms, as far as the policy for each allows", joined(parties))?;
+                } else if without.is_empty() {
+                    write!(f, "; it is no longer shared with anybody")?;
                 }
                 without.iter().try_for_each(|(party, cause)| write!(f, "; {party} does not get it now: {}", cause.in_words()))
             }

@@ -81,7 +81,7 @@ impl Answers {
         if self.0 == Some(Fault::OnlyTermsInForce) {
             return world.sharing == Sharing::On(Terms::Strict);
         }
-        world.known_terms().replaced_by(&Terms::Plain.in_full(), world.is_withheld) != KnownTerms::default()
+        world.known_terms().replaced_by(&Terms::Plain.in_full(), world.is_withheld, None) != KnownTerms::default()
     }
 
     fn says_shared_with(self, world: &World) -> bool {

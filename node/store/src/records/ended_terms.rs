@@ -33,7 +33,13 @@ pub(crate) async fn keep_shares(
     parties: &[MemberId],
     at: Timestamp,
 ) -> Result<(), StoreError> {
-    change(connection, sealer, rows, parties, at, |row, known| known.kept_at_end(row.version)).await
+    let kept = |row: &StoredRecord, party, known: KnownTerms| {
+        let kept = known.kept_at_end(row.version)?;
+        let share = row.shares.get(&party).filter(|_| kept.reported.is_none());
+        let grant = share.and_then(|share| share.onward.as_ref()).map(|onward| onward.grant);
+        Some(EndedTerms { grant: grant.or(kept.grant), ..kept })
+    };
+    change(connection, sealer, rows, parties, at, kept).await
 }
 
 /// The same for many records that are taken back from one party. Damaged records and notes do not prevent that.
@@ -70,7 +76,7 @@ pub(crate) async fn change(
     rows: &[StoredRecord],
     parties: &[MemberId],
     at: Timestamp,
-    new: impl Fn(&StoredRecord, KnownTerms) -> Option<EndedTerms>,
+    new: impl Fn(&StoredRecord, MemberId, KnownTerms) -> Option<EndedTerms>,
 ) -> Result<(), StoreError> {
     if parties.is_empty() {
         return Ok(());
@@ -83,7 +89,7 @@ pub(crate) async fn change(
         let mut after = before.clone();
         for party in parties {
             let known = KnownTerms { share: row.shares.get(party).map(StoredShare::terms), kept: after.remove(party) };
-            after.extend(new(row, known).map(|terms| (*party, terms)));
+            after.extend(new(row, *party, known).map(|terms| (*party, terms)));
         }
         if after != before {
             let matter = row.id.to_string();

@@ -113,7 +113,7 @@ async fn note_terms(
         if known.would_loosen(&terms) && row.state != RecordState::Withdrawn {
             withheld::withhold_record(connection, party, row.id).await?;
         }
-        let kept = |_: &StoredRecord, known: KnownTerms| known.kept_at_report(&terms, copy.version, at);
+        let kept = |_: &StoredRecord, _, known: KnownTerms| known.kept_at_report(&terms, copy.version, at);
         ended_terms::change(connection, sealer, &[row], &[party], at, kept).await
     };
     sealer.unless_damaged(copy.record, noted.await).map(drop)
@@ -145,6 +145,6 @@ async fn note_record(
     // The marking of the lost version is unknown, so its terms get that of the present one.
     let terms = terms_of(copy);
     let reported = KnownTerms::default().kept_at_report(&terms, row.version, at);
-    let kept = ended_terms::change(connection, sealer, &[row], &[party], at, |_, _| reported).await;
+    let kept = ended_terms::change(connection, sealer, &[row], &[party], at, |_, _, _| reported).await;
     sealer.unless_damaged(copy.record, kept).map(drop)
 }

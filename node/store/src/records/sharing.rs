@@ -158,7 +158,7 @@ async fn share(
             queue::enqueue(connection, *party, *id).await?;
         }
         // Two people have been shown the earlier terms now.
-        ended_terms::change(connection, sealer, std::slice::from_ref(&found), &parties, new.at, |_, _| None).await?;
+        ended_terms::change(connection, sealer, std::slice::from_ref(&found), &parties, new.at, |_, _, _| None).await?;
         // They have been told of the lost version, too.
         if found.lost_version.is_some() {
             rows::set_doubt(connection, *id, Doubt::None).await?;

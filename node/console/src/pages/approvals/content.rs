@@ -13,8 +13,8 @@ use comity_core::document::Document;
 use comity_core::obstacle::Obstacle;
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reached::Reached;
-use comity_core::{RecordId, canonical, release};
-use serde_json::{Value, json};
+use comity_core::{RecordId, release};
+use serde_json::Value;
 
 use super::stated::stated;
 use super::withheld::Sent;
@@ -187,9 +187,6 @@ fn change(language: Language, details: &Details) -> Option<Change> {
         let rows = records.into_iter().chain(newest_leaf).map(|(label, value)| Row::new(label.into(), &[], &[value]));
         return Some(Change::new(language, words.returning, differences(None, returning.after.as_ref())).after(rows));
     }
-    if let Some(correction) = details.action.correction() {
-        return Some(of_correction(language, correction.record, before?.clone(), after?.clone()));
-    }
     if let Some(amendment) = details.amendment() {
         return Some(TextChange::of(language, &amendment).table(words.changes));
     }
@@ -197,25 +194,6 @@ fn change(language: Language, details: &Details) -> Option<Change> {
         return None;
     }
     Some(Change::new(language, if before.is_some() { words.changes } else { words.new }, differences(before, after)))
-}
-
-/// The public part of a proposal is compared in the words of its page, as that of an amendment is.
-fn of_correction(language: Language, record: RecordId, mut before: Value, mut after: Value) -> Change {
-    let title = Words::of(language).changes;
-    let public_part = |document: &Value| match Document::from_json(record.kind(), &canonical::to_vec(document)) {
-        Ok(Document::Proposal(proposal)) => Some(proposal.public_part()),
-        _ => None,
-    };
-    let mut public_rows = Vec::new();
-    if let Some((old, new)) = public_part(&before).zip(public_part(&after)) {
-        public_rows = TextChange::between(language, &old, &new).table(title).rows;
-        for (document, part) in [(&mut before, json!(old)), (&mut after, json!(new))] {
-            if let Some(fields) = document.as_object_mut() {
-                fields.retain(|name, _| part.get(name).is_none());
-            }
-        }
-    }
-    Change::new(language, title, differences(Some(&before), Some(&after))).after(public_rows.into_iter())
 }
 
 /// The own proposals that it is about. The node gives them only to those who are cleared for all their parts.
@@ -308,6 +286,8 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     fn share(shown: usize, all: usize) -> Details {
