@@ -127,6 +127,11 @@ impl StoreError {
     pub fn is_outage(&self) -> bool {
         Outage::of(self).is_some() || is_temporary(self) || matches!(self, Self::WentBack)
     }
+
+    /// Whether a server has answered that it has no such database (`invalid_catalog_name`).
+    pub fn is_missing_database(&self) -> bool {
+        matches!(self, Self::Database(sqlx::Error::Database(said)) if said.code().as_deref() == Some("3D000"))
+    }
 }
 
 impl Drop for Counted<'_> {
@@ -182,8 +187,47 @@ pub(crate) fn is_full(error: &StoreError) -> bool {
 fn is_away(error: &sqlx::Error) -> bool {
     match error {
         sqlx::Error::Io(_) | sqlx::Error::PoolTimedOut => true,
-        // admin_shutdown, crash_shutdown, cannot_connect_now
-        sqlx::Error::Database(said) => said.code().is_some_and(|code| ["57P01", "57P02", "57P03"].contains(&&*code)),
+        sqlx::Error::Database(said) => match said.code().as_deref() {
+            // admin_shutdown, crash_shutdown, cannot_connect_now
+            Some("57P01" | "57P02" | "57P03") => true,
+            Some("08P01") => pooler_says_away(said.message()),
+            _ => false,
+        },
         _ => false,
+    }
+}
+
+/// PgBouncer gives all its own errors the code of a protocol violation, also those that no waiting ends.
+fn pooler_says_away(message: &str) -> bool {
+    const AWAY: [&str; 10] = [
+        "client_login_timeout (server down)",
+        "query_wait_timeout",
+        "server conn crashed?",
+        "pgbouncer cannot connect to server",
+        "server login has been failing, try again later",
+        // Newer versions repeat the last error instead, which may also be a wrong password.
+        "cached error: connect failed",
+        "cached error: connect timeout",
+        "cached error: cannot connect",
+        "cached error: server DNS lookup failed",
+        "cached error: the database system is ",
+    ];
+    AWAY.iter().any(|words| message.contains(words))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_poolers_words_for_a_server_that_is_down_count_as_away() {
+        let cached = |error: &str| format!("server login has been failing, cached error: {error} (server_login_retry)");
+        assert!(pooler_says_away("server login has been failing, try again later (server_login_retry)"));
+        assert!(pooler_says_away(&cached("connect failed")));
+        assert!(pooler_says_away(&cached("the database system is shutting down")));
+        assert!(!pooler_says_away(&cached("password authentication failed for user \"comity\"")));
+        for lasting in ["no such database: comity", "SASL authentication failed", "unsupported startup parameter: x"] {
+            assert!(!pooler_says_away(lasting), "{lasting}");
+        }
     }
 }
