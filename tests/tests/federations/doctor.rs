@@ -283,7 +283,12 @@ async fn faults_of_partners_and_databases_are_named() {
     }
     let [germany, canada] = ["DE", "CA"].map(|member| setup.federation.host(member).unwrap());
     fr.finds_after("store.key", copy_of(de.0.join("store.key")), "failed database", "is not the one");
-    fr.finds_after("store.key", remove, "failed database", "is missing");
+    let key = fr.0.join("store.key");
+    let aside = fr.0.join("store.key.aside");
+    fs::rename(&key, &aside).unwrap();
+    let fix = fr.finds("failed database", "is missing")["fix"].to_string();
+    assert!(fix.contains("--store-only") && fix.contains("the store stays"), "{fix}");
+    fs::rename(&aside, &key).unwrap();
     fr.finds_after("data/national.db", remove, "failed database", "missing or empty");
     let open = |path: &Path| fs::OpenOptions::new().write(true).open(path).unwrap();
     fr.finds_after("data/national.db", |path| open(path).set_len(8_192).unwrap(), "failed database", "national.db");

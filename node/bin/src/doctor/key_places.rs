@@ -77,3 +77,69 @@ fn second_decision_key(config: &Config, plain: PathBuf) -> Option<Finding> {
     );
     Some(Finding::warning("keys", message, format!("shred -u {}", quoted(&file))))
 }
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use tempfile::TempDir;
+
+    use super::*;
+    use crate::config::tests::GOOD;
+    use crate::doctor::finding::Verdict;
+
+    /// A node that has these files, all empty.
+    fn node_with(files: &[&str]) -> (TempDir, Config) {
+        let folder = tempfile::tempdir().unwrap();
+        fs::create_dir(folder.path().join("sealed")).unwrap();
+        fs::write(folder.path().join("node.toml"), GOOD).unwrap();
+        for name in files {
+            fs::write(folder.path().join(name), "").unwrap();
+        }
+        let config = Config::load(&folder.path().join("node.toml"), std::iter::empty()).unwrap();
+        (folder, config)
+    }
+
+    fn installation(config: &Config) -> Installation<'_> {
+        Installation { path: crate::config_file::DEFAULT_PATH.as_ref(), config, user: "comity".into() }
+    }
+
+    fn fix(finding: &Finding) -> String {
+        serde_json::json!(finding)["fix"].as_str().unwrap().to_owned()
+    }
+
+    #[test]
+    fn nothing_is_said_of_sealing_on_a_node_without_sealed_keys() {
+        let (_folder, config) = node_with(&["store.key"]);
+        assert!(of_sealing(&installation(&config)).is_none() && check(&config).is_empty());
+    }
+
+    #[test]
+    fn a_sealed_key_that_does_not_open_leads_to_the_tpm_and_the_backup_until_the_stores_key_is_back() {
+        let refusal = std::io::Error::other("no TPM");
+        let (_folder, config) = node_with(&["sealed/store.key.cred"]);
+        let lost = of_refusal(&installation(&config), &refusal);
+        assert!(lost.verdict == Verdict::Failed && lost.message.contains("make the TPM work again"), "{lost:?}");
+        assert!(fix(&lost).starts_with("comity-node restore BACKUP") && !fix(&lost).contains("mv "), "{lost:?}");
+
+        let (_folder, config) = node_with(&["sealed/store.key.cred", "store.key"]);
+        let back = of_refusal(&installation(&config), &refusal);
+        assert!(back.verdict == Verdict::Failed && fix(&back).contains("/sealed.refused && rm "), "{back:?}");
+    }
+
+    #[test]
+    fn a_credential_that_systemd_cannot_have_made_is_a_failure() {
+        let (folder, config) = node_with(&[]);
+        // It begins like a credential, so that every user gets as far as opening it.
+        fs::write(folder.path().join("sealed/store.key.cred"), "Whxqht+dQJax1aZeCGLxmiAAAAABAAAA").unwrap();
+        let finding = of_sealing(&installation(&config)).unwrap();
+        assert!(finding.verdict == Verdict::Failed && finding.message.contains("does not open"), "{finding:?}");
+    }
+
+    #[test]
+    fn a_plain_key_beside_sealed_ones_is_named() {
+        let (_folder, config) = node_with(&["sealed/store.key.cred", "signing-node.key"]);
+        let [finding] = &check(&config)[..] else { panic!() };
+        assert!(finding.message.ends_with("signing-node.key is not sealed") && fix(finding) == "comity-node seal");
+    }
+}
