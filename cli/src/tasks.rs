@@ -7,8 +7,8 @@ use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use comity_client::answer::{Task, TaskFilter};
 use comity_core::code::Code as _;
-use comity_core::counted;
 use comity_core::task::{TaskKind, Tick};
+use comity_core::{MemberId, counted};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Serialize;
@@ -130,7 +130,7 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     page.command("next", command);
     let label = match task.tick() {
         _ if task.ticked_by.is_some() => "to reopen",
-        Some(Tick::MeasureKept) => "to keep it",
+        Some(Tick::MeasureKept | Tick::ShareKept) => "to keep it",
         Some(Tick::RecordsKept) => "to leave them",
         Some(Tick::LeftPaused) => "to leave it",
         _ => "once done",
@@ -161,6 +161,11 @@ fn next_command(task: &Task) -> String {
         TaskKind::TellCourt { .. } => "comity tasks --kind tell_court".to_owned(),
         TaskKind::DecideHeldRecords { party, .. } => format!("comity recall held --party {party}"),
         TaskKind::DecidePausedShare { record, .. } => crate::records::show_command(*record),
+        TaskKind::DecideLostShare { .. } => "comity recall lost".to_owned(),
+        TaskKind::TakeBackAgain { record, parties } => {
+            let party = parties.first().map_or("PARTY", MemberId::as_str);
+            format!("comity recall take-back {record} --from {party}")
+        }
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. }
         | TaskKind::SilenceRuns { ballot, .. }

@@ -1,7 +1,7 @@
 //! This member's records that its node's store has lost and that partners still have, and those on which a
 //! restore has left a decision.
 
-use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall, WithheldShare};
+use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall, ReportedTerms, WithheldShare};
 use comity_core::MemberId;
 use comity_core::holder::AfterRestore;
 
@@ -11,6 +11,7 @@ use crate::page::{Page, Style, one_line, table};
 use crate::records::view::title;
 use crate::refusal::Asked;
 use crate::session::Session;
+use crate::when;
 
 /// How the records in one situation are listed.
 struct Situation {
@@ -21,7 +22,7 @@ struct Situation {
     advice: &'static str,
 }
 
-const SITUATIONS: [Situation; 6] = [
+const SITUATIONS: [Situation; 8] = [
     Situation {
         situation: AfterRestore::LostVersion,
         heading: "A partner has a version that this store has lost",
@@ -41,6 +42,20 @@ const SITUATIONS: [Situation; 6] = [
         heading: "Withdrawn or recalled after the backup",
         parties: "WAS SHARED WITH",
         advice: "It goes nowhere, and no edit changes that. Withdraw it again, or recall it to get signed answers.",
+    },
+    Situation {
+        situation: AfterRestore::LostShare,
+        heading: "Shared after the backup",
+        parties: "WITH",
+        advice: "The partner keeps its copy while marking and policy allow that, but the store has lost the share. \
+                 Share or grant the record again on these terms, or take it back (comity recall take-back).",
+    },
+    Situation {
+        situation: AfterRestore::EndedByPolicy,
+        heading: "The policy has taken the partner's copy",
+        parties: "WAS HELD BY",
+        advice: "The policy may be older than the share. Have the right one applied, then share or grant the record \
+                 again on these terms. Or take it back (comity recall take-back).",
     },
     Situation {
         situation: AfterRestore::HeldOtherwise,
@@ -108,7 +123,11 @@ impl Situation {
             }
             let title = record.title.as_ref().map_or_else(|| "-".to_owned(), title);
             let banner = record.banner.as_deref().map_or_else(|| "-".to_owned(), one_line);
-            rows.push(vec![record.record.to_string(), joined(&found.parties), banner, title]);
+            let row = |parties| vec![record.record.to_string(), parties, banner.clone(), title.clone()];
+            match found.terms.as_slice() {
+                [] => rows.push(row(joined(&found.parties))),
+                terms => rows.extend(terms.iter().map(|terms| row(with_terms(terms)))),
+            }
         }
         if rows.is_empty() {
             return None;
@@ -122,6 +141,14 @@ impl Situation {
             table(style, &["RECORD", self.parties, "MARKING", "TITLE"], rows)
         ))
     }
+}
+
+/// Such as `DE until 2027-03-01 12:00, in proceedings, for: case 7/27`.
+fn with_terms(terms: &ReportedTerms) -> String {
+    let until = terms.until.map(|end| format!(" until {}", when::local_instant(end))).unwrap_or_default();
+    let used = terms.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
+    let purpose = if terms.purpose.is_empty() { String::new() } else { format!(", for: {}", one_line(&terms.purpose)) };
+    format!("{}{until}{used}{purpose}", terms.party)
 }
 
 fn joined(parties: &[MemberId]) -> String {

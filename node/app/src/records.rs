@@ -336,6 +336,8 @@ impl From<RecordError> for AppError {
 #[cfg(test)]
 mod correction_tests;
 #[cfg(test)]
+mod lost_share_tests;
+#[cfg(test)]
 mod lost_version_tests;
 #[cfg(test)]
 mod tests;

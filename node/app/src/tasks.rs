@@ -5,6 +5,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod after_restore;
 mod approvals;
 mod ballots;
 mod certificates;
@@ -221,7 +222,10 @@ impl Tasks {
                 TaskSource::Releases => {
                     let requests = self.release_requests(of).await?;
                     let held = self.records_of_inactive_parties(of).await?;
-                    [requests, self.courts_to_tell(of).await?, held, self.paused_shares(of).await?].concat()
+                    let courts = self.courts_to_tell(of).await?;
+                    let paused = self.paused_shares(of).await?;
+                    let lost = self.lost_shares(of).await?;
+                    [requests, courts, held, paused, lost, self.shares_after_lost_take_backs(of).await?].concat()
                 }
                 TaskSource::Questions => self.questions(of).await?,
                 TaskSource::Drafts => self.drafts(of).await?,

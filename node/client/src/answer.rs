@@ -80,7 +80,7 @@ pub use self::holdings::{Holding, Holdings};
 pub use self::inquiry::{InquiryState, InquiryStatus};
 pub use self::list_import::{ImportOptions, Imported, ListImport};
 pub use self::list_status::ListStatus;
-pub use self::lost_records::{LostRecord, LostRecords, SituationAfterRestore, WithheldShare};
+pub use self::lost_records::{LostRecord, LostRecords, ReportedTerms, SituationAfterRestore, WithheldShare};
 pub use self::maintenance::{Archived, StoreKeyRotation, declare_loss, start_unconfirmed};
 pub use self::matching::{
     Candidate, CandidateSupport, MatchDecision, MatchJoin, MatchPair, MatchPairOutcome, MatchPairResult, MatchedRecord,

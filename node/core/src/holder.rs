@@ -42,11 +42,22 @@ crate::words! {
         Replaced = "replaced",
         /// The parties have a version that the store has lost.
         LostVersion = "lost_version",
+        /// The parties have the present version by a share that the store has lost.
+        LostShare = "lost_share",
+        /// The parties had the present version, and the policy has taken it from them.
+        EndedByPolicy = "ended_by_policy",
         /// The share is paused, because the parties have another version, other terms or another view than it gives.
         HeldOtherwise = "held_otherwise",
         /// The share is paused, because the parties have not shown that they have the record.
         NotHeld = "not_held",
     } else Unknown = "unknown"
+}
+
+impl AfterRestore {
+    /// Whether only the party's report shows on which terms it had the present version.
+    pub const fn has_reported_terms(self) -> bool {
+        matches!(self, Self::LostShare | Self::EndedByPolicy)
+    }
 }
 
 impl Holder {

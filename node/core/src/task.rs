@@ -81,6 +81,12 @@ crate::code::codes! {
         /// `cause` is a restore or a provider's condition.
         #[error("share a record again, or leave it: {}", cause.in_words())]
         DecidePausedShare = "DECIDE_PAUSED_SHARE" { record: RecordId, parties: Vec<MemberId>, cause: NoAccess },
+        /// The parties have reported it after a restore, and the store has no share or no policy for that.
+        #[error("share again, or take back, what partners had before the restore")]
+        DecideLostShare = "DECIDE_LOST_SHARE" { record: RecordId, parties: Vec<MemberId> },
+        /// A file of erasures that was merged later says so.
+        #[error("take a record back again, or keep its share: it had been taken back before the restore")]
+        TakeBackAgain = "TAKE_BACK_AGAIN" { record: RecordId, parties: Vec<MemberId> },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("have the earlier texts of an entry erased, which name an annulled subject")]
@@ -184,6 +190,7 @@ impl TaskKind {
             Self::TellCourt { .. } => Some(Tick::CourtTold),
             Self::DecideHeldRecords { .. } => Some(Tick::RecordsKept),
             Self::DecidePausedShare { .. } => Some(Tick::LeftPaused),
+            Self::TakeBackAgain { .. } => Some(Tick::ShareKept),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
             _ => None,
@@ -264,6 +271,8 @@ crate::words! {
         RecordsKept = "records_kept",
         /// A record's shares are to stay paused.
         LeftPaused = "left_paused",
+        /// A share stays, although the record had been taken back before a restore.
+        ShareKept = "share_kept",
     }
 }
 
@@ -280,7 +289,7 @@ impl Tick {
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
             Self::AuthorityTold => TaskSource::Dossiers,
-            Self::CourtTold | Self::RecordsKept | Self::LeftPaused => TaskSource::Releases,
+            Self::CourtTold | Self::RecordsKept | Self::LeftPaused | Self::ShareKept => TaskSource::Releases,
         }
     }
 
@@ -294,6 +303,7 @@ impl Tick {
             Self::CourtTold => "tell_court",
             Self::RecordsKept => "decide_held_records",
             Self::LeftPaused => "decide_paused_share",
+            Self::ShareKept => "take_back_again",
         }
     }
 }

@@ -3,7 +3,7 @@
 use comity_core::Timestamp;
 use comity_core::release::{Action, PartyStatus};
 
-use crate::delivery::{Cap, Delivery, Holding, Permission, Situation, deliver};
+use crate::delivery::{Cap, Delivery, Holding, Loss, Permission, Situation, deliver};
 
 /// What the policy in force and the new one allow at an instant.
 #[derive(Debug, Clone, Copy)]
@@ -83,7 +83,7 @@ pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
             most_gained = after;
             comparison.changes.push(Change { at: step.at, when, before, after });
         } else if after < before.min(held) {
-            comparison.ends_last_copy |= matches!(under_old.holds, Holding::Lost(_));
+            comparison.ends_last_copy |= matches!(under_old.holds, Holding::Lost(copy) if copy.loss == Loss::Version);
             comparison.changes.push(Change { at: step.at, when, before: before.min(held), after });
         }
     }

@@ -54,13 +54,23 @@ pub enum Holding {
     /// This view was sent before a loss of this node's store, and the party has not yet said what it has.
     Unconfirmed(Action),
     Copy(HeldCopy),
-    /// It has proven to have a version that this node's store has lost.
+    /// It has proven to have a copy whose version or share this node's store has lost.
     Lost(LostCopy),
 }
 
-/// A copy of a version that this node's store has lost. It may be the last one.
+/// What this node's store has lost of a copy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Loss {
+    /// The copy may be the last one of its version.
+    Version,
+    /// The copy has the present version, and the store has no share in force for it.
+    Share,
+}
+
+/// A copy that two people decided on after the backup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LostCopy {
+    pub loss: Loss,
     pub view: Action,
     /// Those on which it was sent.
     pub terms: Share,
@@ -170,9 +180,9 @@ impl Situation {
     pub fn shared_on(self, terms: Share) -> Self {
         let holds = match self.holds {
             Holding::Copy(copy) if copy.is_refused => Holding::Nothing,
-            Holding::Lost(LostCopy { view, .. }) => Holding::Copy(HeldCopy {
+            Holding::Lost(LostCopy { view, loss, .. }) => Holding::Copy(HeldCopy {
                 view,
-                is_present_version: false,
+                is_present_version: loss == Loss::Share,
                 has_terms_of_share: false,
                 until: None,
                 is_refused: false,
@@ -222,7 +232,15 @@ impl Situation {
     /// Whether this delivery leaves the party with what may be the last copy of a lost version. People are told so
     /// before they end it.
     pub fn keeps_last_copy(&self, delivery: Delivery) -> bool {
-        matches!((self.holds, delivery), (Holding::Lost(copy), Delivery::Keep(_)) if !copy.is_taken_back)
+        self.kept_after_loss(delivery) == Some(Loss::Version)
+    }
+
+    /// What the store has lost of a copy that this delivery leaves with the party.
+    pub fn kept_after_loss(&self, delivery: Delivery) -> Option<Loss> {
+        match (self.holds, delivery) {
+            (Holding::Lost(copy), Delivery::Keep(_)) if !copy.is_taken_back => Some(copy.loss),
+            _ => None,
+        }
     }
 
     /// Why the party gets nothing new by this delivery. `None` if it gets, or has, all that the policy allows, and
@@ -254,7 +272,7 @@ impl Situation {
         }
     }
 
-    /// The terms on which the policy is asked. For a lost version, it is asked as if the record were still shared.
+    /// The terms on which the policy is asked. For a lost version or share, it is asked as if the record were still shared.
     pub fn terms_to_permit(&self) -> Option<Share> {
         match self.holds {
             Holding::Lost(copy) => Some(copy.terms),
@@ -269,6 +287,8 @@ impl Situation {
     fn limit(&self) -> Option<(Option<Action>, NoAccess)> {
         let has = match self.holds {
             Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
+            // Its other terms may be from a lost grant after the annulment, and the restore's pause sends none.
+            Holding::Copy(copy) if self.pauses.by_restore && copy.is_present_version => Some(copy.view),
             Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => {
                 None
             }
@@ -291,7 +311,7 @@ impl HeldCopy {
 
 impl LostCopy {
     /// INVARIANT: the party keeps the copy for as long as it may have that much. It gets nothing in its place, because
-    /// this store has only an older text and marking, or one whose author did not know of it.
+    /// this store has no decision of two people, or only an older text and marking, or one whose author did not know of it.
     fn delivery(self, share: ShareState, permission: Permission, at: Timestamp) -> Delivery {
         if self.is_taken_back {
             return Delivery::Nothing(NoAccess::NotReleasable);
@@ -303,6 +323,7 @@ impl LostCopy {
             Err(cause) => Delivery::Nothing(cause),
             Ok(permitted) if permitted < self.view => Delivery::Nothing(NoAccess::Policy),
             Ok(_) if share == ShareState::NotShared => Delivery::Keep(NoAccess::NotReleasable),
+            Ok(_) if self.loss == Loss::Share => Delivery::Keep(NoAccess::Expired),
             Ok(_) => Delivery::Keep(NoAccess::Withheld),
         }
     }

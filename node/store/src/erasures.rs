@@ -44,6 +44,21 @@ pub(crate) enum ShareChange {
     },
 }
 
+/// What a database that comes from a copy must do again.
+#[derive(Debug)]
+pub(crate) struct Lines {
+    /// Every destroyed copy.
+    pub(crate) destroyed: Vec<RecordId>,
+    /// For each party, the last change of each share among the lines that are new to the database.
+    pub(crate) share_changes: BTreeMap<MemberId, BTreeMap<RecordId, ShareChange>>,
+    /// Those of the new lines.
+    pub(crate) taken_back: BTreeSet<TakenBack>,
+    /// Those of the whole file.
+    pub(crate) ever_taken_back: BTreeSet<TakenBack>,
+    /// Of the file, in bytes.
+    pub(crate) length: u64,
+}
+
 impl ShareChange {
     /// The last word says what it is, so that a line which a crash has cut does not count.
     fn text(self) -> String {
@@ -92,18 +107,6 @@ impl Erasures {
         self.append(lines.join("\n")).await
     }
 
-    /// For each party, the last change of each share after the first `known` bytes of the file.
-    pub(crate) fn share_changes_since(
-        &self,
-        known: u64,
-    ) -> Result<BTreeMap<MemberId, BTreeMap<RecordId, ShareChange>>, OpenError> {
-        let mut changes = BTreeMap::<MemberId, BTreeMap<_, _>>::new();
-        for (record, party, change) in after(&self.text()?, known).lines().filter_map(parse_share) {
-            changes.entry(party).or_default().insert(record, change);
-        }
-        Ok(changes)
-    }
-
     /// Appends an own record that is being erased, and syncs the file.
     pub(crate) async fn add_erased(&self, erased: &ErasedRecord) -> Result<(), StoreError> {
         self.append(erased.ids().join(" ") + ERASED).await.map(drop)
@@ -119,11 +122,11 @@ impl Erasures {
     }
 
     /// All that the file has about own records.
-    pub(crate) fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
+    fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
         self.taken_back.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    async fn append(&self, line: String) -> Result<u64, StoreError> {
+    pub(crate) async fn append(&self, line: String) -> Result<u64, StoreError> {
         let path = self.path.clone();
         let written = tokio::task::spawn_blocking(move || append(&path, &line)).await;
         written.map_err(|_| StoreError::Interrupted)?.map_err(|error| {
@@ -132,20 +135,26 @@ impl Erasures {
         })
     }
 
-    /// Every destroyed record. An incomplete line, left by a crash, stands for a record that was not destroyed yet.
-    pub(crate) fn read(&self) -> Result<Vec<RecordId>, OpenError> {
-        Ok(self.text()?.lines().filter_map(|line| line.parse().ok()).collect())
-    }
-
-    /// What was taken back of own records after the first `known` bytes of the file, and the file's present length in bytes.
-    pub(crate) fn taken_back_since(&self, known: u64) -> Result<(BTreeSet<TakenBack>, u64), OpenError> {
+    /// Reads the file for a database that has taken its first `known` bytes into account.
+    pub(crate) fn lines_after(&self, known: u64) -> Result<Lines, OpenError> {
         let text = self.text()?;
         let since = after(&text, known);
+        let mut share_changes = BTreeMap::<MemberId, BTreeMap<_, _>>::new();
+        for (record, party, change) in since.lines().filter_map(parse_share) {
+            share_changes.entry(party).or_default().insert(record, change);
+        }
         *self.known() = text.lines().filter_map(parse_taken_back).collect();
-        Ok((since.lines().filter_map(parse_taken_back).collect(), text.len() as u64))
+        Ok(Lines {
+            // An incomplete line, left by a crash, stands for a record that was not destroyed yet.
+            destroyed: text.lines().filter_map(|line| line.parse().ok()).collect(),
+            share_changes,
+            taken_back: since.lines().filter_map(parse_taken_back).collect(),
+            ever_taken_back: self.known().clone(),
+            length: text.len() as u64,
+        })
     }
 
-    fn text(&self) -> Result<String, OpenError> {
+    pub(crate) fn text(&self) -> Result<String, OpenError> {
         match std::fs::read_to_string(&self.path) {
             Ok(text) => Ok(text),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(String::new()),
@@ -159,7 +168,7 @@ fn after(text: &str, known: u64) -> &str {
     usize::try_from(known).ok().and_then(|known| text.get(known..)).unwrap_or_default()
 }
 
-fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareChange)> {
+pub(crate) fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareChange)> {
     let (record, rest) = line.split_once(' ')?;
     let (party, change) = rest.split_once(' ')?;
     Some((record.parse().ok()?, party.parse().ok()?, ShareChange::parse(change)?))

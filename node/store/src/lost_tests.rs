@@ -358,7 +358,8 @@ async fn a_reported_version_that_the_store_lacks_ends_the_shares_and_keeps_their
     assert_eq!(row.lost_version, Some(LostVersion { holders: vec![de], is_saved_again: false }));
     let ended = records.ended_terms(&[id]).await.unwrap().remove(&id).unwrap();
     assert_eq!(ended, [(ca, ShareTerms::new(None, Some(at(900))).ended(version(1)).unwrap())].into());
-    assert_eq!(outbox.withheld(None, 10).await.unwrap(), [(id, vec![de])]);
+    assert_eq!(outbox.withheld(None, 10).await.unwrap(), [(id, vec![de]), (record("FR", 2), vec![de])]);
+    assert_eq!(records.lost_shares().await.unwrap(), [(record("FR", 2), de)]);
     assert!(outbox.sent_copies(Some(de), &[id]).await.unwrap()[0].holder.is_lost_version);
     outbox.decide_again_at(de, vec![(id, at(700))]).await.unwrap();
     assert_eq!(outbox.next_end(at(0)).await.unwrap(), Some(at(700)));
@@ -379,7 +380,11 @@ async fn links_to_a_record_that_is_no_longer_withheld_are_decided_again() {
     let evidence = test.evidence_on(target, &["DE"]).await;
     told(&test, de).await;
     assert_eq!(outbox.pending(de, None, 10).await.unwrap(), []);
-    let decisions = HeldDecisions { no_longer_withheld: BTreeSet::from([target]), settled: BTreeSet::from([target]) };
+    let decisions = HeldDecisions {
+        no_longer_withheld: BTreeSet::from([target]),
+        settled: BTreeSet::from([target]),
+        ..HeldDecisions::default()
+    };
     outbox.note_held(de, held_by(&[1]), decisions, at(51)).await.unwrap();
     let pending = outbox.pending(de, None, 10).await.unwrap();
     assert_eq!(pending.iter().map(|c| c.record).collect::<Vec<_>>(), [evidence]);

@@ -16,7 +16,7 @@ use crate::answered::AnsweredCalls;
 use crate::approvals::Approvals;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
-use crate::database::Database;
+use crate::database::{Database, Dialect};
 use crate::erasing::Eraser;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
@@ -33,7 +33,7 @@ use crate::open_error::{OpenError, RotationError};
 use crate::outbox::Outbox;
 use crate::party_groups::PartyGroups;
 use crate::policies::Policies;
-use crate::recalls::{Recalls, ReceivedRecalls, reasons, received};
+use crate::recalls::{Recalls, ReceivedRecalls, reasons};
 use crate::records::Records;
 use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
@@ -42,7 +42,9 @@ use crate::ticks::Ticks;
 use crate::titles::Titles;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
-use crate::{approvals, identity, incremental_vacuum, marking_backfill, rotation, schema, taken_back};
+use crate::{
+    approvals, identity, incremental_vacuum, marking_backfill, repeated_erasures, rotation, schema, taken_back,
+};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]
@@ -327,12 +329,8 @@ async fn prepare(
     member: MemberId,
     federation: Hex32,
 ) -> Result<(AccessLog, Sealer), OpenError> {
-    {
-        let mut writer = database.writer().await?;
-        identity::check(&mut writer, member, federation).await?;
-        schema::migrate(&mut writer).await?;
-    }
-    Lease::take(database).await?;
+    identity::check(&mut database.writer().await?, member, federation).await?;
+    migrate_with_lease(database).await?;
     let sealer = identity::keys(&mut database.writer().await?, key_file).await?;
     let access_log = AccessLog::open(database.unwatched()).await?;
     let lease = Arc::clone(database.lease());
@@ -342,11 +340,8 @@ async fn prepare(
     if is_restored {
         lease.history().note_restored();
     }
-    let (claiming, destroyed) = (sealer.clone(), erasures.read()?);
-    let known = taken_back::known(&mut database.writer().await?).await?;
-    let (taken_back, length) = erasures.taken_back_since(known)?;
-    let all = erasures.known().clone();
-    let share_changes = erasures.share_changes_since(known)?;
+    let claiming = sealer.clone();
+    let lines = erasures.lines_after(taken_back::known(&mut database.writer().await?).await?)?;
     let again = database
         .write(move |connection| {
             Box::pin(async move {
@@ -355,15 +350,8 @@ async fn prepare(
                     unconfirmed::hide_all(connection).await?;
                 }
                 identity::claim(connection, member, federation, &claiming).await?;
-                // INVARIANT: destroyed records are deleted before anybody reads, whichever backup the database comes from.
-                for record in destroyed {
-                    received::destroy_unless_held(connection, &claiming, record).await?;
-                }
-                // INVARIANT: the same holds for own records that were taken back.
-                for (party, changes) in &share_changes {
-                    taken_back::end_shares_again(connection, &claiming, *party, changes).await?;
-                }
-                let again = taken_back::take_back_again(connection, &claiming, &taken_back, &all, length).await?;
+                // INVARIANT: this is done before anybody reads, whichever backup the database comes from.
+                let again = repeated_erasures::apply(connection, &claiming, lines, None).await?;
                 approvals::put_back_running(connection, &claiming).await?;
                 Ok::<_, StoreError>(again)
             })
@@ -385,6 +373,16 @@ async fn prepare(
     let eraser = Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() };
     eraser.erase_again(erasures.erased()?, comity_system::now()).await?;
     Ok((access_log, sealer))
+}
+
+/// INVARIANT: no table changes while another node has the store. A SQLite file is locked already.
+async fn migrate_with_lease(database: &Database) -> Result<(), OpenError> {
+    if database.dialect() == Dialect::Postgres && schema::has_lease(&mut database.writer().await?).await? {
+        Lease::take(database).await?;
+        return schema::migrate(&mut database.writer().await?).await;
+    }
+    schema::migrate(&mut database.writer().await?).await?;
+    Lease::take(database).await
 }
 
 #[cfg(test)]

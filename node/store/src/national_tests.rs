@@ -210,6 +210,31 @@ async fn a_server_that_is_in_use_is_waited_for_on_postgres() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn a_store_is_migrated_only_by_the_node_that_has_its_lease_on_postgres() {
+    let test = TestStore::at_server(Some(need(Need::Postgres))).await;
+    // The node that has the lease plays one whose last migration is number 25.
+    test.tamper(
+        "DELETE FROM _sqlx_migrations WHERE version > 25;
+         ALTER TABLE lost_copy DROP COLUMN purpose, DROP COLUMN is_ended_by_policy;
+         ALTER TABLE record_share DROP COLUMN is_after_lost_take_back",
+    )
+    .await;
+    let version = async || crate::inspect(&test.location, &test.key_file(), member("FR"), FEDERATION).await.unwrap();
+    let (next, ()) = tokio::join!(test.open_again(FEDERATION), async {
+        tokio::time::sleep(std::time::Duration::from_millis(600)).await;
+        assert_eq!(version().await, Some(25));
+        test.store.close().await;
+    });
+    let _next = next.unwrap();
+    assert_eq!(version().await, Some(schema::SCHEMA_VERSION));
+
+    // Nobody waits for the lease on a store that is too new.
+    test.tamper("UPDATE _sqlx_migrations SET version = 999 WHERE version = 26").await;
+    assert!(matches!(test.open_again(FEDERATION).await, Err(OpenError::NewerSchema { found: 999, .. })));
+}
+
+#[tokio::test]
 async fn a_rotation_says_so_while_a_reader_keeps_the_old_keys_on_sqlite() {
     let test = TestStore::with_drafts(1).await;
     let mut reader = test.outside_reader().await;

@@ -32,7 +32,7 @@ pub use holders::SentCopy;
 pub use last_items::LastItem;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::{
-    Candidate, Decided, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange, ReportedVersion,
+    Candidate, Decided, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange, ReportedCopy,
 };
 pub use withheld::Restored;
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod ended_terms;
 mod later_decisions;
+pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
 mod revising;
 pub(crate) mod rows;
@@ -14,6 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, LinkTarget};
+use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 pub use ended_terms::EndedTermsByParty;
@@ -266,6 +268,19 @@ impl Records {
     /// file may know more.
     pub fn was_taken_back(&self, id: RecordId, version: VersionId) -> bool {
         [Some(version), None].into_iter().any(|version| self.erasures.has_taken_back(&(id, version)))
+    }
+
+    /// Every record and party with a lost share, or with a copy that the policy has ended since a restore.
+    #[boxed]
+    pub async fn lost_shares(&self) -> Result<Vec<(RecordId, MemberId)>, StoreError> {
+        lost_shares::all(&mut self.database.read().await?).await
+    }
+
+    /// The terms of those copies of one record. None if they are damaged.
+    #[boxed]
+    pub async fn terms_of_lost_shares(&self, id: RecordId) -> Result<BTreeMap<MemberId, ShareTerms>, StoreError> {
+        let terms = lost_shares::terms(&mut self.database.read().await?, &self.sealer, id).await;
+        Ok(self.sealer.unless_damaged(id, terms)?.unwrap_or_default())
     }
 
     /// Whether a record was withdrawn or recalled, by that file.

@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 24;
+pub const SCHEMA_VERSION: i64 = 26;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -46,6 +46,8 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(22, "lost versions", include_str!("../migrations/0022_lost_versions.sql")),
         step(23, "later decisions", include_str!("../migrations/0023_later_decisions.sql")),
         step(24, "titles", include_str!("../migrations/0024_titles.sql")),
+        step(25, "dates of taking back", include_str!("../migrations/0025_dates_of_taking_back.sql")),
+        step(26, "lost shares", include_str!("../migrations/0026_lost_shares.sql")),
     ]
 }
 
@@ -59,7 +61,18 @@ fn in_dialect(sql: &str, dialect: Dialect) -> String {
         Dialect::Sqlite => "unixepoch()",
         Dialect::Postgres => "CAST(EXTRACT(EPOCH FROM now()) AS BIGINT)",
     };
-    let sql = &sql.replace("SECONDS_NOW", now);
+    // SQLite reads a time to the nearest millisecond, so one is added. A leaf that cannot be read gives NULL.
+    let of_leaf = match dialect {
+        Dialect::Sqlite => {
+            "CASE WHEN json_valid(CAST(record AS TEXT)) THEN
+                 1000 * CAST(ROUND(1000 * unixepoch(CAST(record AS TEXT) ->> 'at', 'subsec')) + 1 AS INTEGER) END"
+        }
+        Dialect::Postgres => {
+            r#"CAST(1000000 * EXTRACT(EPOCH FROM
+                 CAST(substring(encode(record, 'escape') FROM '"at":"([0-9T:.-]+Z)"') AS TIMESTAMPTZ)) AS BIGINT)"#
+        }
+    };
+    let sql = &sql.replace("SECONDS_NOW", now).replace("MICROS_OF_LEAF", of_leaf);
     let sql = if dialect == Dialect::Postgres { &sql.replace("-- POSTGRES: ", "") } else { sql };
     sql.replace(" BYTES", bytes).replace(" ROWID PRIMARY KEY", row_number).replace(") CLUSTERED;", clustered)
 }
@@ -74,6 +87,17 @@ pub(crate) async fn version(connection: &mut Connection) -> Result<i64, StoreErr
         return Ok(0);
     }
     columns::parsed(&query(VERSION).fetch_one(connection).await?, "version")
+}
+
+/// Whether the store has the table of the lease, which the first migration makes.
+///
+/// # Errors
+/// The store was written by a newer comity, so that not even its lease may be touched.
+pub(crate) async fn has_lease(connection: &mut Connection) -> Result<bool, OpenError> {
+    match version(connection).await? {
+        found if found > SCHEMA_VERSION => Err(OpenError::NewerSchema { found, known: SCHEMA_VERSION }),
+        found => Ok(found > 0),
+    }
 }
 
 /// Brings the schema up to date, each migration in a transaction of its own. A SQLite file is copied first, and the copy is deleted when

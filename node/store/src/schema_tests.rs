@@ -1,12 +1,17 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use comity_core::Timestamp;
+use comity_core::access::AccessRecord;
+use comity_core::release::Action;
 use comity_testkit::{Need, need};
 use tempfile::TempDir;
 
 use super::*;
 use crate::database::Database;
 use crate::lock::create_private;
+use crate::outbox::{HeldRecord, PartyAccess, lost_copies};
+use crate::test_store::{TestStore, at, member, record};
 
 /// The version of the last release.
 const RELEASED: i64 = 7;
@@ -188,5 +193,43 @@ async fn a_party_that_reported_a_lost_version_to_an_earlier_program_is_asked_aga
     ] {
         let rows = query(select).fetch_all(&mut store.writer).await.unwrap();
         assert_eq!(Vec::from_iter(rows.iter().map(|row| columns::text(row, "id").unwrap())), [expected]);
+    }
+}
+
+#[tokio::test]
+async fn a_taking_back_that_a_migration_has_dated_gets_the_time_of_the_newest_leaf() {
+    let test = TestStore::with_drafts(3).await;
+    let leaf = Timestamp::from_micros(at(10).as_micros() + 123_456).unwrap();
+    for time in [at(4), leaf] {
+        test.store.access_log().append(AccessRecord::new(time, "test", "test")).await.unwrap();
+    }
+    let germany = member("DE");
+    let database = &test.store.eraser().database;
+    let dated_by_people = at(20).as_micros() + 1;
+    for (of, time) in [(1, at(5).as_micros()), (2, at(99).as_micros()), (3, dated_by_people)] {
+        let insert = query("INSERT INTO share_taken_back (party, record, at) VALUES ('DE', $1, $2)");
+        insert
+            .bind(record("FR", of).to_string())
+            .bind(time)
+            .execute(&mut database.writer().await.unwrap())
+            .await
+            .unwrap();
+    }
+    let step = migrations(database.dialect()).into_iter().find(|step| step.version == 25).unwrap();
+    test.tamper(step.sql.as_str().to_owned().leak()).await;
+
+    let select = query("SELECT at FROM share_taken_back ORDER BY at");
+    let rows = select.fetch_all(&mut database.read().await.unwrap()).await.unwrap();
+    let times = Vec::from_iter(rows.iter().map(|row| row.get::<i64>("at").unwrap()));
+    assert_eq!([times[0], times[2]], [at(5).as_micros(), dated_by_people]);
+    assert!((0..=1_500).contains(&(times[1] - leaf.as_micros())), "{times:?}");
+
+    // A partner that was away at the taking back has a copy from before the leaf, and must lose it.
+    for (released_at, is_kept) in [(leaf, false), (at(11), true)] {
+        let access = PartyAccess { level: Action::Read, shown: None, until: None };
+        let version = crate::test_store::version(9);
+        let copy = HeldRecord { record: record("FR", 2), number: 1, version, access, purpose: None, released_at };
+        let noted = lost_copies::note(&mut database.writer().await.unwrap(), germany, &copy, None).await.unwrap();
+        assert_eq!(noted, is_kept);
     }
 }

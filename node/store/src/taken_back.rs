@@ -7,9 +7,10 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::columns;
 use crate::database::Connection;
-use crate::erasures::{Erasures, ShareChange, TakenBack};
+use crate::erasures::{Erasures, Lines, ShareChange, TakenBack};
 use crate::error::StoreError;
 use crate::outbox::{lost_copies, queue};
+use crate::records::rows::{self, Doubt};
 use crate::records::types::StoredShare;
 use crate::records::{ended_terms, lost_version};
 use crate::seal::Sealer;
@@ -153,26 +154,28 @@ async fn set_known(connection: &mut Connection, length: u64) -> Result<(), Store
 }
 
 /// Takes back the records that the database does not know to be taken back, because it comes from a copy. Returns how many.
-/// `since` are the lines that it has not taken into account, and `all` those of the whole file.
+/// `restored` is the time of the restore, if people have worked since.
 pub(crate) async fn take_back_again(
     connection: &mut Connection,
     sealer: &Sealer,
-    since: &BTreeSet<TakenBack>,
-    all: &BTreeSet<TakenBack>,
-    length: u64,
+    lines: &Lines,
+    restored: Option<Timestamp>,
 ) -> Result<usize, StoreError> {
+    let Lines { taken_back: since, ever_taken_back: all, length, .. } = lines;
     // A version before 0.5.0 may have restored the store, and only deleted the shares.
     let is_migrated = query("DELETE FROM store_note WHERE name = 'doubts_to_find'").execute(connection).await? > 0;
     let all = if is_migrated { all } else { since };
     let mut keys: Vec<String> = all.iter().map(|(record, _)| record.to_string()).collect();
     keys.dedup();
-    let select = "SELECT id, version, state, (SELECT COUNT(*) FROM record_share s WHERE s.record = r.id) AS shares
+    let select = "SELECT id, version, state, written_at,
+                      (SELECT COUNT(*) FROM record_share s WHERE s.record = r.id) AS shares
                   FROM record r WHERE state <> 'withdrawn' AND recalled_at IS NULL AND id IN ";
     let mut count = 0;
     for row in select_in(connection, select, None, &keys, "").await? {
         let record = columns::parsed(&row, "id")?;
         let (current, is_withdrawn) =
             ((record, Some(columns::parsed(&row, "version")?)), since.contains(&(record, None)));
+        let written = columns::instant(&row, "written_at")?;
         let is_taken_back = is_withdrawn || since.contains(&current);
         count += usize::from(is_taken_back);
         if is_withdrawn {
@@ -188,11 +191,18 @@ pub(crate) async fn take_back_again(
             withdraw.bind(record.to_string()).execute(connection).await?;
         }
         let lines = if columns::count(&row, "shares")? == 0 { all } else { since };
-        if is_taken_back || lines.contains(&current) || has_later_version(connection, lines, record).await? {
+        let is_replaced = is_taken_back || lines.contains(&current);
+        if !is_replaced && !has_later_version(connection, lines, record).await? {
+            continue;
+        }
+        // A version that was saved after the restore is later than every lost one.
+        if !is_replaced && restored.is_some_and(|restored| written > restored) {
+            rows::set_doubt(connection, record, Doubt::SavedAgain).await?;
+        } else {
             lost_version::note_replaced(connection, sealer, record, comity_system::now()).await?;
         }
     }
-    set_known(connection, length).await?;
+    set_known(connection, *length).await?;
     Ok(count)
 }
 

@@ -21592,15 +21592,31 @@ pub struct WithheldShare {
     #[prost(message, repeated, tag = "3")]
     pub situations: ::prost::alloc::vec::Vec<SituationAfterRestore>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SituationAfterRestore {
     /// withdrawn or replaced: that happened after the backup, and the parties, if any, have lost their shares.
     /// lost_version: the parties have a version that the store has lost.
     /// held_otherwise or not_held: the share is paused, and the parties have something else or have shown nothing.
+    /// lost_share: the parties have the present version by a share that the store has lost. Since 0.8.0.
+    /// ended_by_policy: they had it, and the policy has taken it from them. Since 0.8.0.
     #[prost(string, tag = "1")]
     pub situation: ::prost::alloc::string::String,
     #[prost(string, repeated, tag = "2")]
     pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For the last two: the terms of each party's copy.
+    #[prost(message, repeated, tag = "3")]
+    pub terms: ::prost::alloc::vec::Vec<ReportedTerms>,
+}
+/// The terms on which a party has proven to have a record.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportedTerms {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub until: ::core::option::Option<::prost_types::Timestamp>,
+    /// That of an onward release, which begins with its use. Empty for a share.
+    #[prost(string, tag = "3")]
+    pub purpose: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LostRecord {
@@ -24445,7 +24461,7 @@ pub struct TasksIncomplete {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
-    /// court_told, records_kept or left_paused, which count for everybody.
+    /// court_told, records_kept, left_paused or share_kept, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.

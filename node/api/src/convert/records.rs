@@ -10,6 +10,7 @@ use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
 use comity_core::reached::Reached;
 use comity_core::release::Action;
+use comity_core::share_terms::ShareTerms;
 use comity_core::{Cause, MemberId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;
@@ -270,10 +271,17 @@ pub(crate) fn withheld_share(undecided: comity_app::UndecidedRecord) -> v1::With
     for (situation, of_situation) in undecided.situations {
         let codes: Vec<String> = of_situation.iter().map(MemberId::to_string).collect();
         parties.extend(codes.clone());
-        situations.push(v1::SituationAfterRestore { situation: situation.to_string(), parties: codes });
+        let with_terms = of_situation.iter().filter(|_| situation.has_reported_terms());
+        let terms = with_terms.filter_map(|party| Some(reported_terms(*party, undecided.terms.get(party)?))).collect();
+        situations.push(v1::SituationAfterRestore { situation: situation.to_string(), parties: codes, terms });
     }
     parties.sort_unstable();
     v1::WithheldShare { record: undecided.record.to_string(), parties, situations }
+}
+
+fn reported_terms(party: MemberId, terms: &ShareTerms) -> v1::ReportedTerms {
+    let purpose = terms.purpose.as_ref().map(Purpose::to_text).unwrap_or_default();
+    v1::ReportedTerms { party: party.to_string(), until: terms.until.and_then(time), purpose }
 }
 
 pub(crate) fn received_recall(recall: ReceivedRecall) -> v1::ReceivedRecall {

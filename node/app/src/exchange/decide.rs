@@ -59,6 +59,7 @@ impl Exchange {
         let situations = self.policies.situations(party, &rows, Reading::NEW_ITEMS).await?;
         let decisions = self.decide_all(party, &rows, &situations, Reading::NEW_ITEMS).await?;
         let mut decided = Vec::with_capacity(rows.len());
+        self.note_reported_copies(party.member, &rows, &decisions).await?;
         let mut unpaused = BTreeSet::new();
         let mut kept = BTreeMap::new();
         let mut ends = Vec::new();
@@ -68,7 +69,7 @@ impl Exchange {
             }
             if matches!(decision.delivery, Delivery::Keep(_)) {
                 kept.insert(row.record, row.ticket);
-                // A lost version is kept only while the policy allows it, and a rule may end.
+                // A lost version or share is kept only while the policy allows it, and a rule may end.
                 if let (Holding::Lost(_), Some(until)) = (situation.holds, decision.until) {
                     ends.push((row.record, until));
                 }
@@ -86,6 +87,28 @@ impl Exchange {
             self.store.outbox().dismiss(party.member, kept).await.map_err(InternalError::Store)?;
         }
         Ok(decided)
+    }
+
+    /// People are told of each reported copy that the policy ends, until the party gets the record again.
+    async fn note_reported_copies(
+        &self,
+        party: MemberId,
+        rows: &[Candidate],
+        decisions: &[Decision],
+    ) -> Result<(), AppError> {
+        let mut ended = Vec::new();
+        let mut sent_again = Vec::new();
+        for (row, decision) in rows.iter().zip(decisions).filter(|(row, _)| row.reported_as_present().is_some()) {
+            match decision.delivery {
+                Delivery::Nothing(NoAccess::Policy) => ended.push(row.record),
+                Delivery::Send { .. } => sent_again.push(row.record),
+                Delivery::Nothing(_) | Delivery::Keep(_) => {}
+            }
+        }
+        if ended.is_empty() && sent_again.is_empty() {
+            return Ok(());
+        }
+        Ok(self.store.outbox().note_decided_copies(party, ended, sent_again).await.map_err(InternalError::Store)?)
     }
 
     /// The own records to which candidates link, and that the party gets. None is from a share that a restore pauses.

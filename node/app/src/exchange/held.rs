@@ -95,7 +95,7 @@ impl Exchange {
     }
 
     /// Decides on the copies that a partner holds, so that those that are up to date leave the queue. The store
-    /// queues those of lost versions, whatever is decided here.
+    /// queues those of lost versions and shares, whatever is decided here.
     async fn decide_held(
         &self,
         partner: MemberId,
@@ -115,6 +115,9 @@ impl Exchange {
             let ends_pause = self.policies.ends_pause(&party, candidate, &situation);
             if ends_pause {
                 decisions.no_longer_withheld.insert(candidate.record);
+            }
+            if decision.delivery == Delivery::Nothing(NoAccess::Policy) {
+                decisions.ended_by_policy.insert(candidate.record);
             }
             let is_settled = match decision.delivery {
                 Delivery::Send { .. } => candidate.version == held.version && decision.access() == Some(held.access),

@@ -3,8 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::holder::AfterRestore;
+use comity_core::no_access::NoAccess;
+use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, Holding, Situation};
+use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
@@ -21,7 +24,27 @@ impl Policies {
         Ok(found.into_keys().collect())
     }
 
-    /// Those of these pairs in which the party keeps a lost version, or has a share that the restore has paused.
+    /// The parties that have the present version of a record by a lost share, or had it until the policy ended that.
+    pub(crate) async fn lost_shares(&self) -> Result<BTreeMap<(RecordId, MemberId), AfterRestore>, AppError> {
+        let pairs = self.store.records().lost_shares().await.map_err(InternalError::Store)?;
+        let mut found = self.after_restore(pairs).await?;
+        found.retain(|_, situation| situation.has_reported_terms());
+        Ok(found)
+    }
+
+    /// Refuses a new version that is to keep the shares of a record, because it would end a lost one.
+    pub(crate) async fn ensure_no_lost_share(&self, record: RecordId) -> Result<(), AppError> {
+        let parties = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
+        let found = self.after_restore(parties.into_keys().map(|party| (record, party)).collect()).await?;
+        let Some(((_, party), _)) = found.iter().find(|(_, it)| **it == AfterRestore::LostShare) else { return Ok(()) };
+        let problem = format!(
+            "{party} has {record} by a share that the restore has lost, and a new version would delete its copy. First \
+             share it again, or take it back (comity recall take-back)"
+        );
+        Err(AppError::Precondition { reason: Reason::ShareWithheld, problem })
+    }
+
+    /// Those of these pairs on which a restore has left a decision.
     pub(crate) async fn after_restore(
         &self,
         pairs: Vec<(RecordId, MemberId)>,
@@ -34,18 +57,33 @@ impl Policies {
         for (party, records) in by_party {
             let Some(party) = self.members.party(party) else { continue };
             for (candidate, situation, delivery) in self.deliveries(&party, &records).await? {
-                found.extend(of(&situation, delivery).map(|it| ((candidate.record, party.member), it)));
+                found.extend(of(&candidate, &situation, delivery).map(|it| ((candidate.record, party.member), it)));
             }
         }
         Ok(found)
     }
 }
 
-fn of(situation: &Situation, delivery: Delivery) -> Option<AfterRestore> {
+fn of(candidate: &Candidate, situation: &Situation, delivery: Delivery) -> Option<AfterRestore> {
     if situation.keeps_last_copy(delivery) {
         return Some(AfterRestore::LostVersion);
     }
-    if situation.is_withdrawn || !situation.pauses.by_restore || situation.terms().is_none() {
+    if situation.is_withdrawn {
+        return None;
+    }
+    let now = comity_system::now();
+    if let Some(copy) = candidate.reported_as_present().filter(|_| delivery.view().is_none()) {
+        if !copy.terms.holds(now) {
+            return None;
+        }
+        if copy.is_ended_by_policy || delivery == Delivery::Nothing(NoAccess::Policy) {
+            return Some(AfterRestore::EndedByPolicy);
+        }
+        if situation.terms().is_none_or(|terms| !terms.holds(now)) {
+            return Some(AfterRestore::LostShare);
+        }
+    }
+    if !situation.pauses.by_restore || situation.terms().is_none() {
         return None;
     }
     Some(match situation.holds {

@@ -185,6 +185,7 @@ impl Policies {
         parties: &[MemberId],
     ) -> Result<(), AppError> {
         let record = row.id;
+        self.ensure_no_lost_share(record).await?;
         let has_other_links = document.links() != row.document.links();
         for &party in parties {
             let problem = match self.pause_against_change(record, party, None).await? {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::release::{Party, PartyStatus};
 use comity_core::{MemberId, RecordId};
-use comity_policy::{HeldCopy, Holding, LostCopy, Pauses, ShareState, Situation};
+use comity_policy::{HeldCopy, Holding, Loss, LostCopy, Pauses, ShareState, Situation};
 use comity_store::outbox::{Candidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
@@ -16,7 +16,7 @@ use crate::restored;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reading {
     ForPeople,
-    /// For the sender of pages. What an active party holds is read only where a pause or a lost version makes that matter.
+    /// For the sender of pages. What an active party holds is read only where a pause or a loss makes that matter.
     ForPage {
         /// The party asks again for the items after this number, so it does not hold those.
         asked_after: Option<u64>,
@@ -90,12 +90,17 @@ impl Policies {
         Ok(candidates.into_iter().zip(situations).collect())
     }
 
-    /// The lost version that the party has reported, unless a later item has replaced or retracted it.
+    /// The copy that the party has reported, unless a later item has replaced or retracted it, or a share covers it.
     fn lost_copy(&self, candidate: &Candidate, last_item: Option<&LastItem>) -> Option<LostCopy> {
         let reported = candidate.reported?;
+        let loss = if reported.version == candidate.version { Loss::Share } else { Loss::Version };
+        let is_shared = candidate.share.as_ref().is_some_and(|share| share_of(share).holds(comity_system::now()));
+        if loss == Loss::Share && (is_shared || reported.is_ended_by_policy) {
+            return None;
+        }
         let item = last_item.filter(|item| item.version == reported.version && !item.is_retracted)?;
         let is_taken_back = self.store.records().was_taken_back(candidate.record, reported.version);
-        Some(LostCopy { view: item.level, terms: reported.terms, is_taken_back })
+        Some(LostCopy { loss, view: item.level, terms: reported.terms, is_taken_back })
     }
 
     /// Those of the records whose shares a restore has paused.

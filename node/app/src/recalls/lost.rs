@@ -9,6 +9,7 @@ use comity_core::document::{Document, Recall};
 use comity_core::holder::AfterRestore;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
+use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, sha256};
 use comity_store::lost::LostRecord;
 use comity_store::records::NewRecord;
@@ -33,6 +34,8 @@ pub struct UndecidedRecord {
     pub record: RecordId,
     /// Each with its parties.
     pub situations: BTreeMap<AfterRestore, Vec<MemberId>>,
+    /// Those of the copies whose share is lost, or that the policy has ended.
+    pub terms: BTreeMap<MemberId, ShareTerms>,
 }
 
 impl Recalls {
@@ -95,8 +98,12 @@ impl Recalls {
                     situations.entry(situation).or_default().push(party);
                 }
             }
+            let mut terms = BTreeMap::new();
+            if situations.keys().any(|it| it.has_reported_terms()) {
+                terms = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
+            }
             if !situations.is_empty() {
-                undecided.push(UndecidedRecord { record, situations });
+                undecided.push(UndecidedRecord { record, situations, terms });
             }
         }
         Ok(undecided)

@@ -119,7 +119,7 @@ impl Recalls {
         Ok(!self.members.exchanges_with(party) && restored::lacks_report(loss, resume_point.as_ref()))
     }
 
-    /// Those of the records that are shared with a party, or that it can still read, as far as a person may know.
+    /// Those of the records that are shared with a party, were before a restore, or that it can still read, as far as a person may know.
     async fn those_with(
         &self,
         person: &SpiffeId,
@@ -127,7 +127,8 @@ impl Recalls {
         records: &[RecordId],
     ) -> Result<BTreeSet<RecordId>, AppError> {
         let candidates = self.store.outbox().candidates(party, records).await.map_err(InternalError::Store)?;
-        let shared = candidates.iter().filter(|it| it.share.is_some() && !it.taken_back);
+        let shared = candidates.iter().filter(|it| it.share.is_some() || it.reported_as_present().is_some());
+        let shared = shared.filter(|it| !it.taken_back);
         let mut found: BTreeSet<RecordId> =
             shared.filter(|it| self.policies.may_discover(person, it)).map(|it| it.record).collect();
         let held = self.records.held_copies(person, Some(party), records).await?;

@@ -382,7 +382,7 @@ async fn only_the_same_version_for_the_same_court_ends_the_task_to_tell_it() {
 }
 
 #[tokio::test]
-async fn the_terms_that_an_edit_has_ended_keep_their_marking_and_lose_their_purpose() {
+async fn the_terms_that_an_edit_has_ended_keep_their_marking() {
     for intended_use in [Some(IntendedUse::Proceedings), None] {
         let node = node().await;
         let record = shared(&node, "confidential").await;
@@ -396,8 +396,14 @@ async fn the_terms_that_an_edit_has_ended_keep_their_marking_and_lose_their_purp
         let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
         let view = node.approvals.ask(asked).await.unwrap();
         let has_purpose = Some(true);
-        let terms =
-            Attention::ReplacesTerms { record, party, purpose: String::new(), has_purpose, intended_use, until: None };
+        let terms = Attention::ReplacesTerms {
+            record,
+            party,
+            purpose: "a trial".into(),
+            has_purpose,
+            intended_use,
+            until: None,
+        };
         assert_eq!(view.warnings.cautions, [terms]);
         assert_eq!(view.warnings.markings[0].tier, comity_core::Tier::Confidential);
         let low = node.approvals.approval(&person("operator", "low"), &view.approval.id).await.unwrap();

@@ -50,6 +50,7 @@ impl Records {
         if !self.number_links(&mut document).await? {
             return Ok(row);
         }
+        self.policies.ensure_no_lost_share(row.id).await?;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
         let revision = Revision { version, document, author, at, salts };
         let kept = row.shares.keys().copied().collect();

@@ -22,10 +22,10 @@ use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
 
 /// The last number that DE has from the lost store.
-const LOST_UP_TO: u64 = 9;
+pub(super) const LOST_UP_TO: u64 = 9;
 const END: &str = "2099-01-01T00:00:00Z";
 
-fn de() -> MemberId {
+pub(super) fn de() -> MemberId {
     member("DE")
 }
 
@@ -35,14 +35,14 @@ fn text() -> String {
 }
 
 /// A copy of an unknown version that is sent just now.
-fn later_copy(record: RecordId) -> HeldRecord {
+pub(super) fn later_copy(record: RecordId) -> HeldRecord {
     let access = PartyAccess { level: View::Read, shown: None, until: None };
     let version = VersionId::new([9; 16]);
     HeldRecord { record, number: LOST_UP_TO, version, access, purpose: None, released_at: comity_system::now() }
 }
 
 /// DE calls for the first time after a restore.
-async fn first_call(node: &TestNode) -> Partner<'_> {
+pub(super) async fn first_call(node: &TestNode) -> Partner<'_> {
     let position = PartyPosition { number: LOST_UP_TO, cursor: vec![1], cannot_say: false };
     let restored = Restored { incarnation: 2, at: comity_system::now() };
     node.store.outbox().resume_after_unknown(de(), position, Some(restored)).await.unwrap();
@@ -51,7 +51,7 @@ async fn first_call(node: &TestNode) -> Partner<'_> {
     germany
 }
 
-async fn report(node: &TestNode, copy: HeldRecord) {
+pub(super) async fn report(node: &TestNode, copy: HeldRecord) {
     let outbox = node.store.outbox();
     outbox.note_held(de(), vec![copy], HeldDecisions::default(), comity_system::now()).await.unwrap();
     outbox.note_answered(de(), comity_system::now()).await.unwrap();
@@ -66,11 +66,11 @@ async fn restore(node: &TestNode, record: RecordId) -> Partner<'_> {
     germany
 }
 
-async fn ask_share(node: &TestNode, record: RecordId, party: &str) -> Result<Asked, AppError> {
+pub(super) async fn ask_share(node: &TestNode, record: RecordId, party: &str) -> Result<Asked, AppError> {
     node.records.ask_share(&operator(), vec![(record, None)], vec![member(party)], None).await
 }
 
-async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked, AppError> {
+pub(super) async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked, AppError> {
     let purpose = Some("an inquiry".to_owned());
     let intended_use = Some(IntendedUse::Lead);
     let until = END.parse().ok();
@@ -79,12 +79,12 @@ async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked, AppError>
     node.onward.ask_grant(&operator(), new).await
 }
 
-async fn cautions(node: &TestNode, asked: Asked) -> Vec<Attention> {
+pub(super) async fn cautions(node: &TestNode, asked: Asked) -> Vec<Attention> {
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions
 }
 
-async fn situations(node: &TestNode) -> Vec<BTreeMap<AfterRestore, Vec<MemberId>>> {
+pub(super) async fn situations(node: &TestNode) -> Vec<BTreeMap<AfterRestore, Vec<MemberId>>> {
     let undecided = node.recalls.undecided_records(&operator(), None, 10).await.unwrap();
     undecided.into_iter().map(|record| record.situations).collect()
 }
@@ -312,7 +312,7 @@ async fn each_record_and_partner_is_listed_in_its_own_situation() {
 }
 
 /// The present version, which DE got as a lead after the backup.
-async fn copy_as_a_lead(node: &TestNode, record: RecordId) -> HeldRecord {
+pub(super) async fn copy_as_a_lead(node: &TestNode, record: RecordId) -> HeldRecord {
     let purpose = Some("[Use: as a lead only, not in proceedings] an inquiry".to_owned());
     let mut copy = HeldRecord { version: node.stored(record).await.version, purpose, ..later_copy(record) };
     copy.access.until = END.parse().ok();

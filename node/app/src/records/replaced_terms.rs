@@ -87,7 +87,7 @@ impl Records {
                     let is_paused = share.is_some()
                         && kept.is_some()
                         && !self.policies.after_restore(vec![(row.id, party)]).await?.is_empty();
-                    let purpose = self.purpose_of_grant(reader, kept.and_then(|kept| kept.grant)).await?;
+                    let purpose = self.kept_purpose(reader, row.id, party, kept).await?;
                     let known = KnownTerms { share, kept };
                     let KnownTerms { share, kept } = known.replaced_by(new, is_paused, purpose.as_ref());
                     found.extend(share.map(|share| of_share(row.id, party, share)));
@@ -102,9 +102,19 @@ impl Records {
         Ok(found)
     }
 
-    /// `None` if the grant is erased, or hidden from the reader.
-    async fn purpose_of_grant(&self, reader: &SpiffeId, grant: Option<RecordId>) -> Result<Option<Purpose>, AppError> {
-        let Some(grant) = grant else { return Ok(None) };
+    /// The purpose of kept terms, as their grant or their party's report has it. `None` if that is gone or hidden.
+    async fn kept_purpose(
+        &self,
+        reader: &SpiffeId,
+        record: RecordId,
+        party: MemberId,
+        kept: Option<EndedTerms>,
+    ) -> Result<Option<Purpose>, AppError> {
+        if kept.is_some_and(|kept| kept.reported.is_some()) {
+            let mut reported = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
+            return Ok(reported.remove(&party).and_then(|terms| terms.purpose));
+        }
+        let Some(grant) = kept.and_then(|kept| kept.grant) else { return Ok(None) };
         let row = self.visible_rows(reader, &[grant]).await?.remove(&grant);
         Ok(row.and_then(|row| match row.document {
             Document::Grant(grant) => Some(Purpose::from_text(&grant.purpose)),

@@ -7,8 +7,7 @@ use comity_core::task::{TaskKind, Tick};
 
 use crate::error::AppError;
 use crate::policies::paused::PausedShare;
-use crate::records::ROWS_PER_PAGE;
-use crate::tasks::item::{Item, Name};
+use crate::tasks::item::Item;
 use crate::tasks::rooms::{Asking, Rooms};
 
 impl Rooms {
@@ -20,15 +19,8 @@ impl Rooms {
                 by_record.entry(share.record).or_default().push(share);
             }
         }
-        let records: Vec<RecordId> = by_record.keys().copied().collect();
-        let mut items = Vec::new();
-        for step in records.chunks(ROWS_PER_PAGE) {
-            for (record, row) in self.records.visible_rows(of.person, step).await? {
-                let item = by_record.get(&record).and_then(|shares| item(shares));
-                let title = Name::Title(record, row.document.title());
-                items.extend(item.map(|item| item.named(title).marked(row.document.marking())));
-            }
-        }
+        let items = by_record.into_iter().filter_map(|(record, shares)| Some((record, item(&shares)?)));
+        let items = self.of_visible_records(of, items.collect()).await?;
         self.with_ticks(Tick::LeftPaused, of, items).await
     }
 }

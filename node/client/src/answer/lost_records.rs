@@ -1,16 +1,17 @@
 //! What partners hold of this member's records that its node's store has lost.
 
-use comity_core::document::Title;
+use comity_core::document::{IntendedUse, Purpose, Title};
 use comity_core::holder::AfterRestore;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
+use jiff::Timestamp;
 use serde::Serialize;
 
 use super::titles::{RecordTitle, Titles};
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::wire::{parse, parse_all, parse_optional};
+use crate::wire::{instant, parse, parse_all, parse_optional};
 
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct LostRecords {
@@ -77,18 +78,45 @@ pub struct WithheldShare {
 pub struct SituationAfterRestore {
     pub situation: AfterRestore,
     pub parties: Vec<MemberId>,
+    /// For a lost share, and for a copy that the policy has ended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub terms: Vec<ReportedTerms>,
+}
+
+/// The terms on which a party has proven to have a record.
+#[derive(Debug, Clone, Serialize)]
+pub struct ReportedTerms {
+    pub party: MemberId,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<Timestamp>,
+    /// That of an onward release.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub purpose: String,
+    #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
+    pub intended_use: Option<IntendedUse>,
+}
+
+impl ReportedTerms {
+    fn read(terms: &v1::ReportedTerms) -> Result<Self, CallError> {
+        let Purpose { intended_use, text: purpose } = Purpose::from_text(&terms.purpose);
+        let party = parse("terms.party", &terms.party)?;
+        Ok(Self { party, until: instant(terms.until.as_ref()), purpose, intended_use })
+    }
 }
 
 impl WithheldShare {
     fn read(share: &v1::WithheldShare) -> Result<Self, CallError> {
         let parties: Vec<MemberId> = parse_all("parties", &share.parties)?;
         let mut situations = Vec::new();
-        for v1::SituationAfterRestore { situation, parties } in &share.situations {
+        for v1::SituationAfterRestore { situation, parties, terms } in &share.situations {
             let situation = situation.parse().unwrap_or(AfterRestore::Unknown);
-            situations.push(SituationAfterRestore { situation, parties: parse_all("situations.parties", parties)? });
+            let parties = parse_all("situations.parties", parties)?;
+            let terms = terms.iter().map(ReportedTerms::read).collect::<Result<_, _>>()?;
+            situations.push(SituationAfterRestore { situation, parties, terms });
         }
         if situations.is_empty() {
-            situations.push(SituationAfterRestore { situation: AfterRestore::Unknown, parties: parties.clone() });
+            let situation = AfterRestore::Unknown;
+            situations.push(SituationAfterRestore { situation, parties: parties.clone(), terms: Vec::new() });
         }
         Ok(Self { record: parse("record", &share.record)?, parties, situations, title: None, banner: None })
     }

@@ -10,7 +10,7 @@ use comity_core::Timestamp;
 use comity_core::share_terms::KnownTerms;
 
 use self::events::Event;
-use self::world::{Line, Policy, Sharing, Terms, Version, View, World, now, rule_end};
+use self::world::{Line, Noted, Policy, Sharing, Terms, Version, View, World, now, rule_end};
 use super::Situation;
 use crate::comparison::{Comparison, When, compare, gains_by_share};
 
@@ -38,6 +38,8 @@ enum Rule {
     OnlyHoldersAreNamed,
     /// “No party gets looser terms than its last copy had, unless both people were shown that.”
     LooserTermsWereShown,
+    /// “A restore takes no copy from a partner, unless a person's decision, the copy's own end or the present policy does.”
+    ARestoreTakesNoCopy,
 }
 
 /// An error in what people are told. The sender has none of them.
@@ -160,6 +162,8 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
         ensure(next.copy == changed.copy || next.is_told, Rule::NoNewestVersionGoesUntold)?;
     }
     next.is_told &= next.version() == Some(Version::Lost);
+    next.must_keep_copy &= !may_end_copy(&changed, event);
+    ensure(!next.must_keep_copy || next.copy.is_some(), Rule::ARestoreTakesNoCopy)?;
     check_what_arrives(&changed, &next)?;
     check_what_is_left(&changed, &next)?;
     ensure(!next.is_retracting, Rule::OnlyHoldersAreNamed)?;
@@ -191,6 +195,17 @@ fn nobody_can_be_told(changed: &World, event: Event) -> bool {
     }
 }
 
+/// Whether a person's decision, an end that people have set, or the present policy may take the party's copy.
+fn may_end_copy(changed: &World, event: Event) -> bool {
+    let is_decision = matches!(
+        event,
+        Event::Share | Event::Grant | Event::Edit | Event::Handover | Event::TakeBack | Event::Withdraw
+    );
+    // Whoever approved the policy has left a cap in its place.
+    let allowed = changed.cap.map_or(changed.policy.now, |cap| cap.min(changed.policy.now));
+    is_decision || matches!(event, Event::Expiry | Event::AskAgain) || allowed < changed.view()
+}
+
 fn ensure(holds: bool, rule: Rule) -> Result<(), Rule> {
     if holds { Ok(()) } else { Err(rule) }
 }
@@ -220,6 +235,9 @@ fn check_what_is_left(before: &World, after: &World) -> Result<(), Rule> {
         Line::Open if after.has_lost_version() => {
             let is_allowed = after.version() == Some(Version::Lost) && after.view() <= after.policy.now;
             ensure(is_allowed, Rule::NoCopyOutlastsItsShareOrPolicy)
+        }
+        Line::Open if after.noted == Noted::LostShare => {
+            ensure(after.view() <= after.policy.now, Rule::NoCopyOutlastsItsShareOrPolicy)
         }
         // What the party got after a backup, it got under a policy that is lost.
         Line::Open if after.decided.is_in_doubt => Ok(()),

@@ -8,7 +8,7 @@ use crate::columns::{self, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::markings::Markings;
-use crate::outbox::types::{Candidate, ReportedVersion, SealedDocuments};
+use crate::outbox::types::{Candidate, ReportedCopy, SealedDocuments};
 use crate::records::rows::{VIEWS, share_of};
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
@@ -22,7 +22,7 @@ macro_rules! select {
             $ticket,
             " AS ticket, r.id, r.version, r.written_at, r.marking, r.about, r.state, r.recalled_at, r.seal_key,
                  r.document_version, s.party AS shared, s.ends_at, s.onward, s.purpose,
-                 c.version AS lost_version, c.ends_at AS lost_ends_at, c.granted AS lost_granted,
+                 c.version AS lost_version, c.ends_at AS lost_ends_at, c.granted AS lost_granted, c.is_ended_by_policy,
                  (SELECT COUNT(*) FROM record_link l WHERE l.record = r.id) AS links, ",
             $views,
             " AS views FROM ",
@@ -123,7 +123,7 @@ async fn read_all(
             document_version: columns::document_version(row)?,
             taken_back: recalled || columns::text(row, "state")? == "withdrawn",
             share,
-            reported: reported_version(row)?,
+            reported: reported_copy(row)?,
             links,
             sealed,
         });
@@ -131,11 +131,12 @@ async fn read_all(
     Ok(found)
 }
 
-fn reported_version(row: &Row) -> Result<Option<ReportedVersion>, StoreError> {
+fn reported_copy(row: &Row) -> Result<Option<ReportedCopy>, StoreError> {
     let Some(version) = columns::parsed_if_any(row, "lost_version")? else { return Ok(None) };
     let until = columns::instant_if_any(row, "lost_ends_at")?;
     let granted = columns::count(row, "lost_granted")? > 0;
-    Ok(Some(ReportedVersion { version, terms: Share { until, granted } }))
+    let is_ended_by_policy = columns::count(row, "is_ended_by_policy")? > 0;
+    Ok(Some(ReportedCopy { version, terms: Share { until, granted }, is_ended_by_policy }))
 }
 
 async fn links(connection: &mut Connection, record: RecordId) -> Result<Vec<LinkTarget>, StoreError> {

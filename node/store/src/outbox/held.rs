@@ -9,7 +9,7 @@ use super::{queue, release, withheld};
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::records::lost_version;
+use crate::records::{lost_shares, lost_version};
 use crate::seal::Sealer;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 
@@ -20,9 +20,11 @@ pub struct HeldDecisions {
     pub no_longer_withheld: BTreeSet<RecordId>,
     /// Records that need no further decision: the party may have them as it does, or they stay withheld.
     pub settled: BTreeSet<RecordId>,
+    /// Records that the store shares with the party, and that its policy does not allow.
+    pub ended_by_policy: BTreeSet<RecordId>,
 }
 
-/// Notes which records a party proved to have. It uses only a few statements, except for lost versions.
+/// Notes which records a party proved to have. It uses only a few statements, except for lost versions and shares.
 pub(crate) async fn note_held(
     connection: &mut Connection,
     sealer: &Sealer,
@@ -45,9 +47,11 @@ pub(crate) async fn note_held(
     let renumbered = note_earlier_release(connection, party, &known, asked_up_to, at).await?;
     let as_shared = &decisions.no_longer_withheld;
     let of_lost_versions = lost_version::note_reported(connection, sealer, party, held, as_shared, at).await?;
+    let of_lost_shares =
+        lost_shares::note_reported(connection, sealer, party, held, &decisions.ended_by_policy, at).await?;
     let open = known.iter().map(|held| held.record).chain(released.into_keys());
-    let open = open.filter(|record| !decisions.settled.contains(record)).chain(renumbered).chain(of_lost_versions);
-    queue::enqueue_all(connection, party, open).await?;
+    let open = open.filter(|record| !decisions.settled.contains(record)).chain(renumbered);
+    queue::enqueue_all(connection, party, open.chain(of_lost_versions).chain(of_lost_shares)).await?;
     let lost = lost
         .iter()
         .map(|held| -> [Value; 3] { [held.record.to_string().into(), party.as_str().into(), at.as_micros().into()] });

@@ -30,19 +30,27 @@ pub struct Candidate {
     pub taken_back: bool,
     /// The terms on which two people decided to share it with the party, if they did.
     pub share: Option<StoredShare>,
-    /// The lost version that the party has proved to hold, unless two people have decided on the party since.
-    pub reported: Option<ReportedVersion>,
+    /// The copy that the party has proved to hold after a restore, unless two people have decided on the party since.
+    pub reported: Option<ReportedCopy>,
     /// What it points to.
     pub links: Vec<LinkTarget>,
     /// For [`super::Outbox::documents`].
     pub(crate) sealed: Option<SealedDocuments>,
 }
 
-/// A version that this store has lost, and the terms on which a party has it.
+/// A copy whose version or share this store has lost, or that the restored policy does not allow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ReportedVersion {
+pub struct ReportedCopy {
     pub version: VersionId,
     pub terms: Share,
+    pub is_ended_by_policy: bool,
+}
+
+impl Candidate {
+    /// The reported copy, if it has the present version.
+    pub fn reported_as_present(&self) -> Option<ReportedCopy> {
+        self.reported.filter(|copy| copy.version == self.version)
+    }
 }
 
 /// A record that a party proved to have, as it was released. This store may not know the number.

@@ -91,7 +91,7 @@ impl Outbox {
     }
 
     /// The records on which a restore has left a decision, in the order of ids, from the one after `after` on. Each has the
-    /// parties from which it is withheld, and those that have reported a lost version. A party counts once it has said
+    /// parties from which it is withheld, and those that have reported a lost version or share. A party counts once it has said
     /// which records it has, or if its node cannot say that.
     #[boxed]
     pub async fn withheld(
@@ -193,13 +193,15 @@ pub(super) async fn withhold(
     Ok(())
 }
 
-/// Withholds one shared record from a party, whenever it was shared.
+/// Withholds one record from a party, whenever it was shared, unless it is withdrawn or recalled.
 pub(crate) async fn withhold_record(
     connection: &mut Connection,
     party: MemberId,
     record: RecordId,
 ) -> Result<(), StoreError> {
-    let insert = "INSERT INTO outbox_withheld (party, record) VALUES ($1, $2) ON CONFLICT (party, record) DO NOTHING";
+    let insert = "INSERT INTO outbox_withheld (party, record)
+                  SELECT $1, id FROM record WHERE id = $2 AND state <> 'withdrawn' AND recalled_at IS NULL
+                  ON CONFLICT (party, record) DO NOTHING";
     query(insert).bind(party.as_str()).bind(record.to_string()).execute(connection).await.map(drop)
 }
 

@@ -48,6 +48,7 @@ pub(crate) async fn note_replaced(
     let kept = keep_terms(connection, sealer, record, at).await;
     sealer.unless_damaged(record, kept)?;
     withheld::take_back(connection, record).await?;
+    lost_copies::end_lost_shares(connection, record).await?;
     rows::set_doubt(connection, record, Doubt::Replaced).await
 }
 
@@ -85,7 +86,10 @@ pub(crate) async fn note_reported(
     for copy in held {
         if records.contains(&copy.record) && !versions.contains(&(copy.record, copy.version)) {
             note_record(connection, sealer, party, copy, at).await?;
-            lost_copies::note(connection, party, copy).await?;
+            if lost_copies::note(connection, party, copy, None).await? {
+                // This also pauses a share that people approved before they could be told of the copy.
+                withheld::withhold_record(connection, party, copy.record).await?;
+            }
             lost.push(copy.record);
         } else if records.contains(&copy.record) && !as_shared.contains(&copy.record) {
             note_terms(connection, sealer, party, copy, at).await?;
@@ -110,7 +114,7 @@ async fn note_terms(
         let Some(row) = rows::load(connection, sealer, copy.record).await? else { return Ok(()) };
         let in_force = row.shares.get(&party).filter(|share| share.until.is_none_or(|until| until > at));
         let known = KnownTerms { share: in_force.map(StoredShare::terms), kept: None };
-        if known.would_loosen(&terms) && row.state != RecordState::Withdrawn {
+        if known.would_loosen(&terms) {
             withheld::withhold_record(connection, party, row.id).await?;
         }
         let kept = |_: &StoredRecord, _, known: KnownTerms| known.kept_at_report(&terms, copy.version, at);

@@ -11,7 +11,7 @@ use super::{ended_terms, lost_version};
 use crate::database::Connection;
 use crate::erasures::Erasures;
 use crate::markings::{self, MarkedVersion};
-use crate::outbox::queue;
+use crate::outbox::{lost_copies, queue};
 use crate::seal::Sealer;
 use crate::taken_back;
 
@@ -50,6 +50,7 @@ pub(super) async fn revise(
     let former = MarkedVersion { version: expected, marking: found.document.marking().clone(), since: found.written };
     markings::keep(connection, id, &former).await?;
     let marking = markings::intern(connection, revision.document.marking()).await?;
+    lost_copies::end_lost_shares(connection, id).await?;
     rows::set_version(connection, id, &revision, marking).await?;
     if found.lost_version.is_some() {
         rows::set_doubt(connection, id, Doubt::SavedAgain).await?;

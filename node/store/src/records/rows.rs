@@ -22,7 +22,7 @@ use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 const DOCUMENT: &str = "document";
 pub(crate) const VIEWS: &str = "views";
-const PURPOSE: &str = "purpose";
+pub(super) const PURPOSE: &str = "purpose";
 
 /// Stores a record and its first version.
 pub(super) async fn insert(
@@ -169,7 +169,7 @@ pub(super) async fn put_share(
          VALUES ($1, $2, $3, $4, $5, $6, (SELECT COALESCE(MAX(position), 0) FROM approval))
          ON CONFLICT (record, party) DO UPDATE
          SET at = excluded.at, ends_at = excluded.ends_at, onward = excluded.onward, purpose = excluded.purpose,
-             newest_approval = excluded.newest_approval",
+             newest_approval = excluded.newest_approval, is_after_lost_take_back = 0",
     )
     .bind(id.to_string())
     .bind(party.as_str())

@@ -86,6 +86,8 @@ pub(super) struct Party {
     since: [Number; RECORDS],
     /// It has reported a lost version, and nobody has decided on that.
     has_lost_version: [bool; RECORDS],
+    /// It has reported the present version, for which the store had no share, and nobody has decided on that.
+    has_lost_share: [bool; RECORDS],
     /// Whether a policy for it has had a rule with an end. A paused copy on other terms may go with that.
     had_timed_rule: bool,
     /// Then it does not accept the record again.
@@ -167,6 +169,9 @@ impl Model {
         if self.goes_nowhere(record) || stored.version > asked || is_annulled {
             return Some(false);
         }
+        if self.parties.iter().any(|party| party.has_lost_share[record]) {
+            return None;
+        }
         // A pause by a restore may have ended, and a later share may be with a party that the author knew of.
         in_force().all(|share| share.restored == Restored::No && share.approved < asked).then_some(true)
     }
@@ -211,12 +216,14 @@ impl Model {
             self.erasures.push(Erasure::Renewed((record, party), terms));
         }
         self.parties[party].has_lost_version[record] = false;
+        self.parties[party].has_lost_share[record] = false;
     }
 
     fn take_back(&mut self, (record, party): Pair) {
         self.store.records[record].shares[party] = None;
         self.store.records[record].taken_back[party] = Some(self.step);
         self.parties[party].has_lost_version[record] = false;
+        self.parties[party].has_lost_share[record] = false;
     }
 
     /// An edit ends all shares, and a handover or a correction none.
@@ -230,6 +237,11 @@ impl Model {
         stored.is_replaced = false;
         stored.shares = stored.shares.map(|share| share.filter(|share| keeps_shares && share.terms.hold_at(self.now)));
         stored.was_shared = stored.shares.iter().any(Option::is_some);
+        self.end_lost_shares(record);
+    }
+
+    fn end_lost_shares(&mut self, record: usize) {
+        self.parties.iter_mut().for_each(|party| party.has_lost_share[record] = false);
     }
 
     pub(super) fn withdraw(&mut self, record: usize) {
@@ -314,6 +326,7 @@ impl Model {
     fn note_replaced(&mut self, record: usize) {
         self.store.records[record].is_replaced = true;
         self.store.records[record].shares = Default::default();
+        self.end_lost_shares(record);
     }
 
     /// A party calls FR. An active one reports what it holds, if FR was restored.
@@ -331,7 +344,11 @@ impl Model {
         let stored = &mut self.store.records[record];
         let is_lost = held.version != stored.version && !stored.earlier_versions.contains(&held.version);
         self.parties[party].has_lost_version[record] = is_lost && stored.taken_back[party] < Some(since);
-        if is_lost && stored.taken_back[party] < Some(since) {
+        let has_share = stored.shares[party].is_some_and(|it| it.terms.hold_at(self.now) || it.approved > since);
+        let is_share_lost = held.version == stored.version && !stored.is_replaced && !has_share;
+        self.parties[party].has_lost_share[record] = is_share_lost && stored.taken_back[party] < Some(since);
+        stored.was_shared |= self.parties[party].has_lost_share[record];
+        if (is_lost || is_share_lost) && stored.taken_back[party] < Some(since) {
             stored.taken_back[party] = None;
         }
         match &mut stored.shares[party] {
@@ -381,6 +398,9 @@ impl Model {
             let is_named = self.erasures.contains(&Erasure::Replaced(record, lost.version));
             return vec![held.filter(|_| Some(lost.view) <= allowed && !is_named)];
         }
+        if self.parties[party].has_lost_share[record] {
+            return vec![held.filter(|held| Some(held.view) <= allowed)];
+        }
         let Some(share) = stored.shares[party].filter(|share| share.terms.hold_at(self.now)) else { return vec![None] };
         let as_shared = held.filter(|held| held.version == stored.version && share.terms.are_within(held.terms));
         let mut view = allowed.min(share.cap);
@@ -405,7 +425,8 @@ impl Model {
 
     pub(super) fn is_certain(&self, (record, party): Pair) -> bool {
         let share = self.store.records[record].shares[party];
-        share.is_none_or(|share| share.restored == Restored::No) && !self.parties[party].owes_report
+        let Party { owes_report, has_lost_share, .. } = &self.parties[party];
+        share.is_none_or(|share| share.restored == Restored::No) && !owes_report && !has_lost_share[record]
     }
 
     pub(super) fn may_have_destroyed(&self, (record, party): Pair) -> bool {

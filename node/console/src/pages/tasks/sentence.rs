@@ -143,6 +143,19 @@ impl Describing<'_> {
                 let to = record_page::address_of(*record).unwrap_or_default();
                 self.say(words.paused, &[name, &with], to).note(language.paused(Some(*cause)))
             }
+            TaskKind::DecideLostShare { .. } if is_many => {
+                self.many(words.lost_share_many).note(words.lost_share_note.to_owned())
+            }
+            TaskKind::DecideLostShare { record, parties } => {
+                let with = language.the_states(parties.iter().map(MemberId::as_str));
+                let to = record_page::address_of(*record).unwrap_or_default();
+                self.say(words.lost_share, &[name, &with], to).note(words.lost_share_note.to_owned())
+            }
+            TaskKind::TakeBackAgain { record, parties } => {
+                let from = language.the_states(parties.iter().map(MemberId::as_str));
+                let to = record_page::address_of(*record).unwrap_or_default();
+                self.say(words.take_back_again, &[name, &from], to).note(words.take_back_again_note.to_owned())
+            }
             TaskKind::EraseEarlierTexts { entry } => {
                 self.say(words.erase_texts, &[name], format!("/list/{entry}/erase-texts"))
             }

@@ -19,6 +19,7 @@ texts! { struct Words {
     court: "The court has been told", "La juridiction a été informée";
     kept: "They may keep them", "Il peut les conserver";
     paused: "Leave it paused", "Laisser en pause";
+    share_kept: "Keep the share", "Maintenir le partage";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -49,6 +50,7 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::CourtTold => words.court,
         Tick::RecordsKept => words.kept,
         Tick::LeftPaused => words.paused,
+        Tick::ShareKept => words.share_kept,
     }
 }
 

@@ -39,6 +39,14 @@ texts! { pub(super) struct Words {
         "Partager de nouveau {} avec {}, ou laisser le partage en pause";
     paused_many: "Share {} records again, or leave their shares paused",
         "Partager de nouveau {} documents, ou laisser leurs partages en pause";
+    lost_share: "Share {} again with {}, or take it back", "Partager de nouveau {} avec {}, ou le reprendre";
+    lost_share_many: "Share {} records again, or take them back", "Partager de nouveau {} documents, ou les reprendre";
+    lost_share_note: "The restore has lost the share, or the policy that allowed it.",
+        "La restauration a fait perdre le partage, ou la politique qui l’autorisait.";
+    take_back_again: "Take {} back again from {}, or keep the share",
+        "Reprendre de nouveau {}, partagé avec {}, ou maintenir le partage";
+    take_back_again_note: "It had been taken back before the restore, which became known only after the new share.",
+        "Il avait été repris avant la restauration, ce qui n’a été connu qu’après le nouveau partage.";
     held_records: "Take back the records held by {}, or decide that they may be kept",
         "Reprendre les documents détenus par {}, ou décider de les lui laisser";
     suspended: "This partner is suspended. Records that it can still read: {}",

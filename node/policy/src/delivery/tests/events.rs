@@ -90,7 +90,8 @@ impl Event {
             Self::RuleEnds => world.policy.now != world.policy.later,
             Self::Suspend => world.line == Line::Open,
             Self::BackupAndRestore { copy } => {
-                world.line == Line::Open && (is_shared || copy.is_some_and(|copy| copy.version == Version::Lost))
+                let is_shared_later = copy.is_some_and(|copy| matches!(copy.version, Version::Lost | Version::Present));
+                world.line == Line::Open && (is_shared || is_shared_later)
             }
             Self::AskAgain => world.line == Line::Open && world.copy.is_some(),
         }
@@ -116,7 +117,7 @@ impl Event {
                 // What the party has, it got by approvals that are lost now.
                 let most_seen = world.decided.most_seen.max(copy.map(|copy| copy.view));
                 let decided = Decided { most_seen, is_in_doubt: true };
-                // A party has a later version only by a later share.
+                // A party has a copy after a taking back only by a later share.
                 let sharing = if world.sharing == Sharing::TakenBack { Sharing::NotShared } else { world.sharing };
                 let line = Line::AwaySinceRestore(world.view());
                 World {
@@ -127,6 +128,7 @@ impl Event {
                     decided,
                     noted: Noted::Nothing,
                     is_told: false,
+                    must_keep_copy: copy.is_some_and(|copy| copy.version == Version::Present),
                     is_strictness_unshown: copy.map_or(world.is_strictness_unshown, |it| it.terms == Terms::Strict),
                     ..world
                 }
@@ -173,6 +175,7 @@ fn revised(mut world: World) -> World {
     world.noted = match (world.line, world.noted) {
         (Line::AwaySinceRestore(_), _) if world.has_lost_version() => Noted::SavedUnaware,
         (_, Noted::Replaced) => Noted::SavedAgain,
+        (_, Noted::LostShare) => Noted::Nothing,
         (_, noted) => noted,
     };
     world

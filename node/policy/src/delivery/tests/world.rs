@@ -10,7 +10,7 @@ use comity_core::{Timestamp, VersionId};
 
 use crate::comparison::Step;
 use crate::delivery::{
-    Cap, Delivery, HeldCopy, Holding, LostCopy, Pauses, Permission, ShareState, Situation, deliver,
+    Cap, Delivery, HeldCopy, Holding, Loss, LostCopy, Pauses, Permission, ShareState, Situation, deliver,
     ends_pause_of_restore,
 };
 
@@ -55,7 +55,7 @@ pub(super) enum Version {
     LostAndTakenBack,
 }
 
-/// What the store has noted since it lost a version that the party has.
+/// What the store has noted since it lost the version or the share of the party's copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Noted {
     Nothing,
@@ -65,6 +65,8 @@ pub(super) enum Noted {
     Replaced,
     /// The party has reported it, the record was saved again, and it was not shared or taken back since.
     SavedAgain,
+    /// The party has reported the present version, for which the store had no share in force.
+    LostShare,
 }
 
 /// What the party really has.
@@ -112,6 +114,8 @@ pub(super) struct World {
     pub(super) kept: Option<EndedTerms>,
     /// The party's last copy had strict terms, and nobody has been shown that they end.
     pub(super) is_strictness_unshown: bool,
+    /// The party has the present version from before a restore, and neither a person nor a policy has ended that.
+    pub(super) must_keep_copy: bool,
 }
 
 pub(super) fn second(second: i64) -> Timestamp {
@@ -158,6 +162,7 @@ impl World {
         is_told: false,
         kept: None,
         is_strictness_unshown: false,
+        must_keep_copy: false,
     };
 
     pub(super) fn view(&self) -> View {
@@ -193,7 +198,14 @@ impl World {
             (Line::AwaySinceRestore(sent), _) => sent.map_or(Holding::Nothing, Holding::Unconfirmed),
             (_, None) if self.is_retracting => Holding::Retracted,
             (_, None) => Holding::Nothing,
+            (_, Some(copy)) if self.noted == Noted::LostShare => Holding::Lost(LostCopy {
+                loss: Loss::Share,
+                view: copy.view,
+                terms: copy.terms.share(),
+                is_taken_back: false,
+            }),
             (_, Some(copy)) if self.has_lost_version() && self.noted != Noted::Nothing => Holding::Lost(LostCopy {
+                loss: Loss::Version,
                 view: copy.view,
                 terms: Share::PLAIN,
                 is_taken_back: copy.version == Version::LostAndTakenBack,
@@ -280,6 +292,9 @@ impl World {
                 open =
                     Self { noted: Noted::Replaced, sharing: Sharing::NotShared, is_annulled: false, cap: None, ..open };
             }
+        }
+        if open.version() == Some(Version::Present) && matches!(open.sharing, Sharing::NotShared | Sharing::Expired) {
+            open.noted = Noted::LostShare;
         }
         if open.delivery(&open.situation()) == Delivery::Nothing(NoAccess::Withheld) { open } else { open.exchange() }
     }

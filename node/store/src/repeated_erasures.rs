@@ -1,0 +1,27 @@
+//! Does again what the file of erasures names, in a database that comes from a copy.
+
+use comity_core::Timestamp;
+
+use crate::database::Connection;
+use crate::erasures::Lines;
+use crate::error::StoreError;
+use crate::recalls::received;
+use crate::seal::Sealer;
+use crate::taken_back;
+
+/// Destroys partners' records, and takes own ones back. Returns how many own ones the database had not taken back.
+/// `restored` is the time of the restore, if people have worked since.
+pub(crate) async fn apply(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    lines: Lines,
+    restored: Option<Timestamp>,
+) -> Result<usize, StoreError> {
+    for record in &lines.destroyed {
+        received::destroy_unless_held(connection, sealer, *record).await?;
+    }
+    for (party, changes) in &lines.share_changes {
+        taken_back::end_shares_again(connection, sealer, *party, changes).await?;
+    }
+    taken_back::take_back_again(connection, sealer, &lines, restored).await
+}
