@@ -3,12 +3,15 @@
 mod contents;
 mod create;
 mod damage;
-mod dump;
+pub(crate) mod dump;
 pub(crate) mod error;
 pub(crate) mod files;
 pub(crate) mod key;
 pub(crate) mod manifest;
 pub(crate) mod reader;
+mod rehearsal;
+mod rehearsal_error;
+mod rehearsal_folder;
 pub(crate) mod signers;
 #[cfg(test)]
 mod tests;
@@ -48,8 +51,10 @@ enum BackupCommand {
         keys: PathBuf,
     },
     /// Check that a backup is complete, opens with your key, and was signed by your node
-    #[command(after_help = "Examples:\n  comity-node backup verify --keys /media/safe\n  comity-node backup verify \
-        comity-FR-20261227T031500Z.tar.age --keys /media/safe --genesis genesis.json")]
+    #[command(
+        after_help = "Examples:\n  comity-node backup verify --keys /media/safe --rehearse\n  comity-node backup verify \
+        comity-FR-20261227T031500Z.tar.age --keys /media/safe --genesis genesis.json"
+    )]
     Verify(Box<verify::VerifyArgs>),
 }
 

@@ -127,6 +127,13 @@ async fn texts(connection: &mut PgConnection, sql: &'static str) -> sqlx::Result
     in_time(sqlx::query_scalar(sql).persistent(false).fetch_all(connection)).await
 }
 
+/// The names of the tables that a store of this version has.
+pub(crate) async fn tables_of(version: i64) -> sqlx::Result<Vec<String>> {
+    let parts = expected_parts(version).await?;
+    let tables = parts.iter().filter_map(|part| part.strip_prefix("the table "));
+    Ok(tables.chain(["_sqlx_migrations"]).map(str::to_owned).collect())
+}
+
 /// The migrations themselves say what a version has: they are applied to a database in memory.
 async fn expected_parts(version: i64) -> sqlx::Result<Vec<String>> {
     let mut model = SqliteConnection::connect("sqlite::memory:").await?;

@@ -1,15 +1,15 @@
-//! Looks for corruption in a SQLite file, for the backup and for the doctor.
+//! Looks for corruption in a store, for the backup, its rehearsal and the doctor.
 
 use std::future::poll_fn;
 
-use sqlx::{Row as _, SqliteConnection};
+use sqlx::{ColumnIndex, Decode, PgConnection, Row, SqliteConnection, Type};
 
 use crate::error::StoreError;
 use crate::seal::Sealer;
 
 /// For each table with sealed values: a statement that selects owner, key and values, and the place for which each
 /// value is sealed.
-const SEALED: [(&str, &str, &[&str]); 10] = [
+const SEALED: [(&str, &str, &[&str]); 11] = [
     (
         "record_version",
         "SELECT v.record, r.seal_key, v.document, v.views FROM record_version v LEFT JOIN record r ON r.id = v.record",
@@ -19,6 +19,11 @@ const SEALED: [(&str, &str, &[&str]); 10] = [
         "record_share",
         "SELECT r.id, r.seal_key, s.purpose FROM record_share s JOIN record r ON r.id = s.record
          WHERE s.purpose IS NOT NULL",
+        &["purpose"],
+    ),
+    (
+        "lost_copy.purpose",
+        "SELECT r.id, r.seal_key, c.purpose FROM lost_copy c JOIN record r ON r.id = c.record WHERE c.purpose IS NOT NULL",
         &["purpose"],
     ),
     ("copy", "SELECT record, seal_key, item FROM copy", &["item"]),
@@ -40,6 +45,10 @@ const SEALED: [(&str, &str, &[&str]); 10] = [
     ),
 ];
 
+/// The tables, and the columns of the one that got its sealed value later.
+const PARTS: &str =
+    "SELECT name FROM sqlite_schema UNION SELECT 'lost_copy.' || name FROM pragma_table_info('lost_copy')";
+
 /// Finds a record that would vanish, and was not erased. No index has these columns.
 const DANGLING: &str = "SELECT 1 FROM record r WHERE marking NOT IN (SELECT id FROM marking)
     OR NOT (state = 'withdrawn' AND LENGTH(seal_key) = 0)
@@ -57,16 +66,12 @@ pub(crate) async fn first(
     }
     let Some(sealer) = sealer else { return Ok(None) };
     // The store may not be migrated yet.
-    let tables: Vec<String> = sqlx::query_scalar("SELECT name FROM sqlite_schema").fetch_all(&mut *connection).await?;
+    let tables: Vec<String> = sqlx::query_scalar(PARTS).fetch_all(&mut *connection).await?;
     for (table, select, places) in SEALED.into_iter().filter(|(table, ..)| tables.iter().any(|it| it == table)) {
         let mut rows = sqlx::query(select).fetch(&mut *connection);
         while let Some(row) = poll_fn(|context| rows.as_mut().poll_next(context)).await.transpose()? {
-            let key = sealer.key(row.try_get(0)?, row.try_get::<Option<&[u8]>, _>(1)?.unwrap_or_default());
-            for (column, place) in (2_usize..).zip(places) {
-                let sealed: Option<&[u8]> = row.try_get(column)?;
-                if !key.as_ref().is_ok_and(|key| sealed.is_none_or(|sealed| key.open(place, sealed).is_ok())) {
-                    return Ok(Some(format!("an encrypted value in the table {table} does not open")));
-                }
+            if !opens(&row, places, sealer)? {
+                return Ok(Some(unopened(table)));
             }
         }
     }
@@ -81,6 +86,43 @@ pub(crate) async fn first(
     }
     let dangling = sqlx::query(DANGLING).fetch_optional(connection).await?;
     Ok(dangling.map(|_| "a record lacks its version or its marking".to_owned()))
+}
+
+/// The first sealed value that does not open, in a PostgreSQL store that is migrated.
+pub(crate) async fn first_on_server(
+    connection: &mut PgConnection,
+    sealer: &Sealer,
+) -> Result<Option<String>, StoreError> {
+    for (table, select, places) in SEALED {
+        let mut rows = sqlx::query(select).fetch(&mut *connection);
+        while let Some(row) = poll_fn(|context| rows.as_mut().poll_next(context)).await.transpose()? {
+            if !opens(&row, places, sealer)? {
+                return Ok(Some(unopened(table)));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Whether all values open in a row that a statement of [`SEALED`] has selected.
+fn opens<'r, R: Row>(row: &'r R, places: &[&'static str], sealer: &Sealer) -> sqlx::Result<bool>
+where
+    usize: ColumnIndex<R>,
+    &'r str: Decode<'r, R::Database> + Type<R::Database>,
+    &'r [u8]: Decode<'r, R::Database> + Type<R::Database>,
+{
+    let wrapped = row.try_get::<Option<&[u8]>, usize>(1)?.unwrap_or_default();
+    let Ok(key) = sealer.key(row.try_get::<&str, usize>(0)?, wrapped) else { return Ok(false) };
+    for (column, place) in (2_usize..).zip(places) {
+        if row.try_get::<Option<&[u8]>, usize>(column)?.is_some_and(|sealed| key.open(place, sealed).is_err()) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+fn unopened(table: &str) -> String {
+    format!("an encrypted value in the table {table} does not open")
 }
 
 #[cfg(test)]

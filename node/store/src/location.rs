@@ -31,33 +31,22 @@ impl StoreLocation {
     /// # Errors
     /// It is not such a URL, or asks for something that the node cannot do.
     pub fn server(url: &str, password: Option<&str>) -> Result<Self, OpenError> {
-        let options = parse(url, |name| std::env::var(name).ok())?;
+        let options = parse(url, |name| std::env::var(name).ok())?.options;
         Ok(Self::Server(Box::new(match password {
             Some(password) => options.password(password),
             None => options,
         })))
     }
-
-    /// Splits a URL into one for the command line of PostgreSQL's own tools, which others can see, and its password.
-    ///
-    /// # Errors
-    /// It is no URL.
-    pub fn without_password(url: &str) -> Result<(String, Option<String>), OpenError> {
-        let mut url = Url::parse(url).map_err(|_| UrlError::Syntax)?;
-        // As a parameter, so that it is decoded like one.
-        let of_user = url.password().map(|text| format!("password={}", text.replace('+', "%2B").replace('&', "%26")));
-        let query = url.query().unwrap_or_default().to_owned();
-        let pairs = of_user.as_deref().into_iter().chain(query.split_terminator('&'));
-        let (passwords, others): (Vec<&str>, Vec<&str>) = pairs.partition(|pair| pair.starts_with("password="));
-        let password = passwords.last().and_then(|pair| url::form_urlencoded::parse(pair.as_bytes()).next());
-        // This fails only for a URL without a host, which has no password either.
-        let _ = url.set_password(None);
-        url.set_query((!others.is_empty()).then(|| others.join("&")).as_deref());
-        Ok((url.into(), password.map(|(_, password)| password.into_owned())))
-    }
 }
 
-fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<PgConnectOptions, UrlError> {
+/// What a URL and the environment say together.
+pub(crate) struct Resolved {
+    pub(crate) options: PgConnectOptions,
+    /// The only authorities that count, in PEM. `None` if the server's certificate is not verified.
+    pub(crate) roots: Option<Vec<u8>>,
+}
+
+pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<Resolved, UrlError> {
     if !text.starts_with("postgres://") && !text.starts_with("postgresql://") {
         return Err(UrlError::Scheme);
     }
@@ -81,14 +70,16 @@ fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<PgConn
         return Err(UrlError::SeveralHosts);
     }
     if options.get_socket().is_some() || options.get_host().starts_with('/') {
-        return Ok(options.ssl_mode(PgSslMode::Disable));
+        return Ok(Resolved { options: options.ssl_mode(PgSslMode::Disable), roots: None });
     }
     let roots = roots.filter(|roots| !roots.is_empty());
     let mode =
         if !has_mode && roots.as_deref() == Some("system") { PgSslMode::VerifyFull } else { options.get_ssl_mode() };
     Ok(match verification(mode, roots, variable)? {
-        Some((mode, roots)) => options.ssl_mode(mode).ssl_root_cert_from_pem(roots),
-        None => options,
+        Some((mode, roots)) => {
+            Resolved { options: options.ssl_mode(mode).ssl_root_cert_from_pem(roots.clone()), roots: Some(roots) }
+        }
+        None => Resolved { options, roots: None },
     })
 }
 
@@ -156,7 +147,7 @@ mod tests {
     use super::*;
 
     fn parsed(rest: &str) -> Result<PgConnectOptions, UrlError> {
-        parse(&format!("postgres://comity:secret@{rest}"), |_| None)
+        parse(&format!("postgres://comity:secret@{rest}"), |_| None).map(|resolved| resolved.options)
     }
 
     #[test]
@@ -185,17 +176,6 @@ mod tests {
     }
 
     #[test]
-    fn a_url_for_a_command_line_has_no_password() {
-        for (given, url, password) in [
-            ("postgres://fr:a+b&%40@db/fr?options=-c%20x", "postgres://fr@db/fr?options=-c%20x", Some("a+b&@")),
-            ("postgres://db/fr?password=a%26b", "postgres://db/fr", Some("a&b")),
-            ("postgres:///fr?host=/run/postgresql", "postgres:///fr?host=/run/postgresql", None),
-        ] {
-            assert_eq!(StoreLocation::without_password(given).unwrap(), (url.to_owned(), password.map(str::to_owned)));
-        }
-    }
-
-    #[test]
     fn a_server_is_verified_whenever_authorities_are_named() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ca.pem").display().to_string();
@@ -205,7 +185,7 @@ mod tests {
             assert!(matches!(options.get_ssl_mode(), PgSslMode::VerifyCa), "{mode}");
         }
         let system = parse("postgres://db?sslrootcert=system", |name| (name == "SSL_CERT_FILE").then(|| path.clone()));
-        assert!(matches!(system.unwrap().get_ssl_mode(), PgSslMode::VerifyFull));
+        assert!(matches!(system.unwrap().options.get_ssl_mode(), PgSslMode::VerifyFull));
     }
 
     /// sqlx would trust the authorities of these crates in addition to those that are named.

@@ -361,10 +361,18 @@ async fn only_a_whole_dump_counts_as_a_restored_database_on_postgres() {
     let node = start(folder, "serving").await;
     fs::write(folder.join("tape.yaml"), "title: A tape\nmarking: {tier: official}\nmaterial: audio").unwrap();
     done(folder, &format!("{} evidence add -f tape.yaml", as_person("desk-1")));
-    let said = done(folder, &format!("comity-node backup --pg-dump --config {CONFIG}"));
+    tool("psql", &["-d", &url, "-c", "CREATE EXTENSION pg_stat_statements; CREATE TABLE theirs (n BIGINT)"]);
+    let back_up = format!("comity-node backup --pg-dump --config {CONFIG}");
+    let key = folder.join("fr/var/lib/comity/keys/store.key");
+    let right_key = fs::read(&key).unwrap();
+    fs::write(&key, format!("comity-store-key/1\n{}\n", "ab".repeat(32))).unwrap();
+    refused(folder, &back_up, "is not the one");
+    fs::write(&key, right_key).unwrap();
+    let said = done(folder, &back_up);
     let made_s = comity_system::now().as_seconds();
     let backup = said.split(' ').find(|word| word.ends_with(".tar.age")).unwrap();
     node.stop();
+    rehearse_in_a_scratch_database(folder, &server, &url);
 
     let restore = format!("comity-node restore {backup} --keys safe --store-only --config {CONFIG}");
     let restored = format!("{restore} --database-restored");
@@ -372,7 +380,7 @@ async fn only_a_whole_dump_counts_as_a_restored_database_on_postgres() {
     done(folder, &format!("{restore} --dump-to store.dump"));
     create_anew();
     refused(folder, &restored, "the database is empty");
-    refused(folder, &format!("comity-node backup --pg-dump --config {CONFIG}"), "the database is empty");
+    refused(folder, &back_up, "the database is empty");
     assert!(!folder.join("fr/var/lib/comity/data/restored").exists());
     wait_until("the next second", async || comity_system::now().as_seconds() > made_s).await;
     start(folder, "behind").await.stop();
@@ -389,6 +397,31 @@ async fn only_a_whole_dump_counts_as_a_restored_database_on_postgres() {
     let _node = start(folder, "behind").await;
     let declared = done(folder, &format!("{} node restore --declare-loss --reason Lost. --yes", as_person("ops-1")));
     assert!(declared.contains("own records 1 within your clearance newest leaf 20"), "{declared}");
+}
+
+/// The newest backup has a dump with one record, from the database at `own_url`.
+fn rehearse_in_a_scratch_database(folder: &Path, server: &str, own_url: &str) {
+    let sql = |url: &str, statement: &str| {
+        let output = Command::new("psql").args(["-XAt", "-d", url, "-c", statement]).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let name = format!("scratch_{}", std::process::id());
+    let url = format!("{own_url}&dbname={name}");
+    let rehearse = format!("comity-node backup verify --keys safe --config {CONFIG} --rehearse");
+    let in_scratch = format!("{rehearse} --scratch-database {url}");
+    sql(server, &format!("CREATE DATABASE {name}"));
+    refused(folder, &rehearse, "--scratch-database URL");
+    let own_by_another_name = own_url.replace("127.0.0.1", "localhost");
+    refused(folder, &format!("{rehearse} --scratch-database {own_by_another_name}"), "the node's own database");
+    sql(&url, "CREATE TABLE theirs (n BIGINT)");
+    refused(folder, &in_scratch, "it has tables");
+
+    // What a killed rehearsal leaves.
+    sql(&url, "DROP TABLE theirs; CREATE TABLE comity_rehearsal (); CREATE TABLE record (id TEXT)");
+    assert!(done(folder, &in_scratch).contains("1 record of yours"));
+    assert_eq!(sql(&url, "SELECT COUNT(*) FROM pg_tables WHERE schemaname = 'public'"), "0\n");
+    sql(server, &format!("DROP DATABASE {name}"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -15,7 +15,7 @@ use comity_store::{KeyFile, OpenError, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
 use comity_system::file::{self, NewFile};
 use zeroize::Zeroizing;
 
-use super::dump::Dump;
+use super::dump::{Dump, Server};
 use super::error::BackupError;
 use super::files::{self, BackupFile};
 use super::manifest::{DUMP, Manifest, STORE_KEY};
@@ -104,12 +104,13 @@ fn make(
     let partial = folder.join(format!(".comity-{}.partial", config.member));
     // A crash may have left it, and its room may be needed.
     fs::remove_file(&partial).ok();
-    let written =
-        write(config_path, config, with_dump, settings, now, &partial).and_then(|(file, manifest, is_key_known)| {
+    let written = write(config_path, config, with_dump, settings, now, &partial, print).and_then(
+        |(file, manifest, is_key_known)| {
             let path = folder.join(files::name(config.member, now, !manifest.damage.is_empty()));
             file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
             Ok((path, manifest, is_key_known))
-        });
+        },
+    );
     if let Err(BackupError::Store(OpenError::Store(_))) = &written {
         // The store is too damaged to be opened. An empty file makes the node warn.
         File::options()
@@ -139,6 +140,7 @@ fn write(
     settings: &Backup,
     now: Timestamp,
     path: &Path,
+    print: &mut dyn FnMut(&str),
 ) -> Result<(NewFile, Manifest, bool), BackupError> {
     let genesis = signers::read_genesis(&config.genesis)?;
     let key = signing_key_files::node_key(config, signers::current_node_key(config, &genesis))?;
@@ -146,11 +148,21 @@ fn write(
     let (database, key_file) = (config.data_dir.join("national.db"), &config.store_key());
     let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
     let mut snapshot = config.store.url.is_none().then(take).transpose()?;
-    // Before the key and the archives are read, which must be at least as new.
-    let dump = with_dump.then(|| Dump::take(config)).transpose()?;
+    // Before the archives are read, which must be at least as new.
+    let (dump, store_key) = match (&snapshot, with_dump) {
+        (Some(_), true) => return Err(BackupError::NotPostgres),
+        (Some(snapshot), false) => (None, Zeroizing::new(snapshot.key().to_vec())),
+        (None, true) => Server::of(config, federation)?.dump_with_key().map(|(dump, key)| (Some(dump), key))?,
+        (None, false) => (None, Server::of(config, federation)?.key()?),
+    };
+    if let Some(Dump { additions, .. }) = dump.as_ref().filter(|dump| !dump.additions.is_empty()) {
+        print(&format!(
+            "warning: others have added to the store's tables: {}. The dump loads only into a database that has the \
+             functions and roles which these need: try it with `comity-node backup verify --rehearse`",
+            additions.join(", ")
+        ));
+    }
     let unreadable_key = |source| BackupError::Read { path: key_file.clone(), source };
-    let store_key = snapshot.as_ref().map_or_else(|| fs::read(key_file), |snapshot| Ok(snapshot.key().to_vec()));
-    let store_key = Zeroizing::new(store_key.map_err(unreadable_key)?);
     let sources = contents::sources(config_path, config)?;
     let database_bytes = snapshot.as_ref().map_or(0, Snapshot::bytes) + dump.as_ref().map_or(0, |dump| dump.bytes);
     let needed = database_bytes + sources.iter().map(|source| source.bytes).sum::<u64>() + SPARE_BYTES;
@@ -188,7 +200,7 @@ fn write(
                 contents::add_database(writer, snapshot, has_room_for_copy.then_some(config.data_dir.as_path()));
             added.map_err(|source| BackupError::Read { path: database.clone(), source })?;
         }
-        if let Some(Dump { file, bytes }) = dump {
+        if let Some(Dump { file, bytes, .. }) = dump {
             writer.add(DUMP, bytes, file).map_err(|source| BackupError::Read { path: DUMP.into(), source })?;
         }
         writer.add(STORE_KEY, store_key.len() as u64, store_key.as_slice()).map_err(unreadable_key)?;

@@ -4,11 +4,12 @@ use std::io;
 use std::path::PathBuf;
 
 use comity_identity::SigningKeyError;
-use comity_store::OpenError;
+use comity_store::{KeyFileError, OpenError};
 
 use super::key::KeyError;
 use super::manifest::{Damage, ForeignBackup};
 use super::reader::ReadError;
+use super::rehearsal_error::RehearsalError;
 use crate::config::ConfigError;
 use crate::start_error::StartError;
 
@@ -47,6 +48,17 @@ pub(crate) enum BackupError {
     DumpFailed,
     #[error("no backup was made, because {found}. Finish the restore first, or start a new node once")]
     NotLoaded { found: comity_store::Contents },
+    #[error(
+        "no backup was made, because it could not be restored: {0}. An earlier backup has the key: see \
+         `comity-node doctor`"
+    )]
+    WrongKey(KeyFileError),
+    #[error("no backup was made, because the store's key was replaced during the dump: repeat this")]
+    KeyReplaced,
+    #[error("the system gives this command no threads or files")]
+    Runtime(#[source] io::Error),
+    #[error(transparent)]
+    Rehearsal(#[from] RehearsalError),
     #[error(transparent)]
     Password(#[from] Box<StartError>),
     #[error("genesis {path}: {problem}")]

@@ -12,7 +12,7 @@ use comity_store::SCHEMA_VERSION;
 
 use super::key::PrivateKeys;
 use super::manifest::{
-    DUMP, FORMAT, FORMAT_FILE, FORMAT_NAME, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums, is_plain_name,
+    FORMAT, FORMAT_FILE, FORMAT_NAME, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums, is_plain_name,
 };
 
 const BUFFER_BYTES: usize = 64 * 1024;
@@ -64,26 +64,23 @@ pub(crate) fn collect(
     read(file, path, keys, Target::Memory { prefix, files })
 }
 
-/// Like [`extract`], for the dump of PostgreSQL alone.
-pub(crate) fn extract_dump(
+/// Like [`extract`], for the files with these names alone.
+pub(crate) fn extract_only(
     mut file: &File,
     path: &Path,
     keys: &PrivateKeys,
+    names: &[&str],
     into: &Path,
 ) -> Result<Manifest, ReadError> {
     file.rewind().map_err(|error| unreadable(path, error))?;
-    read(file, path, keys, Target::Dump(into))
+    read(file, path, keys, Target::Only { names, folder: into })
 }
 
 enum Target<'a> {
-    /// A folder for [`DUMP`].
-    Dump(&'a Path),
+    Only { names: &'a [&'a str], folder: &'a Path },
     Nowhere,
     Folder(&'a Path),
-    Memory {
-        prefix: &'a str,
-        files: &'a mut Vec<(String, Vec<u8>)>,
-    },
+    Memory { prefix: &'a str, files: &'a mut Vec<(String, Vec<u8>)> },
 }
 
 fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> Result<Manifest, ReadError> {
@@ -113,13 +110,15 @@ fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> R
         let (mut content, is_sums) = (Hashing::new(entry), name == SUMS);
         match &mut into {
             Target::Folder(folder) if !is_sums => copy(path, &mut content, Some(folder.join(&name)))?,
-            Target::Dump(folder) if name == DUMP => copy(path, &mut content, Some(folder.join(DUMP)))?,
+            Target::Only { names, folder } if names.contains(&name.as_str()) => {
+                copy(path, &mut content, Some(folder.join(&name)))?;
+            }
             Target::Memory { prefix, files } if name.starts_with(*prefix) => {
                 let mut bytes = Vec::new();
                 content.read_to_end(&mut bytes).map_err(failed)?;
                 files.push((name.clone(), bytes));
             }
-            Target::Nowhere | Target::Dump(_) | Target::Folder(_) | Target::Memory { .. } => {
+            Target::Nowhere | Target::Only { .. } | Target::Folder(_) | Target::Memory { .. } => {
                 copy(path, &mut content, None)?
             }
         }

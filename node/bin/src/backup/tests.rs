@@ -16,6 +16,8 @@ use super::error::BackupError;
 use super::key::{self, PrivateKeys};
 use super::manifest::{ForeignBackup, Manifest};
 use super::reader::{self, ReadError};
+use super::rehearsal::Rehearsal;
+use super::rehearsal_error::RehearsalError;
 use super::verify::{self, VerifyArgs};
 use super::{create, files, writer};
 use crate::config::Config;
@@ -82,7 +84,24 @@ impl Stopped {
         node_key: Option<PublicKey>,
     ) -> Result<String, BackupError> {
         let config = ConfigFile { path: self.at("node.toml") };
-        verify::run(&VerifyArgs { file: Some(file.to_owned()), keys: self.at("safe"), config, genesis, node_key })
+        verify::run(&VerifyArgs {
+            file: Some(file.to_owned()),
+            keys: self.at("safe"),
+            config,
+            genesis,
+            node_key,
+            rehearse: false,
+            scratch_database: None,
+        })
+    }
+
+    fn rehearse(&self, path: &Path, scratch_url: Option<&str>) -> Result<Vec<(&'static str, String)>, BackupError> {
+        let manifest = reader::verify(path, &self.keys)?;
+        fs::create_dir_all(self.at("tmp")).unwrap();
+        let rehearsed = Rehearsal { path, keys: &self.keys, manifest: &manifest, scratch_url, own_store: None }
+            .run(&self.at("tmp"));
+        assert_eq!(fs::read_dir(self.at("tmp")).unwrap().count(), 0);
+        rehearsed
     }
 
     /// A backup that anybody could make who knows the public key.
@@ -289,4 +308,16 @@ fn the_key_is_made_once_and_a_private_one_is_refused_in_the_configuration() {
     fs::write(node.at("node.toml"), text.replace(public_key, file.lines().last().unwrap())).unwrap();
     let error = Config::load(&node.at("node.toml"), std::iter::empty()).unwrap_err().to_string();
     assert!(error.contains("backup.public_keys") && !error.contains("SECRET"), "{error}");
+}
+
+#[test]
+fn a_rehearsal_opens_a_store_in_the_middle_of_a_change_of_its_key_and_leaves_nothing() {
+    let node = Stopped::new();
+    KeyFile::at(node.at("store.key")).begin_change().unwrap();
+    let backup = node.back_up(0).unwrap();
+    assert!(node.verify(&backup, None, None).unwrap().contains("no restore was tried"));
+    let rows = node.rehearse(&backup, None).unwrap();
+    assert_eq!(rows[1].1, "0 records of yours, in 0 versions, and 0 records of partners");
+    let refused = node.rehearse(&backup, Some("postgres:///scratch"));
+    assert!(matches!(refused, Err(BackupError::Rehearsal(RehearsalError::NeedsNoDatabase))));
 }

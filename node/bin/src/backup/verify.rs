@@ -3,13 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::dsse::PublicKey;
+use comity_store::StoreLocation;
 
 use super::error::BackupError;
 use super::key::PrivateKeys;
 use super::manifest::{Manifest, POSTGRES_NOTE};
+use super::rehearsal::Rehearsal;
 use super::{files, reader, signers};
 use crate::config::{Config, ConfigError};
 use crate::config_file::ConfigFile;
+use crate::materials::store_location;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct VerifyArgs {
@@ -27,19 +30,37 @@ pub(super) struct VerifyArgs {
     /// A public node key of your member that the genesis does not have: node_key in its member.json
     #[arg(long, value_name = "HEX", requires = "genesis")]
     pub(super) node_key: Option<PublicKey>,
+    /// Also restore the store into a temporary folder, read every record, and delete it again
+    #[arg(long)]
+    pub(super) rehearse: bool,
+    /// With PostgreSQL: an empty database for the rehearsal. Give its password in PGPASSWORD
+    #[arg(long, value_name = "URL", requires = "rehearse")]
+    pub(super) scratch_database: Option<String>,
 }
 
 /// Returns what to print.
 pub(super) fn run(args: &VerifyArgs) -> Result<String, BackupError> {
     let keys = PrivateKeys::load(&args.keys)?;
-    let (path, manifest) = match (&args.genesis, &args.file) {
-        (Some(genesis), Some(path)) => (path.clone(), against_genesis(path, &keys, genesis, args.node_key)?),
-        _ => against_node(args, &keys)?,
+    let (path, manifest, config) = match (&args.genesis, &args.file) {
+        (Some(genesis), Some(path)) => (path.clone(), against_genesis(path, &keys, genesis, args.node_key)?, None),
+        _ => against_node(args, &keys).map(|(path, manifest, config)| (path, manifest, Some(config)))?,
     };
     if !manifest.damage.is_empty() {
         return Err(BackupError::Damaged { path, damage: manifest.damage });
     }
-    Ok(format!("{}: ok\n{}", path.display(), describe(&manifest)))
+    let mut rows = vec![("rehearsal", "no restore was tried: --rehearse does that".to_owned())];
+    if args.rehearse {
+        let own_store = config.as_ref().and_then(own_store);
+        let scratch_url = args.scratch_database.as_deref();
+        let rehearsal = Rehearsal { path: &path, keys: &keys, manifest: &manifest, scratch_url, own_store };
+        rows = rehearsal.run(&std::env::temp_dir())?;
+    }
+    Ok(format!("{}: ok\n{}\n{}", path.display(), describe(&manifest), lines(&rows)))
+}
+
+/// Without its password, it can still be told from another database by its address.
+fn own_store(config: &Config) -> Option<StoreLocation> {
+    store_location(config).ok().or_else(|| StoreLocation::server(config.store.url.as_deref()?, None).ok())
 }
 
 fn against_genesis(
@@ -56,7 +77,7 @@ fn against_genesis(
     Ok(manifest)
 }
 
-fn against_node(args: &VerifyArgs, keys: &PrivateKeys) -> Result<(PathBuf, Manifest), BackupError> {
+fn against_node(args: &VerifyArgs, keys: &PrivateKeys) -> Result<(PathBuf, Manifest, Config), BackupError> {
     let config = Config::load(&args.config.path, std::env::vars()).map_err(|error| match error {
         ConfigError::Unreadable { path, source } => BackupError::NoNode { path, source },
         error => error.into(),
@@ -65,7 +86,7 @@ fn against_node(args: &VerifyArgs, keys: &PrivateKeys) -> Result<(PathBuf, Manif
     let path = args.file.clone().map_or_else(|| newest(&args.config.path, &config), Ok)?;
     let manifest = reader::verify(&path, keys)?;
     signers::ensure_own(&manifest, &config, &genesis)?;
-    Ok((path, manifest))
+    Ok((path, manifest, config))
 }
 
 fn newest(config_path: &Path, config: &Config) -> Result<PathBuf, BackupError> {
@@ -87,5 +108,9 @@ pub(super) fn describe(manifest: &Manifest) -> String {
     } else if !manifest.has_database {
         rows.push(("note", POSTGRES_NOTE.to_owned()));
     }
+    lines(&rows)
+}
+
+fn lines(rows: &[(&str, String)]) -> String {
     rows.iter().map(|(what, value)| format!("  {what:<14} {value}")).collect::<Vec<_>>().join("\n")
 }

@@ -70,7 +70,7 @@ impl BackupFile {
             return Err(RestoreError::DumpExists { path: to.to_owned() });
         }
         let folder = tempfile::tempdir_in(to.parent().unwrap_or(to)).map_err(at(to))?;
-        self.ensure_same(&reader::extract_dump(&self.file, &self.path, &self.keys, folder.path())?)?;
+        self.ensure_same(&reader::extract_only(&self.file, &self.path, &self.keys, &[DUMP], folder.path())?)?;
         std::fs::rename(folder.path().join(DUMP), to).map_err(at(to))
     }
 

@@ -1,9 +1,9 @@
 //! The file with the store's key. It is outside the database.
 
-use std::fs;
-use std::io;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::{fmt, fs, io};
 
 use comity_core::sha256;
 use comity_system::{credential, file};
@@ -43,9 +43,17 @@ impl StoreKey {
 
 /// The first line is `comity-store-key/1`. The next line has 64 hexadecimal digits, the present key. While the key is being replaced,
 /// another line has the previous key.
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub struct KeyFile {
     path: PathBuf,
+    /// The content, if it must never reach a disk. The path then only names it in errors.
+    in_memory: Option<Arc<Mutex<Zeroizing<String>>>>,
+}
+
+impl fmt::Debug for KeyFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("KeyFile").field("path", &self.path).finish_non_exhaustive()
+    }
 }
 
 /// Why the store's key cannot be read or written.
@@ -76,7 +84,13 @@ pub enum KeyFileError {
 
 impl KeyFile {
     pub fn at(path: impl Into<PathBuf>) -> Self {
-        Self { path: path.into() }
+        Self { path: path.into(), in_memory: None }
+    }
+
+    /// A file with this content that is read and changed only in memory.
+    pub fn in_memory(name: impl Into<PathBuf>, content: &[u8]) -> Self {
+        let text = Zeroizing::new(String::from_utf8_lossy(content).into_owned());
+        Self { path: name.into(), in_memory: Some(Arc::new(Mutex::new(text))) }
     }
 
     pub fn path(&self) -> &Path {
@@ -133,6 +147,9 @@ impl KeyFile {
 
     /// The keys in the file, the present one first. `None` if there is no file.
     pub(crate) fn read(&self) -> Result<Option<Vec<StoreKey>>, KeyFileError> {
+        if let Some(text) = &self.in_memory {
+            return self.parse(&text.lock().unwrap_or_else(PoisonError::into_inner)).map(Some);
+        }
         let path = || self.path.clone();
         let failed = |source| KeyFileError::File { path: path(), source };
         let metadata = match fs::metadata(&self.path) {
@@ -147,8 +164,11 @@ impl KeyFile {
         if metadata.len() > FILE_MAX_BYTES {
             return Err(KeyFileError::Format { path: path() });
         }
-        let text = Zeroizing::new(fs::read_to_string(&self.path).map_err(failed)?);
-        let format = || KeyFileError::Format { path: path() };
+        self.parse(&Zeroizing::new(fs::read_to_string(&self.path).map_err(failed)?)).map(Some)
+    }
+
+    fn parse(&self, text: &str) -> Result<Vec<StoreKey>, KeyFileError> {
+        let format = || KeyFileError::Format { path: self.path.clone() };
         let mut lines = text.lines();
         if lines.next() != Some(FORMAT) {
             return Err(format());
@@ -162,7 +182,7 @@ impl KeyFile {
         if keys.is_empty() || keys.len() > 2 {
             return Err(format());
         }
-        Ok(Some(keys))
+        Ok(keys)
     }
 
     /// Replaces the file's content with these keys. After a crash, the file has either the old or the new content.
@@ -175,6 +195,10 @@ impl KeyFile {
         for key in keys {
             text.push_str(&Zeroizing::new(hex::encode(key.key.as_slice())));
             text.push('\n');
+        }
+        if let Some(content) = &self.in_memory {
+            *content.lock().unwrap_or_else(PoisonError::into_inner) = text;
+            return Ok(());
         }
         file::write(&self.path, text.as_bytes(), file::PRIVATE).map_err(failed)
     }
@@ -212,6 +236,16 @@ mod tests {
         assert_eq!(fs::metadata(file.path()).unwrap().permissions().mode() & 0o777, 0o600);
         fs::set_permissions(file.path(), fs::Permissions::from_mode(0o640)).unwrap();
         assert!(matches!(file.read(), Err(KeyFileError::Readable { mode: 0o640, .. })));
+    }
+
+    #[test]
+    fn a_key_in_memory_is_changed_without_a_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let content = format!("{FORMAT}\n{}\n{}\n", "ab".repeat(32), "cd".repeat(32));
+        let file = KeyFile::in_memory(folder.path().join("store.key"), content.as_bytes());
+        file.end_change().unwrap();
+        assert_eq!(Vec::from_iter(file.require().unwrap().iter().map(|key| key.key[0])), [0xab]);
+        assert!(!file.path().exists());
     }
 
     #[test]

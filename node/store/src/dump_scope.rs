@@ -1,0 +1,98 @@
+//! Which parts of a PostgreSQL database belong into a dump of the store. What others have added there may need rights
+//! or roles that the node's user lacks when it loads the dump.
+
+use sqlx::PgConnection;
+
+use crate::boxed::boxed;
+use crate::contents::tables_of;
+use crate::error::StoreError;
+use crate::location::StoreLocation;
+use crate::reachability::{Reachability, close, in_time};
+
+/// The schema's name, the store's version, and the names of all that has rows in that schema.
+const SCHEMA: &str = "SELECT CAST(n.nspname AS TEXT), (SELECT MAX(version) FROM _sqlx_migrations),
+        ARRAY(SELECT CAST(o.relname AS TEXT) FROM pg_class o
+              WHERE o.relnamespace = n.oid AND o.relkind IN ('r', 'p', 'v', 'm', 'f', 'S') ORDER BY 1)
+    FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass('_sqlx_migrations')";
+
+/// The migrations make neither, and `pg_dump` cannot leave them out.
+const ADDITIONS: &str = "WITH own AS (SELECT oid FROM pg_class WHERE relname = ANY($1) AND pg_table_is_visible(oid))
+    SELECT 'the trigger ' || tgname FROM pg_trigger WHERE NOT tgisinternal AND tgrelid IN (SELECT oid FROM own)
+    UNION SELECT 'the row policy ' || polname FROM pg_policy WHERE polrelid IN (SELECT oid FROM own) ORDER BY 1";
+
+/// What `pg_dump` is to take.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DumpScope {
+    /// The options that select it.
+    pub options: Vec<String>,
+    /// What others have attached to the store's tables, in English. It is in the dump, without what it needs.
+    pub additions: Vec<String>,
+}
+
+impl DumpScope {
+    /// For a loaded store. A file needs no dump, and has no options.
+    ///
+    /// # Errors
+    /// The database cannot be read.
+    #[boxed]
+    pub async fn of(location: &StoreLocation) -> Result<Self, StoreError> {
+        let StoreLocation::Server(options) = location else {
+            return Ok(Self { options: Vec::new(), additions: Vec::new() });
+        };
+        let mut connection = Reachability::new((**options).clone()).connect().await?;
+        let scope = read(&mut connection).await;
+        close(connection).await;
+        Ok(scope?)
+    }
+}
+
+async fn read(connection: &mut PgConnection) -> sqlx::Result<DumpScope> {
+    let select = sqlx::query_as::<_, (String, i64, Vec<String>)>(SCHEMA).persistent(false);
+    let (schema, version, in_schema) = in_time(select.fetch_one(&mut *connection)).await?;
+    let own = tables_of(version).await?;
+    let additions = in_time(sqlx::query_scalar(ADDITIONS).bind(&own).persistent(false).fetch_all(connection)).await?;
+    Ok(DumpScope { options: options(&schema, &own, &in_schema), additions })
+}
+
+/// An empty database has the schema `public`. Any other must be made by the dump, which a list of tables does not do.
+fn options(schema: &str, own: &[String], in_schema: &[String]) -> Vec<String> {
+    let pattern = |table: &String| format!("{}.{}", quoted(schema), quoted(table));
+    if schema == "public" {
+        return own.iter().map(|table| format!("--table={}", pattern(table))).collect();
+    }
+    let others = in_schema.iter().filter(|table| !own.contains(table));
+    let excluded = others.map(|table| format!("--exclude-table={}", pattern(table)));
+    [format!("--schema={}", quoted(schema))].into_iter().chain(excluded).collect()
+}
+
+/// A name as an identifier of SQL, which is also how a pattern of `pg_dump` matches nothing else.
+pub(crate) fn quoted(name: &str) -> String {
+    format!("\"{}\"", name.replace('"', "\"\""))
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_testkit::{Need, need};
+
+    use super::*;
+    use crate::test_store::TestStore;
+
+    #[test]
+    fn only_the_stores_tables_are_selected() {
+        let own = ["record".to_owned()];
+        let all = ["Their \"*".to_owned(), "record".to_owned()];
+        assert_eq!(options("public", &own, &all), [r#"--table="public"."record""#]);
+        assert_eq!(options("fr", &own, &all), [r#"--schema="fr""#, r#"--exclude-table="fr"."Their ""*""#]);
+    }
+
+    #[tokio::test]
+    #[ignore = "needs PostgreSQL"]
+    async fn what_others_have_added_is_left_out_or_named() {
+        let test = TestStore::at_server(Some(need(Need::Postgres))).await;
+        test.tamper("CREATE TABLE theirs (n BIGINT)").await;
+        test.tamper("CREATE POLICY audit ON tick USING (true)").await;
+        let scope = DumpScope::of(&test.location).await.unwrap();
+        assert!(matches!(&scope.options[..], [_, excluded] if excluded.ends_with(r#"."theirs""#)), "{scope:?}");
+        assert_eq!(scope.additions, ["the row policy audit"]);
+    }
+}
