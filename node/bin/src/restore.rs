@@ -9,6 +9,7 @@ mod cards;
 mod database;
 mod error;
 mod invitation;
+mod late_erasures;
 mod lost_key;
 mod new_machine;
 mod newer_files;

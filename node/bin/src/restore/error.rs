@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::MemberId;
-use comity_store::{Contents, KeyFileError};
+use comity_store::{Contents, KeyFileError, OpenError};
 
 use crate::backup::error::BackupError;
 use crate::backup::key::KeyError;
@@ -57,6 +57,13 @@ pub(crate) enum RestoreError {
     Incomplete { found: Contents },
     #[error("nothing was restored, because a node began this database anew after the backup: {found}. {LOAD_AGAIN}")]
     NewStore { found: Contents },
+    #[error("the erasures were not merged, because the store cannot be used: correct that, and repeat this command")]
+    NotMerged(#[source] Box<OpenError>),
+    #[error(
+        "nothing was changed, because the database of store.url cannot be reached. It may be sound, so keep it: start \
+         its server or correct [store], and repeat this command"
+    )]
+    Unreachable(#[source] Box<StartError>),
     #[error("nothing was restored, because the database of store.url cannot be used")]
     Database(#[source] Box<StartError>),
     #[error(

@@ -1,7 +1,5 @@
 //! Puts back the store's key alone, if that is all that is lost. The store stays, so there is no loss to declare.
 
-use std::path::Path;
-
 use comity_identity::key_file::write_private;
 use comity_store::{KeyFile, OpenError, RESTORED_FILE, inspect};
 use comity_system::file::folder_of;
@@ -22,24 +20,31 @@ pub(super) fn put_back(config: &Config, backup: &BackupFile) -> Result<bool, Res
     if !is_nodes_own || config.data_dir.join(RESTORED_FILE).exists() {
         return Ok(false);
     }
-    let Ok(location) = store_location(config) else { return Ok(false) };
+    let location = store_location(config).map_err(|error| RestoreError::Unreachable(Box::new(error)))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(at(&config.data_dir))?;
-    let open_with = |key: &Path| {
+    let open_with = |key: &KeyFile| {
         let manifest = &backup.manifest;
-        runtime.block_on(Box::pin(inspect(&location, &KeyFile::at(key), manifest.member, manifest.federation)))
+        runtime.block_on(Box::pin(inspect(&location, key, manifest.member, manifest.federation)))
     };
-    let Err(OpenError::Key(problem)) = open_with(&config.store_key()) else { return Ok(false) };
+    let unreachable = |error: OpenError| RestoreError::Unreachable(Box::new(error.into()));
+    let problem = match open_with(&KeyFile::at(config.store_key())) {
+        Err(OpenError::Key(problem)) => problem,
+        Err(OpenError::Store(error)) if config.store.url.is_some() && !error.is_missing_database() => {
+            return Err(unreachable(error.into()));
+        }
+        Ok(_) | Err(_) => return Ok(false),
+    };
     let place = &config.store.key_file;
     let key = backup.store_key()?;
-    create_folder(folder_of(place))?;
-    let trial = tempfile::tempdir_in(folder_of(place)).map_err(at(place))?;
-    write_private(&trial.path().join(STORE_KEY), &key, false)?;
-    if open_with(&trial.path().join(STORE_KEY)).is_err() {
-        return Err(RestoreError::OtherStoreKey);
+    match open_with(&KeyFile::in_memory(STORE_KEY, &key)) {
+        Ok(_) => {}
+        Err(OpenError::Key(_)) => return Err(RestoreError::OtherStoreKey),
+        Err(error) => return Err(unreachable(error)),
     }
     if place.symlink_metadata().is_ok() {
         return Err(RestoreError::KeyInTheWay(problem));
     }
+    create_folder(folder_of(place))?;
     write_private(place, &key, false)?;
     Ok(true)
 }

@@ -3,22 +3,22 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_store::StoreLocation;
+use comity_store::{LateErasures, StoreLocation};
 use toml::Table;
 
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
+use super::store_only::ensure_stopped;
 use super::unpacked::{self, Unpacked};
-use super::{cards, database, invitation, report};
+use super::{cards, database, invitation, late_erasures, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
+use crate::config::Config;
 use crate::materials::server_location;
 use crate::setup::{Setup, own_console};
 use crate::start_error::StartError;
 
-/// In the data folder: when the backup was made. It shows that the command is being repeated.
-const RESTORED_FROM: &str = "restored-from";
 /// Beside `node.toml`, until that is written: the lost node's settings, which the administrator can edit if they do not work here.
 const OLD_SETTINGS: &str = "node.toml.restored";
 const EQUIVALENCES_FILE: &str = "equivalences.json";
@@ -43,13 +43,13 @@ pub(super) fn restore(
     let mut setup = Setup::new(args.setup.clone())?;
     setup.revocation_lists = backup.revocation_lists()?;
     setup.token_key = backup.token_key()?;
-    let (layout, made) = (&setup.layout, backup.manifest.created_at.to_string());
+    let layout = &setup.layout;
     if setup.is_installed() {
-        if as_node(&setup, || unpacked::text(&layout.data().join(RESTORED_FROM)))? != Some(made) {
+        if !as_node(&setup, || unpacked::is_restored_from(&layout.data(), &backup.manifest))? {
             return Err(RestoreError::Installed { path: layout.config() });
         }
         setup.ensure_installed_fits()?;
-        report::unchanged(&newer);
+        report::restored_already(&newer, merge_late_erasures(&setup, backup, &newer.erasures)?);
         return Ok(setup.start()?);
     }
     report::verified(&backup.manifest);
@@ -68,7 +68,6 @@ pub(super) fn restore(
         let location = || server(&setup, &settings);
         let found = database::examine(&args, &backup.manifest, &files, &layout.store_key(), location)?;
         let kept = files.put_in_place(&layout.store_key(), &archive_dir(&setup, &settings), newer)?;
-        unpacked::write(&layout.data().join(RESTORED_FROM), made.as_bytes())?;
         Ok((settings, found, kept))
     });
     let old = layout.etc().join(OLD_SETTINGS);
@@ -88,6 +87,19 @@ pub(super) fn restore(
         report::settings_do_not_work(&old);
     }
     Ok(finished?)
+}
+
+fn merge_late_erasures(
+    setup: &Setup,
+    backup: &BackupFile,
+    files: &[String],
+) -> Result<Option<LateErasures>, RestoreError> {
+    if files.is_empty() {
+        return Ok(None);
+    }
+    let config = Config::load(&setup.layout.config(), std::env::vars())?;
+    ensure_stopped(&config)?;
+    as_node(setup, || late_erasures::merge(&config, &backup.manifest, files))
 }
 
 /// The lost node's settings, as an earlier run left them or from the backup. Installs the files that they name.

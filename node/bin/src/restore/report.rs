@@ -3,10 +3,12 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use comity_store::Contents;
+use comity_core::counted;
+use comity_store::{Contents, LateErasures};
 
 use super::newer_files::NewerFiles;
 use super::unpacked::Kept;
+use crate::backup::dump::LOAD_OPTIONS;
 use crate::backup::manifest::Manifest;
 use crate::config::Config;
 
@@ -22,7 +24,7 @@ pub(super) fn verified(manifest: &Manifest) {
 pub(super) fn dump_written(path: &Path) {
     say(&format!("wrote {}, and restored nothing yet", path.display()));
     say("next:  load it into an empty database, as the user in store.url:");
-    say(&format!("         pg_restore --single-transaction --no-owner --dbname URL {}", path.display()));
+    say(&format!("         pg_restore {} --dbname URL {}", LOAD_OPTIONS.join(" "), path.display()));
     say("       delete the file, and repeat this command with --database-restored instead of --dump-to");
 }
 
@@ -39,7 +41,7 @@ pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: Kept
     }
     if !kept.has_newer_erasures {
         say("No erasures are known from after the backup. If you withdrew, recalled or erased a record since, do \
-             that again");
+             that again. If you find the file later, stop the node and repeat this command with --erasures FILE");
     }
 }
 
@@ -73,14 +75,32 @@ pub(super) fn card_lists() {
     say("The cards' revocation lists are as old as the backup: replace them, and set up the job that fetches them");
 }
 
-pub(super) fn unchanged(newer: &NewerFiles) {
-    say("this backup is restored here already, and nothing was changed");
+/// `merged` is what became of newer `erasures`, if any were given.
+pub(super) fn restored_already(newer: &NewerFiles, merged: Option<LateErasures>) {
+    match merged {
+        None => say("this backup is restored here already, and nothing was changed"),
+        Some(LateErasures { merged, skipped, shares_to_decide }) => {
+            say(&format!(
+                "this backup is restored here already: merged {} into its erasures",
+                counted(merged, "new line")
+            ));
+            if skipped > 0 {
+                let changes = counted(skipped, "change");
+                say(&format!("Skipped {changes} of shares on which your people have decided since the restore"));
+            }
+            if shares_to_decide > 0 {
+                let shares = counted(shares_to_decide, "new share");
+                say(&format!("The file had taken back the record of {shares}: the operators get a task to decide"));
+            }
+        }
+    }
     if !newer.pins.is_empty() {
         say("To use newer pinned keys now, copy the file over `pins` in the node's data folder");
     }
-    if !newer.erasures.is_empty() {
-        say("To add erasures now, stop the node, append the file to `erasures` in its data folder, and start it again");
-    }
+}
+
+pub(super) fn start_again() {
+    say("next:  systemctl start comity-node");
 }
 
 pub(super) fn settings_do_not_work(path: &Path) {

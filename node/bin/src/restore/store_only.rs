@@ -1,11 +1,13 @@
 //! Restores the store of the node that is installed on this machine.
 
+use comity_store::RESTORED_FILE;
+
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
 use super::unpacked::Unpacked;
-use super::{database, lost_key, report};
+use super::{database, late_erasures, lost_key, report};
 use crate::backup::signers;
 use crate::config::Config;
 use crate::folder_revocations::adopt_revocations;
@@ -27,6 +29,15 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
         report::key_put_back(&config);
         return Ok(());
     }
+    // Until the node has started, the restore itself can be repeated.
+    if !newer.erasures.is_empty() && !args.database_restored && !config.data_dir.join(RESTORED_FILE).exists() {
+        let merged = user.run(|| late_erasures::merge(&config, &backup.manifest, &newer.erasures));
+        if let merged @ Some(_) = merged.map_err(RestoreError::User)?? {
+            report::restored_already(&newer, merged);
+            report::start_again();
+            return Ok(());
+        }
+    }
     database::ensure_in_place(args, &backup.manifest)?;
     let work = || -> Result<_, RestoreError> {
         let files = Unpacked::new(backup, &config.data_dir)?;
@@ -44,7 +55,7 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
     Ok(())
 }
 
-fn ensure_stopped(config: &Config) -> Result<(), RestoreError> {
+pub(super) fn ensure_stopped(config: &Config) -> Result<(), RestoreError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     match runtime.map_err(at(&config.data_dir))?.block_on(ask(config)) {
         Ok(_) => Err(RestoreError::Runs { data_dir: config.data_dir.clone() }),

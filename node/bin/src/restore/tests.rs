@@ -111,6 +111,22 @@ fn a_restored_store_has_every_erasure_and_its_archives_and_must_declare_a_loss()
 }
 
 #[test]
+fn erasures_that_are_found_after_the_first_start_are_merged_only_into_a_restored_store() {
+    let node = BackedUp::new();
+    fs::write(node.at("newer"), [OLD, NEWER].concat()).unwrap();
+    let with_newer = || node.restore(&node.backup, &[("--erasures", "newer")]);
+    assert!(matches!(with_newer(), Err(RestoreError::StoreExists { .. })));
+    fs::remove_file(node.at("data/national.db")).unwrap();
+    node.restore(&node.backup, &[]).unwrap();
+    assert_eq!(losses_at_start(&node.config), 1);
+    for _ in 0..2 {
+        with_newer().unwrap();
+        assert_eq!(fs::read_to_string(node.at("data/erasures")).unwrap(), [OLD, NEWER].concat());
+    }
+    assert_eq!(losses_at_start(&node.config), 1);
+}
+
+#[test]
 fn a_lost_key_comes_back_alone_if_it_opens_the_store_and_no_file_is_in_its_way() {
     let node = BackedUp::new();
     let key = node.at("store.key");

@@ -13,7 +13,7 @@ use comity_system::file::{NewFile, PRIVATE, rename};
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
-use crate::backup::manifest::{ARCHIVES, DATABASE, ERASURES, POLICIES, REVOCATIONS, STORE_KEY};
+use crate::backup::manifest::{ARCHIVES, DATABASE, ERASURES, Manifest, POLICIES, REVOCATIONS, STORE_KEY};
 use crate::disk_space::free_bytes;
 
 const MB: u64 = 1_000_000;
@@ -21,6 +21,9 @@ const MB: u64 = 1_000_000;
 const SPARE_BYTES: u64 = 10 * MB;
 /// Where the backup's policy files go. The node writes those that are in force from its store.
 const POLICIES_OF_BACKUP: &str = "policies-of-backup";
+
+/// In the data folder: when the backup was made. It shows that a restore is being repeated.
+const RESTORED_FROM: &str = "restored-from";
 
 /// What the data folder has after a restore, beside the backup's database.
 #[derive(Debug, Clone, Copy)]
@@ -35,6 +38,7 @@ pub(super) struct Unpacked {
     data_dir: PathBuf,
     folder: PathBuf,
     has_database: bool,
+    made: Timestamp,
 }
 
 impl Drop for Unpacked {
@@ -52,7 +56,7 @@ impl Unpacked {
         }
         let folder = data_dir.join("restore.part");
         unless_missing(fs::remove_dir_all(&folder)).map_err(at(&folder))?;
-        let unpacked = Self { data_dir: data_dir.to_owned(), folder, has_database };
+        let unpacked = Self { data_dir: data_dir.to_owned(), folder, has_database, made: backup.manifest.created_at };
         create_folder(&unpacked.folder)?;
         if has_database {
             // SQLite would take the lost file's write-ahead log for the backup's.
@@ -108,6 +112,7 @@ impl Unpacked {
             // They are the only copy if the server's database is lost, too.
             self.add_missing(POLICIES, &self.data_dir.join(POLICIES_OF_BACKUP))?;
         }
+        write(&self.data_dir.join(RESTORED_FROM), self.made.to_string().as_bytes())?;
         Ok(Kept { has_newer_erasures: merged.len() > length, pins_of: newest.map(|newest| newest.at) })
     }
 
@@ -130,6 +135,11 @@ impl Unpacked {
         }
         Ok(())
     }
+}
+
+/// Whether the last restore in a data folder was that of this backup.
+pub(super) fn is_restored_from(data_dir: &Path, backup: &Manifest) -> Result<bool, RestoreError> {
+    Ok(text(&data_dir.join(RESTORED_FROM))? == Some(backup.created_at.to_string()))
 }
 
 pub(super) fn text(path: &Path) -> Result<Option<String>, RestoreError> {
