@@ -191,7 +191,12 @@ async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_r
     let new = joined.ok(Role::Operator, &["incident", "add", "-f", &path]).await;
     let new: RecordId = new["id"].as_str().unwrap().parse().unwrap();
     approved(&joined, &["incident", "share", &new.to_string(), "--with", "DE"]).await;
-    // What was withdrawn after the copy was made stays withdrawn, until somebody decides on it again.
+    // What was withdrawn after the copy was made stays withdrawn, until somebody decides on it again. What was shared
+    // after it stays, too.
+    until_held(&setup, &names(&[&[kept[2], new], &draft, &gone])).await;
+    let is_lost_share = |listed: &Value| listed["withheld"].to_string().contains("lost_share");
+    joined.until(&["recall", "lost"], is_lost_share).await;
+    approved(&joined, &["recall", "take-back", &draft[0].to_string(), "--from", "DE"]).await;
     until_held(&setup, &names(&[&[kept[2], new], &gone])).await;
     let withheld = |listed: &Value| {
         let shares = listed["withheld"].as_array().unwrap();

@@ -13,7 +13,7 @@ use comity_proto::v1;
 use ed25519_dalek::SigningKey;
 use prost::Message as _;
 
-use crate::matrix::fixture::{Fixture, GRANTED, OWN, Subject};
+use crate::matrix::fixture::{Fixture, GRANTED, NOT_GRANTED, OWN, Subject};
 
 const POLICY: &str =
     r#"@id("reads") permit (principal, action == Action::"discover", resource) when { resource.tier <= 2 };"#;
@@ -113,7 +113,7 @@ impl Caller<'_> {
             "RecordService/CorrectRecord" => v1::CorrectRecordRequest {
                 id: record,
                 etag: subject.etag.clone(),
-                document: document("A corrected title", &GRANTED),
+                document: document("A corrected title", &[&GRANTED[..], &NOT_GRANTED].concat()),
                 ..Default::default()
             }
             .encode_to_vec(),
