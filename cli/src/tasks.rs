@@ -160,8 +160,9 @@ fn next_command(task: &Task) -> String {
         TaskKind::TellCourt { record, is_recalled: true, .. } => format!("comity recall list --name {record}"),
         TaskKind::TellCourt { .. } => "comity tasks --kind tell_court".to_owned(),
         TaskKind::DecideHeldRecords { party, .. } => format!("comity recall held --party {party}"),
-        TaskKind::DecidePausedShare { record, .. } => crate::records::show_command(*record),
-        TaskKind::DecideLostShare { .. } => "comity recall lost".to_owned(),
+        TaskKind::DecidePausedShare { record, .. } | TaskKind::DecideLostShare { record, .. } => {
+            crate::records::show_command(*record)
+        }
         TaskKind::TakeBackAgain { record, parties } => {
             let party = parties.first().map_or("PARTY", MemberId::as_str);
             format!("comity recall take-back {record} --from {party}")

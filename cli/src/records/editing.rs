@@ -172,9 +172,9 @@ fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::
     // One command for each end, and one for each onward release.
     let (mut shares, mut grants) = (std::collections::BTreeMap::<String, Vec<&str>>::new(), Vec::new());
     // A share that a restore has paused has the terms of the backup, and its party may have got stricter ones since.
-    for share in ended.into_iter().filter(|share| share.cause != Some(NoAccess::Withheld)) {
+    for share in ended.into_iter().filter(|share| share.cause != Some(NoAccess::Withheld) || share.is_lost) {
         let until = share.until.map(|until| format!(" --until {until}")).unwrap_or_default();
-        if share.grant.is_some() {
+        if share.grant.is_some() || !share.purpose.is_empty() {
             let used = share.intended_use.map(|it| format!(" --use {it}")).unwrap_or_default();
             grants.push(format!("comity release grant {id} --to {} --purpose TEXT{used}{until}", share.party));
         } else if document.marking().releasable_to.contains(&share.party) {
@@ -222,6 +222,7 @@ mod tests {
             grant: None,
             purpose: String::new(),
             intended_use: None,
+            is_lost: false,
             sees_nothing: false,
             is_held_back: false,
             cause: None,

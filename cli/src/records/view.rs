@@ -62,7 +62,11 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
 fn shared(share: &Share, record: &Record) -> String {
     let until = when::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
-    let onward = share.grant.map(|grant| format!(", onward by {grant}")).unwrap_or_default();
+    let onward = match share.grant {
+        Some(grant) => format!(", onward by {grant}"),
+        None if share.purpose.is_empty() => String::new(),
+        None => format!(", onward for “{}”", share.purpose),
+    };
     let used = share.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
     let why = match share.cause_in(record) {
         None => String::new(),

@@ -5,5 +5,6 @@ ALTER TABLE lost_copy ADD COLUMN purpose BYTES;
 ALTER TABLE lost_copy ADD COLUMN is_ended_by_policy BIGINT NOT NULL DEFAULT 0;
 
 -- 1 if the record was taken back from the party before a restore, and that became known only after this share.
-ALTER TABLE record_share ADD COLUMN is_after_lost_take_back BIGINT NOT NULL DEFAULT 0;
-CREATE INDEX share_after_lost_take_back ON record_share (record, party) WHERE is_after_lost_take_back = 1;
+-- 2 once people have shared it again in that knowledge.
+ALTER TABLE record_share ADD COLUMN lost_take_back BIGINT NOT NULL DEFAULT 0;
+CREATE INDEX share_after_lost_take_back ON record_share (record, party) WHERE lost_take_back = 1;

@@ -15,10 +15,19 @@ const SCHEMA: &str = "SELECT CAST(n.nspname AS TEXT), (SELECT MAX(version) FROM 
               WHERE o.relnamespace = n.oid AND o.relkind IN ('r', 'p', 'v', 'm', 'f', 'S') ORDER BY 1)
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass('_sqlx_migrations')";
 
-/// The migrations make neither, and `pg_dump` cannot leave them out.
+/// The migrations make none of these, and `pg_dump` cannot leave them out. PostgreSQL's own objects have numbers below
+/// 16384.
 const ADDITIONS: &str = "WITH own AS (SELECT oid FROM pg_class WHERE relname = ANY($1) AND pg_table_is_visible(oid))
     SELECT 'the trigger ' || tgname FROM pg_trigger WHERE NOT tgisinternal AND tgrelid IN (SELECT oid FROM own)
-    UNION SELECT 'the row policy ' || polname FROM pg_policy WHERE polrelid IN (SELECT oid FROM own) ORDER BY 1";
+    UNION SELECT 'the row policy ' || polname FROM pg_policy WHERE polrelid IN (SELECT oid FROM own)
+    UNION SELECT 'the index ' || CAST(CAST(i.indexrelid AS regclass) AS TEXT)
+        FROM pg_index i JOIN pg_depend d ON d.classid = CAST('pg_class' AS regclass) AND d.objid = i.indexrelid
+        WHERE i.indrelid IN (SELECT oid FROM own) AND d.refobjid >= 16384
+        AND d.refclassid NOT IN (CAST('pg_class' AS regclass), CAST('pg_constraint' AS regclass))
+    UNION SELECT 'the function ' || p.proname FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
+        WHERE n.nspname = $2 AND n.nspname <> 'public' AND NOT EXISTS (SELECT 1 FROM pg_depend d
+            WHERE d.classid = CAST('pg_proc' AS regclass) AND d.objid = p.oid AND d.deptype = 'e')
+    ORDER BY 1";
 
 /// What `pg_dump` is to take.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +59,8 @@ async fn read(connection: &mut PgConnection) -> sqlx::Result<DumpScope> {
     let select = sqlx::query_as::<_, (String, i64, Vec<String>)>(SCHEMA).persistent(false);
     let (schema, version, in_schema) = in_time(select.fetch_one(&mut *connection)).await?;
     let own = tables_of(version).await?;
-    let additions = in_time(sqlx::query_scalar(ADDITIONS).bind(&own).persistent(false).fetch_all(connection)).await?;
+    let select = sqlx::query_scalar(ADDITIONS).bind(&own).bind(&schema).persistent(false);
+    let additions = in_time(select.fetch_all(connection)).await?;
     Ok(DumpScope { options: options(&schema, &own, &in_schema), additions })
 }
 
@@ -91,8 +101,10 @@ mod tests {
         let test = TestStore::at_server(Some(need(Need::Postgres))).await;
         test.tamper("CREATE TABLE theirs (n BIGINT)").await;
         test.tamper("CREATE POLICY audit ON tick USING (true)").await;
+        test.tamper("CREATE FUNCTION short(TEXT) RETURNS TEXT IMMUTABLE LANGUAGE sql AS 'SELECT left($1, 2)'").await;
+        test.tamper("CREATE INDEX by_member ON record (short(id)); CREATE INDEX harmless ON record (state)").await;
         let scope = DumpScope::of(&test.location).await.unwrap();
         assert!(matches!(&scope.options[..], [_, excluded] if excluded.ends_with(r#"."theirs""#)), "{scope:?}");
-        assert_eq!(scope.additions, ["the row policy audit"]);
+        assert_eq!(scope.additions, ["the function short", "the index by_member", "the row policy audit"]);
     }
 }

@@ -93,7 +93,7 @@ impl NationalStore {
     pub async fn shares_after_lost_take_backs(&self) -> Result<Vec<ShareAfterLostTakeBack>, StoreError> {
         let select = query(
             "SELECT s.record, s.party, s.at FROM record_share s JOIN record r ON r.id = s.record
-             WHERE s.is_after_lost_take_back = 1 AND (s.ends_at IS NULL OR s.ends_at > $1)
+             WHERE s.lost_take_back = 1 AND (s.ends_at IS NULL OR s.ends_at > $1)
              AND r.state <> 'withdrawn' AND r.recalled_at IS NULL ORDER BY s.record, s.party",
         );
         let select = select.bind(comity_system::now().as_micros());
@@ -151,13 +151,13 @@ async fn is_decided_since(
     Ok(!select.fetch_all(connection).await?.is_empty())
 }
 
-/// Returns how many of the pairs have a share in force.
+/// Returns how many of the pairs have a share in force on which people have yet to decide.
 async fn mark_shares(connection: &mut Connection, pairs: &[Pair]) -> Result<usize, StoreError> {
     let mut marked = 0;
     for (record, party) in pairs {
         let update = query(
-            "UPDATE record_share SET is_after_lost_take_back = 1
-             WHERE record = $1 AND party = $2 AND (ends_at IS NULL OR ends_at > $3)",
+            "UPDATE record_share SET lost_take_back = 1
+             WHERE record = $1 AND party = $2 AND lost_take_back = 0 AND (ends_at IS NULL OR ends_at > $3)",
         );
         let update = update.bind(record.to_string()).bind(party.as_str()).bind(comity_system::now().as_micros());
         marked += usize::from(update.execute(&mut *connection).await? > 0);

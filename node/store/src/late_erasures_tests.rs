@@ -43,6 +43,7 @@ async fn a_taking_back_applies_unless_people_have_shared_since_and_then_they_mus
     assert_eq!([is_shared(&test, 1).await, is_shared(&test, 2).await], [false, true]);
     assert_eq!(to_decide(&test).await, [record("FR", 2)]);
     share_since(&test, 2, 2).await;
+    merge(&test, &late).await;
     assert_eq!(to_decide(&test).await, []);
 }
 

@@ -43,7 +43,7 @@ use crate::titles::Titles;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
 use crate::{
-    approvals, identity, incremental_vacuum, marking_backfill, repeated_erasures, rotation, schema, taken_back,
+    approvals, identity, incremental_vacuum, marking_backfill, repeated_erasures, rotation, schema, scratch, taken_back,
 };
 
 /// The national store. Clones share one store.
@@ -331,6 +331,9 @@ async fn prepare(
 ) -> Result<(AccessLog, Sealer), OpenError> {
     identity::check(&mut database.writer().await?, member, federation).await?;
     migrate_with_lease(database).await?;
+    if database.dialect() == Dialect::Postgres {
+        scratch::unmark(&mut database.writer().await?).await?;
+    }
     let sealer = identity::keys(&mut database.writer().await?, key_file).await?;
     let access_log = AccessLog::open(database.unwatched()).await?;
     let lease = Arc::clone(database.lease());

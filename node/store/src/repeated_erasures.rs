@@ -21,7 +21,7 @@ pub(crate) async fn apply(
         received::destroy_unless_held(connection, sealer, *record).await?;
     }
     for (party, changes) in &lines.share_changes {
-        taken_back::end_shares_again(connection, sealer, *party, changes).await?;
+        taken_back::end_shares_again(connection, sealer, *party, changes, restored.is_some()).await?;
     }
     taken_back::take_back_again(connection, sealer, &lines, restored).await
 }

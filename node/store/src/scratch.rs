@@ -1,16 +1,20 @@
 //! An empty PostgreSQL database into which a backup is loaded for a rehearsal.
 //!
 //! INVARIANT: nothing is deleted but what this user has made after the table that marks a rehearsal. That table is made
-//! only in a database without tables, and deleted last. So the next rehearsal can delete what a killed one has left.
+//! only in a database without tables, and deleted last. So the next rehearsal can delete what a killed one has left,
+//! unless somebody has added a table. A node that opens such a database removes the mark.
 
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{AssertSqlSafe, PgConnection};
 
 use crate::boxed::boxed;
+use crate::contents::tables_of;
 use crate::dump_scope::quoted;
 use crate::error::StoreError;
 use crate::location::StoreLocation;
 use crate::reachability::{Reachability, close};
+use crate::schema::SCHEMA_VERSION;
+use crate::sql::{Connection, query};
 
 /// A lock of this kind belongs to one database. The number is "comity" in ASCII.
 const TRY_LOCK: &str = "SELECT pg_try_advisory_lock(109330311443577)";
@@ -19,10 +23,16 @@ const MARK: &str = "CREATE TABLE comity_rehearsal ()";
 const IS_MARKED: &str = "SELECT to_regclass('comity_rehearsal') IS NOT NULL";
 
 /// Those of extensions do not count.
-const HAS_TABLES: &str = "SELECT EXISTS (SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+const TABLES: &str = "SELECT CAST(c.relname AS TEXT) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^(pg_|information_schema$)'
-    AND NOT EXISTS (SELECT 1 FROM pg_depend d
-                    WHERE d.classid = CAST('pg_class' AS regclass) AND d.objid = c.oid AND d.deptype = 'e'))";
+    AND c.relname <> 'comity_rehearsal' AND NOT EXISTS (SELECT 1 FROM pg_depend d
+        WHERE d.classid = CAST('pg_class' AS regclass) AND d.objid = c.oid AND d.deptype = 'e')";
+
+/// A rehearsal that is running has the lock.
+const UNMARK: &str = "DO $$ DECLARE mark regclass; BEGIN
+    FOR mark IN SELECT oid FROM pg_class WHERE relname = 'comity_rehearsal' AND relkind = 'r' LOOP
+        IF pg_try_advisory_xact_lock(109330311443577) THEN EXECUTE 'DROP TABLE ' || mark; END IF;
+    END LOOP; END $$";
 
 const HAS_NODE: &str = "SELECT EXISTS (SELECT 1 FROM pg_stat_activity
     WHERE datname = current_database() AND application_name = 'comity-node' AND pid <> pg_backend_pid())";
@@ -88,14 +98,17 @@ impl ScratchDatabase {
         {
             return Err(ScratchError::OwnDatabase);
         }
-        if ask(&mut connection, IS_MARKED).await? {
+        let tables: Vec<String> = sqlx::query_scalar(TABLES).fetch_all(&mut connection).await?;
+        let is_marked = ask(&mut connection, IS_MARKED).await?;
+        let left_by_load = if is_marked { tables_of(SCHEMA_VERSION).await? } else { Vec::new() };
+        if tables.iter().any(|table| !left_by_load.contains(table)) {
+            return Err(ScratchError::NotEmpty);
+        }
+        if is_marked {
             if ask(&mut connection, HAS_NODE).await? {
                 return Err(ScratchError::InUse);
             }
             delete_since_mark(&mut connection).await?;
-        }
-        if ask(&mut connection, HAS_TABLES).await? {
-            return Err(ScratchError::NotEmpty);
         }
         sqlx::raw_sql(MARK).execute(&mut connection).await?;
         Ok(Self { options: (**options).clone(), connection })
@@ -126,6 +139,11 @@ impl ScratchDatabase {
     }
 }
 
+/// Removes the mark that a killed rehearsal has left in a database which is now a node's, so that no rehearsal empties it.
+pub(crate) async fn unmark(connection: &mut Connection) -> Result<(), StoreError> {
+    query(UNMARK).execute(connection).await.map(drop)
+}
+
 /// Whether `own` leads to the database whose lock the caller holds. One database can have many addresses.
 async fn is_locked_database(own: &PgConnectOptions, locked: &PgConnectOptions) -> bool {
     fn address(it: &PgConnectOptions) -> impl PartialEq {
@@ -149,4 +167,40 @@ async fn delete_since_mark(connection: &mut PgConnection) -> sqlx::Result<()> {
 
 async fn ask(connection: &mut PgConnection, question: &'static str) -> sqlx::Result<bool> {
     sqlx::query_scalar(question).persistent(false).fetch_one(connection).await
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_testkit::{Need, need};
+    use sqlx::ConnectOptions as _;
+
+    use super::*;
+    use crate::test_store::{FEDERATION, member};
+    use crate::{KeyFile, NationalStore};
+
+    async fn run(options: &PgConnectOptions, sql: String) {
+        sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut options.connect().await.unwrap()).await.unwrap();
+    }
+
+    #[tokio::test]
+    #[ignore = "needs PostgreSQL"]
+    async fn what_a_killed_rehearsal_has_left_stays_if_anybody_has_used_the_database_since_on_postgres() {
+        let server: PgConnectOptions = need(Need::Postgres).parse().unwrap();
+        let name = format!("killed_{}", std::process::id());
+        run(&server, format!("CREATE DATABASE {name}")).await;
+        let options = server.clone().database(&name);
+        let location = StoreLocation::Server(Box::new(options.clone()));
+        let is_refused = async || matches!(ScratchDatabase::take(&location, None).await, Err(ScratchError::NotEmpty));
+        run(&options, format!("{MARK}; CREATE TABLE notes (text TEXT)")).await;
+        assert!(is_refused().await);
+
+        // This waits until the server has ended the session that had the lock.
+        run(&options, format!("DROP TABLE notes; {}", TRY_LOCK.replace("try_advisory", "advisory_xact"))).await;
+        let folder = tempfile::tempdir().unwrap();
+        let key = KeyFile::at(folder.path().join("store.key"));
+        let opened = NationalStore::open(&location, key, folder.path().join("erasures"), member("FR"), FEDERATION);
+        opened.await.unwrap().close().await;
+        assert!(is_refused().await);
+        run(&server, format!("DROP DATABASE {name} WITH (FORCE)")).await;
+    }
 }

@@ -53,12 +53,14 @@ pub(crate) async fn end_shares(
 
 /// Applies the lines about one party to a database that comes from a copy.
 ///
-/// INVARIANT: a share that was ended and renewed since stays only on terms that both it and the renewal have.
+/// INVARIANT: a share that was ended and renewed since stays only on terms that both it and the renewal have. If the
+/// lines are late, the party may have reported the renewed copy, and that stays.
 pub(crate) async fn end_shares_again(
     connection: &mut Connection,
     sealer: &Sealer,
     party: MemberId,
     changes: &BTreeMap<RecordId, ShareChange>,
+    is_late: bool,
 ) -> Result<(), StoreError> {
     let mut ended = BTreeSet::new();
     let mut renewed_otherwise = BTreeSet::new();
@@ -76,6 +78,18 @@ pub(crate) async fn end_shares_again(
         let keep = keep.bind(grant.map(|id| id.to_string()).unwrap_or_default()).bind(until.map(Timestamp::as_micros));
         if keep.execute(&mut *connection).await? == 0 {
             renewed_otherwise.insert(*record);
+        }
+    }
+    if is_late {
+        let keys = Vec::from_iter(renewed_otherwise.iter().map(RecordId::to_string));
+        // Neither gives the party anything new.
+        for select in [
+            "SELECT record FROM lost_copy WHERE party = $1 AND record IN ",
+            "SELECT record FROM outbox_withheld WHERE party = $1 AND record IN ",
+        ] {
+            for row in select_in(connection, select, Some(party.as_str().into()), &keys, "").await? {
+                renewed_otherwise.remove(&columns::parsed(&row, "record")?);
+            }
         }
     }
     delete_shares(connection, sealer, party, &ended, Some(comity_system::now())).await?;

@@ -1198,6 +1198,10 @@ pub struct Share {
     /// restore). Empty if it gets something new. It may still be among the holders.
     #[prost(string, tag = "8")]
     pub cause: ::prost::alloc::string::String,
+    /// A restore has lost the share. These are the terms that the party has reported, and a grant has no id. Not in a list.
+    /// Since 0.8.0.
+    #[prost(bool, tag = "9")]
+    pub is_lost: bool,
 }
 /// A copy that a party has or may have, by what was sent and acknowledged. While a change is on its way, it can have two.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

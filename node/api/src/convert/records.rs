@@ -112,7 +112,7 @@ pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &A
             author: own.author.to_string(),
             create_time: time(own.created),
             update_time: time(own.updated),
-            shares: own.shares.iter().map(|(party, terms)| share(*party, terms, &own)).collect(),
+            shares: shares(&own),
             holders: own.holders.iter().map(holder).collect(),
             may_have_more_holders: own.may_have_more_holders,
             ballot: own.ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
@@ -136,6 +136,24 @@ pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &A
     }
 }
 
+/// A share that a restore has lost is shown as a paused one, because its party gets nothing new either.
+fn shares(record: &OwnFacts) -> Vec<v1::Share> {
+    let stored = record.shares.iter().map(|(party, terms)| share(*party, terms, record));
+    let lost = record.lost_shares.iter().map(|(party, terms)| {
+        let v1::ReportedTerms { party: code, until, purpose } = reported_terms(*party, terms);
+        v1::Share {
+            party: code,
+            until,
+            purpose,
+            sees_nothing: !record.holders.iter().any(|it| it.party == *party && it.can_read()),
+            cause: NoAccess::Withheld.to_string(),
+            is_lost: true,
+            ..v1::Share::default()
+        }
+    });
+    stored.chain(lost).collect()
+}
+
 fn share(party: MemberId, terms: &StoredShare, record: &OwnFacts) -> v1::Share {
     let cause = record.blind.get(&party);
     // INVARIANT: a party that can read its copy is never said to see nothing.
@@ -150,6 +168,7 @@ fn share(party: MemberId, terms: &StoredShare, record: &OwnFacts) -> v1::Share {
         held_back: no_access == Some(&NoAccess::HeldBack),
         annulled: no_access == Some(&NoAccess::Annulled),
         cause: cause.map(ToString::to_string).unwrap_or_default(),
+        is_lost: false,
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::holder::AfterRestore;
 use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
+use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, Holding, Situation};
 use comity_store::outbox::Candidate;
@@ -32,11 +33,22 @@ impl Policies {
         Ok(found)
     }
 
+    /// The same for one record, with the terms that each party has reported.
+    pub(crate) async fn lost_shares_of(
+        &self,
+        record: RecordId,
+    ) -> Result<Vec<(MemberId, AfterRestore, ShareTerms)>, AppError> {
+        let reported = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
+        let found = self.after_restore(reported.keys().map(|party| (record, *party)).collect()).await?;
+        let open =
+            reported.into_iter().filter_map(|(party, terms)| Some((party, *found.get(&(record, party))?, terms)));
+        Ok(open.filter(|(_, situation, _)| situation.has_reported_terms()).collect())
+    }
+
     /// Refuses a new version that is to keep the shares of a record, because it would end a lost one.
     pub(crate) async fn ensure_no_lost_share(&self, record: RecordId) -> Result<(), AppError> {
-        let parties = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
-        let found = self.after_restore(parties.into_keys().map(|party| (record, party)).collect()).await?;
-        let Some(((_, party), _)) = found.iter().find(|(_, it)| **it == AfterRestore::LostShare) else { return Ok(()) };
+        let found = self.lost_shares_of(record).await?;
+        let Some((party, ..)) = found.iter().find(|(_, it, _)| *it == AfterRestore::LostShare) else { return Ok(()) };
         let problem = format!(
             "{party} has {record} by a share that the restore has lost, and a new version would delete its copy. First \
              share it again, or take it back (comity recall take-back)"

@@ -48,6 +48,7 @@ async fn the_copy_stays_and_is_listed_with_its_terms_until_it_is_granted_again()
     let listed = node.recalls.undecided_records(&operator(), None, 10).await.unwrap();
     let terms = &listed[0].terms[&de()];
     assert_eq!((terms.purpose.as_ref().map(|it| it.to_text()), terms.until), (copy.purpose, copy.access.until));
+    assert_eq!(node.facts_of_draft(&operator(), record).await.lost_shares, listed[0].terms);
     assert_eq!(tasks(&node, &person("operator", "low"), TASK).await, []);
 
     // The record is not in doubt, and the same terms replace nothing.
@@ -128,6 +129,20 @@ async fn a_copy_from_after_a_taking_back_or_an_expiry_is_kept() {
         assert!(!restore(&node, copy_of(&node, record).await).await.1);
         assert!(is_open(&node, record, AfterRestore::LostShare).await);
     }
+}
+
+#[tokio::test]
+async fn late_erasures_end_a_reported_copy_only_if_their_last_line_takes_it_back() {
+    let node = node().await;
+    let record = node.draft().await.id;
+    let restored = comity_system::now();
+    let (mut germany, _) = restore(&node, copy_of(&node, record).await).await;
+    let renewed = format!("{record} DE ended\n{record} DE - - renewed");
+    node.store.merge_late_erasures(&renewed, restored).await.unwrap();
+    assert_eq!(germany.fetch().await, [].into());
+    assert!(is_open(&node, record, AfterRestore::LostShare).await);
+    node.store.merge_late_erasures(&format!("{renewed}\n{record} DE ended"), restored).await.unwrap();
+    assert_eq!(germany.fetch().await, [(record, RETRACTION)].into());
 }
 
 async fn share_with_past_end(node: &TestNode, record: RecordId) {

@@ -14,6 +14,7 @@ use comity_core::document::{Document, Title};
 use comity_core::holder::Holder;
 use comity_core::list::BallotId;
 use comity_core::no_access::NoAccess;
+use comity_core::share_terms::ShareTerms;
 use comity_core::view::{ItemDocument, LinksView, Terms, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
@@ -56,6 +57,8 @@ pub struct OwnFacts {
     pub created: Timestamp,
     pub updated: Timestamp,
     pub shares: BTreeMap<MemberId, StoredShare>,
+    /// The terms of the shares that only their parties' reports show, after a restore. None in a list.
+    pub lost_shares: BTreeMap<MemberId, ShareTerms>,
     /// The partners with which it is shared but that get nothing of it now.
     pub blind: BTreeMap<MemberId, NoAccess>,
     /// The parties that have it, whether or not they would get it now.
@@ -137,6 +140,13 @@ impl Records {
         let mut shown = self.show_in_list(person, &record).ok_or(AppError::NotFound(record.id().kind().as_str()))?;
         if let Origin::Own(facts) = &mut shown.origin {
             facts.may_have_more_holders = self.may_have_more_holders(facts.created).await?;
+            let is_in_force = |share: &StoredShare| share.until.is_none_or(|until| until > comity_system::now());
+            for (party, _, terms) in self.policies.lost_shares_of(shown.id).await? {
+                if !facts.shares.get(&party).is_some_and(is_in_force) {
+                    facts.shares.remove(&party);
+                    facts.lost_shares.insert(party, terms);
+                }
+            }
         }
         shown.content = match record {
             RecordView::Own(own) => Content::Own(Box::new(self.without_hidden_links(person, own.row.document).await?)),
@@ -273,6 +283,7 @@ fn own_facts(own: &OwnRecord) -> OwnFacts {
         created: own.row.created,
         updated: own.row.updated,
         shares: own.row.shares.clone(),
+        lost_shares: BTreeMap::new(),
         blind: own.blind.clone(),
         holders: own.holders.clone(),
         may_have_more_holders: false,

@@ -157,8 +157,8 @@ fn write(
     };
     if let Some(Dump { additions, .. }) = dump.as_ref().filter(|dump| !dump.additions.is_empty()) {
         print(&format!(
-            "warning: others have added to the store's tables: {}. The dump loads only into a database that has the \
-             functions and roles which these need: try it with `comity-node backup verify --rehearse`",
+            "warning: others have added to the store: {}. The dump loads only into a database that has the \
+             extensions, functions and roles which these need: try it with `comity-node backup verify --rehearse`",
             additions.join(", ")
         ));
     }

@@ -11,6 +11,7 @@ use comity_store::{
     Contents, KeyFile, OpenError, Rehearsed, SCHEMA_VERSION, ScratchDatabase, StoreLocation, ToolConnection, contents,
 };
 use tokio::runtime::Runtime;
+use tokio::signal::unix::{Signal, SignalKind, signal};
 use zeroize::Zeroizing;
 
 use super::dump::{LOAD_OPTIONS, runtime};
@@ -37,18 +38,45 @@ pub(super) struct Rehearsal<'a> {
     pub(super) own_store: Option<StoreLocation>,
 }
 
+/// While it exists, Ctrl-C does not end the program, so that the copy is deleted first.
+struct Interruptible {
+    runtime: Runtime,
+    signals: [Signal; 2],
+}
+
+impl Interruptible {
+    fn new() -> Result<Self, BackupError> {
+        let runtime = runtime()?;
+        let listen = |kind| runtime.block_on(async { signal(kind) }).map_err(BackupError::Runtime);
+        let signals = [listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?];
+        Ok(Self { runtime, signals })
+    }
+
+    /// A signal that came earlier counts, too.
+    fn unless_interrupted<T>(&mut self, work: impl Future<Output = T>) -> Result<T, RehearsalError> {
+        let [interrupt, terminate] = &mut self.signals;
+        self.runtime.block_on(async {
+            tokio::select! {
+                done = work => Ok(done),
+                _ = interrupt.recv() => Err(RehearsalError::Interrupted),
+                _ = terminate.recv() => Err(RehearsalError::Interrupted),
+            }
+        })
+    }
+}
+
 impl Rehearsal<'_> {
     /// Returns the rows to print.
     pub(super) fn run(&self, temporary: &Path) -> Result<Vec<(&'static str, String)>, BackupError> {
         self.ensure_options_fit()?;
+        let mut work = Interruptible::new()?;
         let folder = RehearsalFolder::new(temporary)?;
         self.ensure_room(temporary)?;
-        let runtime = runtime()?;
         let read = match self.scratch_url {
-            Some(url) => self.in_scratch_database(url, folder.path(), &runtime),
+            Some(url) => self.in_scratch_database(url, folder.path(), &mut work),
             None => self.unpack(folder.path()).and_then(|key| {
                 let location = StoreLocation::File(folder.path().join(DATABASE));
-                Ok(self.read_store(&location, &key, folder.path(), &runtime)?)
+                Ok(self.read_store(&location, &key, folder.path(), &mut work)?)
             }),
         };
         folder.delete()?;
@@ -96,20 +124,25 @@ impl Rehearsal<'_> {
         Ok(KeyFile::in_memory("of the backup", &key))
     }
 
-    fn in_scratch_database(&self, url: &str, folder: &Path, runtime: &Runtime) -> Result<Rehearsed, BackupError> {
+    fn in_scratch_database(
+        &self,
+        url: &str,
+        folder: &Path,
+        work: &mut Interruptible,
+    ) -> Result<Rehearsed, BackupError> {
         let location = StoreLocation::server(url, None).map_err(of_url)?;
         let connection = ToolConnection::to(url, None).map_err(of_url)?;
-        let taken = runtime.block_on(ScratchDatabase::take(&location, self.own_store.as_ref()));
+        let taken = work.runtime.block_on(ScratchDatabase::take(&location, self.own_store.as_ref()));
         let mut scratch = taken.map_err(RehearsalError::Scratch)?;
         let read = self.unpack(folder).and_then(|key| {
             load(&connection, folder)?;
-            let location = runtime.block_on(scratch.store()).map_err(RehearsalError::Scratch)?;
-            match runtime.block_on(contents(&location)).map_err(OpenError::from)? {
-                Contents::Loaded { .. } => Ok(self.read_store(&location, &key, folder, runtime)?),
+            let location = work.runtime.block_on(scratch.store()).map_err(RehearsalError::Scratch)?;
+            match work.runtime.block_on(contents(&location)).map_err(OpenError::from)? {
+                Contents::Loaded { .. } => Ok(self.read_store(&location, &key, folder, work)?),
                 found => Err(RehearsalError::Incomplete { found }.into()),
             }
         });
-        runtime.block_on(scratch.empty()).map_err(RehearsalError::NotEmptied)?;
+        work.runtime.block_on(scratch.empty()).map_err(RehearsalError::NotEmptied)?;
         read
     }
 
@@ -118,10 +151,11 @@ impl Rehearsal<'_> {
         location: &StoreLocation,
         key: &KeyFile,
         folder: &Path,
-        runtime: &Runtime,
+        work: &mut Interruptible,
     ) -> Result<Rehearsed, RehearsalError> {
         let Manifest { member, federation, .. } = *self.manifest;
-        let read = runtime.block_on(comity_store::rehearse(location, key, folder.join(ERASURES), member, federation));
+        let read =
+            work.unless_interrupted(comity_store::rehearse(location, key, folder.join(ERASURES), member, federation))?;
         read.map_err(|error| RehearsalError::NotOpened(Box::new(error)))
     }
 }

@@ -32,6 +32,8 @@ pub(crate) enum RehearsalError {
     NoRoom { path: PathBuf, free_mb: u64, needed_mb: u64 },
     #[error("backup {path} was replaced while it was read: run the command again")]
     Replaced { path: PathBuf },
+    #[error("the rehearsal was interrupted, and its copy is deleted")]
+    Interrupted,
     #[error("pg_restore cannot be started: install the postgresql-client of your server")]
     NoPgRestore(#[source] io::Error),
     #[error("the rehearsal has failed, because the dump does not load: correct what pg_restore says above")]

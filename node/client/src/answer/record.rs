@@ -276,6 +276,9 @@ pub struct Share {
     /// Why the party gets nothing now.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<NoAccess>,
+    /// A restore has lost it, and these are the terms that the party has reported.
+    #[serde(rename = "lost", skip_serializing_if = "std::ops::Not::not")]
+    pub is_lost: bool,
 }
 
 impl Share {
@@ -310,6 +313,7 @@ impl Share {
             sees_nothing: share.sees_nothing,
             is_held_back: share.held_back,
             cause: share.cause.parse().ok().or(flagged),
+            is_lost: share.is_lost,
         })
     }
 }
