@@ -1,5 +1,6 @@
 //! `comity personal-data`: finds and erases what this member holds on a person.
 
+mod copy;
 mod erase;
 mod search;
 
@@ -17,11 +18,19 @@ pub(crate) enum PersonalDataCommand {
     /// them. The access log gets the ids that are shown, and never the name.
     #[command(after_long_help = "Examples:\n  comity personal-data search 'Ada Doe'")]
     Search(search::SearchOptions),
-    /// Delete one of this member's records for good; another person must approve
+    /// Write one HTML file with every kept version of some records, and who was sent each
+    ///
+    /// It is for a person who asks what is held on them. Records of partners are only counted. A lawyer must still
+    /// decide what to withhold.
+    #[command(
+        after_long_help = "Examples:\n  comity personal-data copy FR-P-8K3M9QXT2V4N6R7W FR-E-WGMHP3AJW1M7PCZB -O copy.html"
+    )]
+    Copy(copy::CopyOptions),
+    /// Delete records of this member for good; another person must approve
     ///
     /// All its versions and its key are deleted, and so are its names and texts in approvals and notes. Its id, its
     /// marking and its entries in the access log stay. A record that has gone to a partner or into a dossier must be
-    /// recalled first.
+    /// recalled first. For several records, one approval does that, too.
     #[command(after_long_help = "Examples:\n  comity personal-data erase FR-P-8K3M9QXT2V4N6R7W --dry-run\n  \
         comity personal-data erase FR-P-8K3M9QXT2V4N6R7W --reason 'mistaken identity, file 2026/114'")]
     Erase(erase::EraseOptions),
@@ -30,6 +39,7 @@ pub(crate) enum PersonalDataCommand {
 pub(crate) async fn run(command: PersonalDataCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         PersonalDataCommand::Search(options) => search::run(options, session).await,
+        PersonalDataCommand::Copy(options) => copy::run(options, session).await,
         PersonalDataCommand::Erase(options) => erase::run(options, session).await,
     }
 }

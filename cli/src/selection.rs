@@ -1,6 +1,7 @@
 //! Options that shorten a list which the node has returned completely.
 
 use clap::Args;
+use comity_names::without_accents;
 
 use crate::output::{Format, Output};
 
@@ -54,8 +55,8 @@ pub(crate) struct Selection {
 impl Selection {
     /// Whether an item with these texts is wanted.
     pub(crate) fn matches(&self, texts: &[&str]) -> bool {
-        let text = texts.join(" ").to_lowercase();
-        self.name.as_ref().is_none_or(|name| name.to_lowercase().split_whitespace().all(|word| text.contains(word)))
+        let text = without_accents(&texts.join(" "));
+        self.name.as_ref().is_none_or(|name| without_accents(name).split_whitespace().all(|word| text.contains(word)))
     }
 }
 

@@ -130,7 +130,7 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     page.command("next", command);
     let label = match task.tick() {
         _ if task.ticked_by.is_some() => "to reopen",
-        Some(Tick::MeasureKept | Tick::ShareKept) => "to keep it",
+        Some(Tick::MeasureKept | Tick::ShareKept | Tick::NotErased) => "to keep it",
         Some(Tick::RecordsKept) => "to leave them",
         Some(Tick::LeftPaused) => "to leave it",
         _ => "once done",
@@ -163,6 +163,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::DecidePausedShare { record, .. } | TaskKind::DecideLostShare { record, .. } => {
             crate::records::show_command(*record)
         }
+        TaskKind::FinishErasure { record, .. } => format!("comity personal-data erase {record} --dry-run"),
         TaskKind::TakeBackAgain { record, parties } => {
             let party = parties.first().map_or("PARTY", MemberId::as_str);
             format!("comity recall take-back {record} --from {party}")

@@ -67,6 +67,13 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         }
     }
     page.field("members", member_codes::joined(&parties, ", "));
+    if !rest.erasures.is_empty() {
+        page.heading("What becomes of each record");
+    }
+    for planned in rest.erasures.drain(..) {
+        let fate = crate::remains::fate(&planned.parties, &planned.authorities, planned.is_stopped);
+        page.field("record", format!("{}: {fate}", planned.record));
+    }
     if !rest.remains.is_empty() {
         page.heading("What the erasure does not remove");
         page.fields("remains", rest.remains.drain(..).filter_map(|remainder| crate::remains::line(&remainder)));
@@ -76,7 +83,7 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     // These random numbers tell a person nothing. JSON has them, and so does the command that is signed.
     let action = rest.get_mut("action").and_then(Value::as_object_mut).into_iter().flat_map(|kind| kind.values_mut());
     for fields in action.filter_map(Value::as_object_mut) {
-        fields.retain(|name, _| !["salt", "salts", "command_id"].contains(&name.as_str()));
+        fields.retain(|name, _| !["salt", "salts", "seed", "command_id"].contains(&name.as_str()));
     }
     rest
 }

@@ -46,6 +46,12 @@ pub(super) fn after_failure(id: &ApprovalId, reason: Reason) -> Option<String> {
 fn sentence(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Withdrawn => "withdrawn by its author".to_owned(),
+        Outcome::ErasuresBegun { erased, waiting, stopped, remains } => {
+            let [erased, waiting, stopped] = [erased, waiting, stopped].map(Vec::clone);
+            let begun = Outcome::ErasuresBegun { erased, waiting, stopped, remains: Vec::new() };
+            let lines: Vec<String> = remains.iter().filter_map(crate::remains::line).collect();
+            format!("{begun}. What remains: {}", lines.join("; "))
+        }
         Outcome::Erased { record, remains } => {
             let lines: Vec<String> = remains.iter().filter_map(crate::remains::line).collect();
             format!("{record} is erased. What remains: {}", lines.join("; "))
@@ -71,8 +77,9 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         Outcome::Failed { reason, .. } => after_failure(id, (*reason)?),
         Outcome::DossierApproved => Some(format!("another person, its requester, runs  comity dossier write {id} DIR")),
         Outcome::VoteNotCounted { .. } => Some(CORRECT_VOTE.to_owned()),
-        Outcome::Erased { remains, .. } => (remains.contains(&Remainder::DatabaseServer))
-            .then(|| "an administrator runs  comity node rotate-store-key".to_owned()),
+        Outcome::Erased { remains, .. } | Outcome::ErasuresBegun { remains, .. } => (remains
+            .contains(&Remainder::DatabaseServer))
+        .then(|| "an administrator runs  comity node rotate-store-key".to_owned()),
         Outcome::Recalled { recall, .. } => Some(format!("comity recall status {recall}")),
         Outcome::TakenBack { party, .. } => Some(format!("comity recall held --party {party}")),
         Outcome::LostRecordsRecalled { has_more, .. } => has_more.then(|| "comity recall lost".to_owned()),

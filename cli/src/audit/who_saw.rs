@@ -5,6 +5,7 @@ use std::str::FromStr;
 use comity_client::accesses::{Part, Touch, Watched};
 use comity_core::RecordId;
 use comity_core::counted;
+use comity_core::reason::Reason;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
@@ -20,6 +21,9 @@ use crate::{typed, wire};
 /// A note that is added to every result.
 const NOT_SHOWN: &str =
     "Not shown: who saw a copy at the node of a party that has it. Each party's own log knows that.";
+
+const NOT_OF_CASE: &str = "left out: who read its evidence, opinions on it, drafts that were never tabled, and earlier \
+    proposals on its subject. Ask for each by its id, which an operator finds with comity personal-data search";
 
 /// The id of a record or an entry, or the first digits of a ballot's.
 #[derive(Debug, Clone)]
@@ -42,13 +46,20 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
     let RecordOrBallot(record) = record;
     let is_bounded = time.since.is_some() || time.until.is_some() || !time.files.is_empty();
     let watched = Watched::get(&session.node().await?, &record).await;
-    let watched = watched.map_err(|error| Asked::about(record.clone(), "comity audit log").refused(error))?;
+    let watched = watched.map_err(|error| match error.reason() {
+        Some(reason @ Reason::RecipientHoldsNoList) => {
+            let message = format!("a recipient has no list, so it cannot tell what {record} is: ask for its proposal");
+            Failure::new(Exit::Conflict, message).because(reason).next("comity audit who-saw PROPOSAL")
+        }
+        _ => Asked::about(record.clone(), "comity audit log").refused(error),
+    })?;
     if watched.lacks_ballots && watched.is_case() {
         session.output.note("left out: who read its proposals and ballots. Ask for each, or upgrade the node");
     } else if watched.lacks_ballots {
         session.output.note("left out: who read only its name in a list of ballots. Upgrade the node to see them");
     }
     if watched.is_case() {
+        session.output.note(NOT_OF_CASE);
         session.output.note("left out: who exported or followed the whole list. See comity audit log --record list");
     }
     if watched.is_shown_with_another() {

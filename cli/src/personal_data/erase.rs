@@ -1,27 +1,30 @@
 //! `comity personal-data erase`.
 
 use clap::Args;
-use comity_client::answer::ErasurePreview;
+use comity_client::Node;
+use comity_client::answer::{ErasurePreview, ErasuresPreview, PlannedErasure};
 use comity_core::erasure::ErasureObstacle;
 use comity_core::reason::Reason;
-use comity_core::{MemberId, RecordId};
+use comity_core::{MemberId, RecordId, counted};
 
 use crate::approve;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::{Page, Style, one_line};
 use crate::records::asked;
+use crate::refusal::Asked;
 use crate::remains;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EraseOptions {
-    /// The record
-    record: RecordId,
+    /// The record, or up to 100
+    #[arg(required = true, value_name = "RECORD")]
+    records: Vec<RecordId>,
     /// The reason, which stays in the approval; do not name the person in it
     #[arg(long, value_name = "TEXT", required_unless_present = "dry_run")]
     reason: Option<String>,
-    /// Do not wait for these partners to answer the recall
+    /// Do not wait for these partners to answer the recall of one record
     #[arg(long, value_name = "PARTY", value_delimiter = ',')]
     overrule: Vec<MemberId>,
     /// Only show what prevents the erasure, and what would remain
@@ -32,12 +35,15 @@ pub(crate) struct EraseOptions {
     yes: bool,
 }
 
-pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let (node, record) = (session.node().await?, options.record);
-    if record.originator() != node.member() {
+pub(super) async fn run(mut options: EraseOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    let node = session.node().await?;
+    if let Some(record) = options.records.iter().find(|record| record.originator() != node.member()) {
         let message = format!("{record} belongs to {}: ask that partner to recall it", record.originator());
         return Err(Failure::usage(message));
     }
+    options.records.sort();
+    options.records.dedup();
+    let [record] = options.records[..] else { return erase_many(options, &node, session).await };
     let mut preview = ErasurePreview::get(&node, record).await.map_err(|error| asked(record).refused(error))?;
     let overruled = preview.overrule(|party| options.overrule.contains(party));
     let Some(reason) = options.reason.filter(|_| !options.dry_run && !preview.is_erased) else {
@@ -56,6 +62,63 @@ pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Res
     session.confirm(&format!("{record} will be erased, which cannot be undone"), &record.to_string(), options.yes)?;
     let approval = ErasurePreview::request(&node, record, reason, &overruled).await;
     approve::deferred(session, &node, approval.map_err(|error| asked(record).refused(error))?, |_| false).await
+}
+
+async fn erase_many(options: EraseOptions, node: &Node, session: &mut Session<'_>) -> Result<(), Failure> {
+    if !options.overrule.is_empty() {
+        return Err(Failure::usage(
+            "--overrule is for one record: a partner that stays silent gives you a task for it",
+        ));
+    }
+    let refused = |error| Asked::about("one of the records", "comity personal-data search NAME").refused(error);
+    let preview = ErasuresPreview::get(node, &options.records).await.map_err(refused)?;
+    if preview.records.is_empty() {
+        return Err(Failure::usage("the node erases one record at a time: name one, or have it upgraded to 0.8.0"));
+    }
+    let Some(reason) = options.reason.filter(|_| !options.dry_run) else {
+        return session.output.show(&preview, |style| page_of_many(style, &preview));
+    };
+    let obstacles =
+        Vec::from_iter(preview.records.iter().flat_map(|it| it.obstacles.iter().map(|why| (it.record, why))));
+    if let Some((record, first)) = obstacles.first() {
+        let all = Vec::from_iter(obstacles.iter().map(|(record, why)| format!("{record}: {}", why.english))).join("; ");
+        let failure =
+            Failure::new(Exit::Conflict, format!("some cannot be erased yet, so nothing was requested. {all}"));
+        let next = first.code.as_ref().map(|obstacle| next_step(*record, obstacle));
+        return Err(next.into_iter().fold(failure.because(Reason::NotErasable), Failure::next));
+    }
+    session.output.note(&format!("marking: {}", one_line(&preview.banner)));
+    for planned in &preview.records {
+        session.output.note(&format!("{}: {}", planned.record, one_line(&fate_of(planned))));
+    }
+    for remainder in preview.remains.iter().filter_map(remains::coded_line) {
+        session.output.note(&format!("will remain: {}", one_line(&remainder)));
+    }
+    let records = counted(preview.records.len(), "record");
+    session.confirm(&format!("{records} will be erased, which cannot be undone"), "erase", options.yes)?;
+    let approval = ErasuresPreview::request(node, &options.records, reason).await.map_err(refused)?;
+    approve::deferred(session, node, approval, |_| false).await
+}
+
+fn page_of_many(style: &Style, preview: &ErasuresPreview) -> String {
+    let mut page = Page::new(style);
+    for planned in &preview.records {
+        page.heading(&planned.record.to_string());
+        page.field("would be", fate_of(planned));
+        for obstacle in &planned.obstacles {
+            page.field("obstacle", &obstacle.english);
+            obstacle.code.iter().for_each(|obstacle| page.command("next", &next_step(planned.record, obstacle)));
+        }
+    }
+    let has_obstacles = preview.records.iter().any(|planned| !planned.obstacles.is_empty());
+    page.heading(if has_obstacles { "They cannot all be erased yet" } else { "Their erasure can be requested" });
+    page.field("marking", &preview.banner);
+    page.fields("remains", preview.remains.iter().filter_map(remains::coded_line));
+    page.finish()
+}
+
+fn fate_of(planned: &PlannedErasure) -> String {
+    remains::fate(&planned.parties, &planned.authorities, planned.is_stopped)
 }
 
 fn page(style: &Style, preview: &ErasurePreview) -> String {

@@ -6,7 +6,7 @@ use clap::Args;
 use comity_client::Coded;
 use comity_client::answer::Holdings;
 use comity_core::counted;
-use comity_core::holdings::{NotSearched, Searched};
+use comity_core::holdings::Searched;
 
 use crate::failure::Failure;
 use crate::page::{Page, Style, one_line};
@@ -42,9 +42,9 @@ fn page(style: &Style, found: &Holdings) -> String {
             page.field("note", "a single version cannot be erased, only the whole record");
         }
     }
-    let is_damaged = found.not_searched.iter().any(|it| it.code == Some(NotSearched::Damaged));
+    let is_incomplete = found.unusually_not_searched().next().is_some();
     page.heading(&match (found.total, found.holdings.len() as u64) {
-        (0, _) if is_damaged => "Nothing found in what can be read".to_owned(),
+        (0, _) if is_incomplete => "Nothing found in what can be read".to_owned(),
         (0, _) => "Nothing found".to_owned(),
         (total, shown) if shown < total => {
             format!("{shown} of {total} shown: give more of the name, or --limit {total}")

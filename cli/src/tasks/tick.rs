@@ -17,8 +17,8 @@ const IDS_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Args)]
 pub(super) struct TickOptions {
-    /// printouts_destroyed, applicant_told, measure_kept, authority_told, court_told, records_kept, left_paused or
-    /// share_kept
+    /// printouts_destroyed, applicant_told, measure_kept, authority_told, court_told, records_kept, left_paused,
+    /// share_kept or not_erased
     #[arg(value_name = "WHAT", value_parser = typed::word::<Tick>)]
     tick: Tick,
     /// The recalls, delisting requests, entries, changes of dossiers, records or parties that the tasks are about

@@ -1,10 +1,13 @@
 //! Recalls: asking all receivers of a record to delete it, erasing it here, and answering the recalls of partners.
 
 mod answering;
+pub(crate) mod applicant_copy;
+pub(crate) mod due_erasures;
 pub(crate) mod erasure;
 mod hidden_dossiers;
 mod holds;
 pub(crate) mod lost;
+pub(crate) mod many_erasures;
 pub(crate) mod take_back;
 mod texts;
 pub(crate) mod transport;
@@ -66,6 +69,8 @@ pub struct Fields {
     answered: watch::Sender<u64>,
     /// For how many days backups of this node keep what was destroyed.
     backup_days: u32,
+    /// Held while approved erasures are carried on.
+    erasing: tokio::sync::Mutex<()>,
 }
 
 /// The status of a recall.
@@ -107,6 +112,7 @@ impl Recalls {
             recalled: watch::Sender::new(0),
             answered: watch::Sender::new(0),
             backup_days,
+            erasing: tokio::sync::Mutex::default(),
         }))
     }
 
@@ -289,6 +295,7 @@ impl Recalls {
             RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(occasion, *record).await?),
             RecallAction::HoldCopy { record, because: Some(_) } => Ok(self.ensure_has_copy(*record).await?),
             RecallAction::Erase(erasure) => self.plan_erasure(occasion, erasure).await,
+            RecallAction::EraseMany(erasures) => Ok(self.plan_erasures(occasion, erasures).await?),
             RecallAction::RecallLost { record: None, .. }
             | RecallAction::HoldCopy { because: None, .. }
             | RecallAction::TakeBack(_)
@@ -325,6 +332,7 @@ impl Recalls {
             }
             RecallAction::TakeBack(take_back) => self.take_back(take_back).await,
             RecallAction::Erase(erasure) => self.erase(erasure).await,
+            RecallAction::EraseMany(erasures) => self.begin_erasures(author, erasures).await,
             RecallAction::CannotComply { recall, because } => self.cannot_comply(*recall, because.clone()).await,
         }
     }

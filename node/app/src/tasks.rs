@@ -11,6 +11,7 @@ mod ballots;
 mod certificates;
 mod dossiers;
 mod entries;
+mod erasures;
 pub(crate) mod item;
 mod paused;
 mod policies;
@@ -229,7 +230,7 @@ impl Tasks {
                 }
                 TaskSource::Questions => self.questions(of).await?,
                 TaskSource::Drafts => self.drafts(of).await?,
-                TaskSource::Recalls => self.printouts(of).await?,
+                TaskSource::Recalls => [self.printouts(of).await?, self.unfinished_erasures(of).await?].concat(),
                 TaskSource::Messages => self.blocked_messages(of).await?,
                 TaskSource::Policies => self.expiring_policies(of),
                 TaskSource::Reviews => self.unreviewed_quarter(of).await?,

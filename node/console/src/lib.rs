@@ -27,6 +27,7 @@
 mod act;
 mod admission;
 mod answer;
+mod applicant_copy;
 mod articles;
 mod ballot_outcome;
 mod branding;
@@ -96,6 +97,7 @@ mod visit;
 pub use comity_design::Emblem;
 
 pub use crate::admission::{Admission, NotAdmitted};
+pub use crate::applicant_copy::applicant_copy;
 pub use crate::console::{Console, ConsoleSettings, Links, pages_for_node};
 pub use crate::emblem_file::read_emblem;
 pub use crate::guard::chosen_role;

@@ -1,5 +1,6 @@
 //! The sentences for what an erasure does not remove.
 
+use comity_core::MemberId;
 use comity_core::erasure::Remainder;
 
 use crate::language::Language;
@@ -7,6 +8,13 @@ use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
     remains: "What remains", "Ce qui subsiste";
+    records: "What becomes of each record", "Sort de chaque document";
+    at_once: "It is erased at once.", "Il est effacé immédiatement.";
+    after_recall: "It is recalled first.", "Il est d’abord rappelé.";
+    after_parties: "It is erased once it has been destroyed by {}.", "Il est effacé une fois détruit par {}.";
+    after_authority: "You must first tell {} of the recall.", "Vous devez d’abord informer {} du rappel.";
+    stopped: "It is not erased: it has changed or has an obstacle, or a partner keeps it.",
+        "Il n’est pas effacé : il a été modifié, un obstacle s’y oppose ou un partenaire le conserve.";
     reason: "Reason for the erasure", "Motif de l’effacement";
     overruled: "Do not wait for a reply to the recall from", "Ne pas attendre la réponse au rappel de";
     retained: "A copy is retained by {}.", "Une copie est conservée par {}.";
@@ -26,6 +34,12 @@ texts! { pub(crate) struct Words {
     record: "The record {}, which refers to it or to its entry, stays. A search for the name may no longer find it.",
         "Le document {}, qui renvoie à lui ou à son inscription, subsiste. Une recherche par le nom risque de ne \
         plus le trouver.";
+    dismissal: "If it was drafted for a gap or from a spreadsheet, that gap is dismissed and a fingerprint of its row is \
+        kept. Every colleague, whatever their clearance, sees the name among the dismissed gaps, and can guess that \
+        there was a draft.",
+        "S’il a été rédigé pour une lacune ou à partir d’un tableur, cette lacune est écartée et une empreinte de sa \
+        ligne est conservée. Chaque collègue, quelle que soit son habilitation, voit le nom parmi les lacunes écartées \
+        et peut en déduire qu’un projet a existé.";
     other_sources: "As always, backups, exports, other records with the name, and traces such as its number stay: \
         see “Personal data” in the manual.",
         "Comme toujours, les sauvegardes, les exports, les autres documents portant ce nom et des traces telles que \
@@ -39,6 +53,20 @@ texts! { pub(crate) struct Words {
 } }
 
 impl Language {
+    /// What becomes of one of several records that are erased together.
+    pub(crate) fn fate(self, parties: &[MemberId], authorities: &[impl ToString], is_stopped: bool) -> String {
+        let words = Words::of(self);
+        let by = self.the_states(parties.iter().map(MemberId::as_str));
+        let parties = (!parties.is_empty()).then(|| fill(words.after_parties, &[&by]));
+        let authorities = authorities.iter().map(|authority| fill(words.after_authority, &[&authority.to_string()]));
+        let conditions = Vec::from_iter(parties.into_iter().chain(authorities));
+        match conditions.as_slice() {
+            _ if is_stopped => words.stopped.to_owned(),
+            [] => words.at_once.to_owned(),
+            _ => format!("{} {}", words.after_recall, conditions.join(" ")),
+        }
+    }
+
     pub(crate) fn remainder(self, remainder: &Remainder) -> String {
         let words = Words::of(self);
         match remainder {
@@ -51,9 +79,8 @@ impl Language {
             Remainder::Ballots => words.ballots.to_owned(),
             Remainder::Record { record } => fill(words.record, &[&record.to_string()]),
             Remainder::Approval { approval } => fill(words.approval, &[approval]),
-            Remainder::OtherSources | Remainder::Dismissal | Remainder::Traces | Remainder::Backups { .. } => {
-                words.other_sources.to_owned()
-            }
+            Remainder::Dismissal => words.dismissal.to_owned(),
+            Remainder::OtherSources | Remainder::Traces | Remainder::Backups { .. } => words.other_sources.to_owned(),
             Remainder::DatabaseServer => words.server.to_owned(),
             Remainder::WriteAheadLog => words.log.to_owned(),
         }

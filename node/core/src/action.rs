@@ -26,7 +26,7 @@ pub use self::act::{Act, ActKind};
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
-pub use self::recalls::{Erasure, RecallAction, TakeBack};
+pub use self::recalls::{Erasure, Erasures, RecallAction, TakeBack};
 pub use self::records::{Correction, PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
@@ -160,6 +160,7 @@ impl Action {
             Self::Record(RecordAction::Grant { grant, version, .. }) => [(grant.about, *version)].into(),
             Self::Record(RecordAction::Correction(correction)) => [(correction.record, correction.replaces)].into(),
             Self::Recall(RecallAction::Erase(erasure)) => [(erasure.record, erasure.version)].into(),
+            Self::Recall(RecallAction::EraseMany(erasures)) => erasures.records.clone(),
             _ => self.commands().iter().filter_map(tabled).collect(),
         }
     }
@@ -328,6 +329,11 @@ mod tests {
                 let version = VersionId::new([1; 16]);
                 let json = format!(r#"{{"erase":{{"record":"{id}","version":"{version}","reason":"r"}}}}"#);
                 (ApprovalKind::Erase, id, json)
+            }
+            ActionName::EraseMany => {
+                let records = format!(r#"{{"{id}":"{}"}}"#, VersionId::new([1; 16]));
+                let json = format!(r#"{{"erase_many":{{"records":{records},"reason":"r","seed":"{hex}"}}}}"#);
+                (ApprovalKind::Erase, "records", json)
             }
             ActionName::TakeBack => {
                 let json = format!(r#"{{"take_back":{{"party":"DE","records":["{id}"],"is_all":true}}}}"#);

@@ -25,6 +25,7 @@ crate::words! {
         HoldCopy = "hold_copy",
         CannotComply = "cannot_comply",
         Erase = "erase",
+        EraseMany = "erase_many",
         TakeBack = "take_back",
         Policy = "policy",
         Policies = "policies",

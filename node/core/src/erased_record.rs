@@ -75,6 +75,7 @@ impl ErasedRecord {
             Action::Recall(RecallAction::Recall { recall, .. }) => erase(&mut recall.reason),
             Action::Recall(RecallAction::RecallLost { reason, .. }) => erase(reason),
             Action::Recall(RecallAction::Erase(erasure)) => erase(&mut erasure.reason),
+            Action::Recall(RecallAction::EraseMany(erasures)) => erase(&mut erasures.reason),
             // These have no text, or are about no own record.
             Action::Record(RecordAction::Share { .. } | RecordAction::Reply(_))
             | Action::Recall(RecallAction::HoldCopy { .. } | RecallAction::CannotComply { .. })

@@ -1,5 +1,7 @@
 //! What prevents the erasure of an own record, and what an erasure leaves behind.
 
+use serde::{Deserialize, Serialize};
+
 use crate::dossier::Addressee;
 use crate::list::{BallotId, EntryId};
 use crate::{MemberId, RecordId};
@@ -62,8 +64,8 @@ crate::code::codes! {
         OtherSources = "OTHER_SOURCES",
         #[error("its id, its marking, its entries in the access log, and the reason for this erasure")]
         Traces = "TRACES",
-        #[error("a digest of its spreadsheet key and the dismissal of its gap, if it has these. Colleagues without a \
-                 clearance see that dismissal, and can guess that there was a draft")]
+        #[error("a digest of its spreadsheet key and the dismissal of its gap, if it has these. Every colleague, \
+                 whatever their clearance, sees the name in that dismissal, and can guess that there was a draft")]
         Dismissal = "DISMISSAL",
         #[error("this node's backups, for up to {days} days")]
         Backups = "BACKUPS" { days: u32 },
@@ -76,10 +78,23 @@ crate::code::codes! {
 
 crate::code::serialized_as_raw!(Remainder);
 
+/// What becomes of one of several records that are erased together.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PlannedErasure {
+    pub record: RecordId,
+    /// The parties that must first answer that they have destroyed it.
+    pub parties: Vec<MemberId>,
+    /// The authorities that must first be told of its recall.
+    pub authorities: Vec<Addressee>,
+    /// It has changed, has an obstacle, or a party keeps it. So it is not erased, and becomes a task.
+    pub is_stopped: bool,
+}
+
 impl Remainder {
     /// Whether people get a line for it. One line, that of `OtherSources`, stands for what every erasure leaves.
     pub const fn has_own_line(&self) -> bool {
-        !matches!(self, Self::Traces | Self::Dismissal | Self::Backups { .. })
+        !matches!(self, Self::Traces | Self::Backups { .. })
     }
 
     /// Whether it is a copy at a partner or an authority.

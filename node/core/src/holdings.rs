@@ -83,5 +83,11 @@ crate::code::codes! {
         /// Only for those who are cleared for it.
         #[error("what is DAMAGED on this node and cannot be read, so this answer may be incomplete")]
         Damaged = "DAMAGED",
+        /// Those that the reader may know of, whatever name was searched for.
+        #[error(
+            "{} that you retain after a recall, and that nobody can open: see comity recall list",
+            crate::counted(*count, "record")
+        )]
+        RetainedCopies = "RETAINED_COPIES" { count: u64 },
     }
 }

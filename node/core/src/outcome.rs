@@ -108,6 +108,13 @@ crate::code::codes! {
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
         CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
         Erased = "ERASED" { record: RecordId, remains: Vec<Remainder> },
+        /// The node erases those that are `waiting` by itself. Each that is `stopped` is a task. No dossier is named.
+        ErasuresBegun = "ERASURES_BEGUN" {
+            erased: Vec<RecordId>,
+            waiting: Vec<RecordId>,
+            stopped: Vec<RecordId>,
+            remains: Vec<Remainder>,
+        },
         /// It has no count, because its readers may be cleared for fewer records than its approver.
         TakenBack = "TAKEN_BACK" { party: MemberId, is_all: bool },
 

@@ -87,6 +87,10 @@ pub const RPCS: &[Rpc] = &[
         ["checked whether it can be erased", "vérification préalable à l’effacement"]),
     Rpc::for_people("PersonalDataService/EraseRecord", OPERATORS,
         ["asked to erase it", "demande d’effacement"]).repeatable(),
+    Rpc::for_people("PersonalDataService/EraseRecords", OPERATORS,
+        ["asked to erase it with others", "demande d’effacement groupé"]).repeatable(),
+    Rpc::for_people("PersonalDataService/ExportRecord", OPERATORS,
+        ["exported all its versions for an applicant", "exportation de toutes ses versions pour un demandeur"]),
 
     Rpc::for_people("ImportService/ImportList", OPERATORS,
         ["imported an official list", "importation d’une liste officielle"])

@@ -91,6 +91,12 @@ crate::code::codes! {
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("have the earlier texts of an entry erased, which name an annulled subject")]
         EraseEarlierTexts = "ERASE_EARLIER_TEXTS" { entry: EntryId },
+        /// It is one of several records whose erasure was approved. Unless it `is_stopped`, a partner is silent.
+        #[error(
+            "decide on the erasure of a record: {}",
+            if *is_stopped { "it was not erased with the others" } else { "a partner has not answered its recall" }
+        )]
+        FinishErasure = "FINISH_ERASURE" { record: RecordId, is_stopped: bool },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
         DestroyPrintouts = "DESTROY_PRINTOUTS" { recall: RecordId, record: RecordId },
         #[error("vote on a ballot of {proposer}")]
@@ -191,6 +197,7 @@ impl TaskKind {
             Self::DecideHeldRecords { .. } => Some(Tick::RecordsKept),
             Self::DecidePausedShare { .. } => Some(Tick::LeftPaused),
             Self::TakeBackAgain { .. } => Some(Tick::ShareKept),
+            Self::FinishErasure { is_stopped: true, .. } => Some(Tick::NotErased),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
             _ => None,
@@ -273,6 +280,8 @@ crate::words! {
         LeftPaused = "left_paused",
         /// A share stays, although the record had been taken back before a restore.
         ShareKept = "share_kept",
+        /// A record that was not erased with others is to stay.
+        NotErased = "not_erased",
     }
 }
 
@@ -285,7 +294,7 @@ impl Tick {
     /// Where its tasks come from.
     pub const fn source(self) -> TaskSource {
         match self {
-            Self::PrintoutsDestroyed => TaskSource::Recalls,
+            Self::PrintoutsDestroyed | Self::NotErased => TaskSource::Recalls,
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
             Self::AuthorityTold => TaskSource::Dossiers,
@@ -304,6 +313,7 @@ impl Tick {
             Self::RecordsKept => "decide_held_records",
             Self::LeftPaused => "decide_paused_share",
             Self::ShareKept => "take_back_again",
+            Self::NotErased => "finish_erasure",
         }
     }
 }

@@ -65,6 +65,23 @@ pub(crate) fn may_be_initials(letters: &[u8]) -> bool {
     letters.len() == 2 || may_be_initial(letters)
 }
 
+/// A text in lower case and without its accents, so that what people type finds it.
+pub fn without_accents(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
+    let mut plain = String::with_capacity(text.len());
+    for letter in text.nfd().filter(|letter| !is_combining_mark(*letter)) {
+        // Such as ø and ł, whose strokes are no marks of their own.
+        if letter.script() == Unicode::Latin {
+            plain.push_str(any_ascii::any_ascii_char(letter));
+        } else {
+            plain.push(letter);
+        }
+    }
+    plain.to_lowercase()
+}
+
 pub(crate) fn tokens(text: &str) -> Vec<Token> {
     let mut tokens =
         if text.is_ascii() { divided(text.chars()) } else { divided(text.chars().filter(|c| *c != '´').nfkc()) };

@@ -50,6 +50,7 @@ mod word_set;
 pub use self::customer::Customer;
 pub use self::garbled::is_unreadable;
 pub use self::kept_pairs::{IndexedList, KeptPairs};
+pub use self::letters::without_accents;
 pub use self::listed::{ANY_KIND, NameIndex};
 pub use self::pairs::candidates;
 pub use self::prose::{Fit, ProseSearch};

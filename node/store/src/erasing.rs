@@ -81,6 +81,16 @@ impl Eraser {
         rows::is_erased(&mut self.database.read().await?, &id.to_string()).await
     }
 
+    /// Whether the erasure of a proposal dismisses a gap or keeps the digest of a key, unless that is known to be false.
+    #[boxed]
+    pub async fn may_dismiss(&self, id: RecordId) -> Result<bool, StoreError> {
+        let connection = &mut self.database.read().await?;
+        // An erased proposal no longer says which gaps it had.
+        let select = query("SELECT id FROM record WHERE id = $1 AND is_keyed = 0 AND LENGTH(seal_key) > 0");
+        let has_no_key = select.bind(id.to_string()).fetch_optional(&mut *connection).await?.is_some();
+        Ok(!has_no_key || !gaps_of(connection, &self.sealer, id).await?.0.is_empty())
+    }
+
     /// The people who drafted the erased proposals.
     #[boxed]
     pub async fn authors_of_erased(&self) -> Result<Vec<SpiffeId>, StoreError> {
@@ -137,14 +147,14 @@ async fn erase(
     Ok(())
 }
 
-/// Dismisses the gaps for which a proposal was drafted, and those of its official records. No note names the proposal.
-async fn dismiss_gaps(
+/// The gaps for which a proposal was drafted, and those of its official records. Also the ids of the notes that say so.
+async fn gaps_of(
     connection: &mut Connection,
     sealer: &Sealer,
     id: RecordId,
-    at: Timestamp,
-) -> Result<(), StoreError> {
+) -> Result<(BTreeSet<String>, Vec<String>), StoreError> {
     let mut gaps = BTreeSet::new();
+    let mut notes = Vec::new();
     let row = sealer.unless_damaged(id, rows::load(connection, sealer, id).await)?.flatten();
     if let Some(Document::Proposal(proposal)) = row.map(|row| row.document) {
         gaps.extend(proposal.subject.source_records.iter().map(|record| GapId::of_subject(record).to_string()));
@@ -152,10 +162,22 @@ async fn dismiss_gaps(
     for row in query("SELECT * FROM judgement WHERE kind = $1").bind(GAP_DRAFT).fetch_all(connection).await? {
         let note = judgements::read(sealer, GAP_DRAFT, &row).ok();
         if let Some(note) = note.filter(|note| String::from_utf8_lossy(&note.document).contains(&id.to_string())) {
-            query("DELETE FROM judgement WHERE id = $1").bind(columns::text(&row, "id")?).execute(connection).await?;
+            notes.push(columns::text(&row, "id")?);
             gaps.insert(note.matter);
         }
     }
+    Ok((gaps, notes))
+}
+
+/// Dismisses the gaps of a proposal. No note names the proposal afterwards.
+async fn dismiss_gaps(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: RecordId,
+    at: Timestamp,
+) -> Result<(), StoreError> {
+    let (gaps, notes) = gaps_of(connection, sealer, id).await?;
+    select_in(connection, "DELETE FROM judgement WHERE id IN ", None, &notes, "").await?;
     let row = query("SELECT author FROM record WHERE id = $1").bind(id.to_string()).fetch_one(connection).await?;
     for matter in gaps {
         let (position, author) = (judgements::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);

@@ -31,6 +31,7 @@ pub use held::HeldDecisions;
 pub use holders::SentCopy;
 pub use last_items::LastItem;
 pub use resume::{PartyPosition, ResumePoint};
+pub use types::Release;
 pub use types::{
     Candidate, Decided, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange, ReportedCopy,
 };
@@ -351,6 +352,28 @@ impl Outbox {
             unacknowledged: columns::count(&row, "unacknowledged")?,
             receipt_at: columns::instant_if_any(&row, "receipt_at")?,
         })
+    }
+
+    /// When each party was first sent each view of each version of a record, the earliest first.
+    #[boxed]
+    pub async fn releases_of(&self, record: RecordId) -> Result<Vec<Release>, StoreError> {
+        // An item that was turned into a retraction may have arrived as a copy before.
+        let select = query(
+            "SELECT party, COALESCE(version, replaced_version) AS sent, COALESCE(level, replaced_level) AS seen,
+                 MIN(at) AS first_at
+             FROM outbox_item WHERE record = $1 AND COALESCE(version, replaced_version) IS NOT NULL
+             GROUP BY 1, 2, 3 ORDER BY 4, 1",
+        );
+        let rows = select.bind(record.to_string()).fetch_all(&mut self.database.read().await?).await?;
+        let releases = rows.iter().map(|row| {
+            Ok(Release {
+                party: columns::parsed(row, "party")?,
+                version: columns::parsed(row, "sent")?,
+                view: columns::action(&columns::text(row, "seen")?, "level")?,
+                at: columns::instant(row, "first_at")?,
+            })
+        });
+        releases.collect()
     }
 
     /// Every party that a record was ever released to, even if it was retracted since.

@@ -14,6 +14,9 @@ pub(crate) const DIGEST: &str = "digest";
 /// In place of the time of an answer that is never deleted.
 pub(crate) const NEVER_DELETED: i64 = i64::MAX;
 
+/// How the id begins under which a draft for a key of a spreadsheet is created.
+pub const OF_KEY: &str = "key/";
+
 /// The id that a caller gave a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RequestId {

@@ -18457,6 +18457,7 @@ pub struct SearchPersonResponse {
     #[prost(message, repeated, tag = "4")]
     pub searched: ::prost::alloc::vec::Vec<Caution>,
     /// ABOVE_CLEARANCE, UNDER_ERASED_ENTRIES, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS, FILES, ADMINISTRATION, LOGS and BOOKKEEPING; and DAMAGED if the caller may know of something corrupt.
+    /// Since 0.8.0 also RETAINED_COPIES (count) if the caller may know of recalled copies that are retained.
     #[prost(message, repeated, tag = "5")]
     pub not_searched: ::prost::alloc::vec::Vec<Caution>,
 }
@@ -18494,6 +18495,9 @@ pub struct Holding {
 pub struct PreviewErasureRequest {
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
+    /// Further records, for a preview of EraseRecords. An older node ignores them, and answers without `records`.
+    #[prost(string, repeated, tag = "2")]
+    pub more_records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PreviewErasureResponse {
@@ -18511,6 +18515,27 @@ pub struct PreviewErasureResponse {
     /// A marking that covers the record and the others that are named, in one line.
     #[prost(string, tag = "4")]
     pub banner: ::prost::alloc::string::String,
+    /// Only with `more_records`, and then `obstacles` is empty.
+    #[prost(message, repeated, tag = "5")]
+    pub records: ::prost::alloc::vec::Vec<PlannedErasure>,
+}
+/// What becomes of one of several records.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PlannedErasure {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// What refuses the request, with the codes of a single erasure.
+    #[prost(message, repeated, tag = "2")]
+    pub obstacles: ::prost::alloc::vec::Vec<Caution>,
+    /// Those that must first answer that they have destroyed it.
+    #[prost(string, repeated, tag = "3")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Those that must first be told of its recall, each with its case.
+    #[prost(string, repeated, tag = "4")]
+    pub authorities: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// It has an obstacle, or a party keeps it.
+    #[prost(bool, tag = "5")]
+    pub is_stopped: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EraseRecordRequest {
@@ -18525,6 +18550,75 @@ pub struct EraseRecordRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EraseRecordsRequest {
+    #[prost(string, repeated, tag = "1")]
+    pub records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// As for one record.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportRecordRequest {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// Also its sources, and the authorities that have it in a dossier.
+    #[prost(bool, tag = "2")]
+    pub with_sources: bool,
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExportRecordResponse {
+    /// The kind of its document, such as proposal or inquiry.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The earliest first.
+    #[prost(message, repeated, tag = "2")]
+    pub versions: ::prost::alloc::vec::Vec<ExportedVersion>,
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// Whether its public part was put before all members.
+    #[prost(bool, tag = "4")]
+    pub is_tabled: bool,
+    /// Each with its case.
+    #[prost(string, repeated, tag = "5")]
+    pub authorities: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The JSON of a marking that covers the record and all in this answer.
+    #[prost(bytes = "vec", tag = "6")]
+    pub marking: ::prost::alloc::vec::Vec<u8>,
+    /// Whether a loss of this node's store may hide versions, or what was sent.
+    #[prost(bool, tag = "7")]
+    pub may_be_incomplete: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExportedVersion {
+    #[prost(string, tag = "1")]
+    pub version: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub write_time: ::core::option::Option<::prost_types::Timestamp>,
+    #[prost(string, tag = "3")]
+    pub banner: ::prost::alloc::string::String,
+    /// The JSON of its fields.
+    #[prost(bytes = "vec", tag = "4")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    #[prost(message, repeated, tag = "5")]
+    pub sent: ::prost::alloc::vec::Vec<SentVersion>,
+}
+/// When a party was first sent a view of a version.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SentVersion {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    /// discover, read or read_sources.
+    #[prost(string, tag = "2")]
+    pub view: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub send_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// Generated client implementations.
 pub mod personal_data_service_client {
@@ -18695,6 +18789,58 @@ pub mod personal_data_service_client {
                 .insert(GrpcMethod::new("comity.v1.PersonalDataService", "EraseRecord"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Asks to erase up to 100 of this member's records. Waits for another person. Those that have left are then recalled,
+        /// and each is erased once every partner has destroyed it and every authority was told. Since 0.8.0.
+        pub async fn erase_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EraseRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PersonalDataService/EraseRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.PersonalDataService", "EraseRecords"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance. Since 0.8.0.
+        pub async fn export_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExportRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExportRecordResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PersonalDataService/ExportRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.PersonalDataService", "ExportRecord"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -18732,6 +18878,20 @@ pub mod personal_data_service_server {
             &self,
             request: tonic::Request<super::EraseRecordRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Asks to erase up to 100 of this member's records. Waits for another person. Those that have left are then recalled,
+        /// and each is erased once every partner has destroyed it and every authority was told. Since 0.8.0.
+        async fn erase_records(
+            &self,
+            request: tonic::Request<super::EraseRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance. Since 0.8.0.
+        async fn export_record(
+            &self,
+            request: tonic::Request<super::ExportRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExportRecordResponse>,
+            tonic::Status,
+        >;
     }
     /// Finding and erasing what this member holds on a person. Operator port.
     #[derive(Debug)]
@@ -18933,6 +19093,98 @@ pub mod personal_data_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EraseRecordSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PersonalDataService/EraseRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct EraseRecordsSvc<T: PersonalDataService>(pub Arc<T>);
+                    impl<
+                        T: PersonalDataService,
+                    > tonic::server::UnaryService<super::EraseRecordsRequest>
+                    for EraseRecordsSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::EraseRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PersonalDataService>::erase_records(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EraseRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PersonalDataService/ExportRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExportRecordSvc<T: PersonalDataService>(pub Arc<T>);
+                    impl<
+                        T: PersonalDataService,
+                    > tonic::server::UnaryService<super::ExportRecordRequest>
+                    for ExportRecordSvc<T> {
+                        type Response = super::ExportRecordResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ExportRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PersonalDataService>::export_record(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExportRecordSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -24465,7 +24717,7 @@ pub struct TasksIncomplete {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
-    /// court_told, records_kept, left_paused or share_kept, which count for everybody.
+    /// court_told, records_kept, left_paused, share_kept or not_erased, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.

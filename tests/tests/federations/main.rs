@@ -61,6 +61,7 @@ mod own_systems;
 mod pages;
 mod partitions;
 mod party_groups;
+mod personal_data;
 mod personal_signatures;
 mod postgres;
 mod proof_forms;

@@ -62,6 +62,10 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
         Action::Recall(RecallAction::Erase(erasure)) if is_approved => {
             return [state, "erased"].map(|view| Touched::record(erasure.record, None).by(view)).into();
         }
+        // The node logs each erasure when it carries that out.
+        Action::Recall(RecallAction::EraseMany(erasures)) => {
+            resources.extend(erasures.records.keys().map(ToString::to_string));
+        }
         // "All" can be too many for one leaf. The pages that retract its records name each.
         Action::Recall(RecallAction::TakeBack(chosen)) if chosen.records.len() <= TakeBack::CHOSEN_MAX => {
             resources.extend(chosen.records.iter().map(ToString::to_string));

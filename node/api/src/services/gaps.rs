@@ -1,10 +1,11 @@
 //! `GapService`.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{ComparedMeasure, GapJudged, Node};
-use comity_core::access::Touched;
+use comity_core::access::{AccessRecord, Touched};
 use comity_core::gaps::{Gap, GapId, GapKind};
 use comity_core::subject::Programme;
 use comity_core::{FieldProblem, Violations, canonical};
@@ -12,7 +13,7 @@ use comity_proto::v1;
 use futures::stream::iter;
 use tonic::{Request, Response, Status};
 
-use crate::caller::context;
+use crate::caller::{AccessScope, Caller, context};
 use crate::convert::{self, parse};
 use crate::paging::{page, position};
 use crate::repeated::Repeatable;
@@ -29,8 +30,29 @@ const SCOPE: &str = "scope";
 const SCOPE_VERSIONS_MAX: usize = 100;
 /// How many gaps one call dismisses beside the first.
 const MORE_IDS_MAX: usize = 999;
+const LIST_GAPS: &str = comity_core::rpc::Rpc::named("GapService/ListGaps").name;
 /// How many gaps one message has.
 const GAPS_PER_MESSAGE: usize = 200;
+
+impl Gaps {
+    /// INVARIANT: whoever is shown a subject with its draft is logged under that draft, in further leaves if need be.
+    async fn log_drafts(&self, caller: &Caller, scope: &AccessScope, drafts: Vec<Touched>) -> Result<(), Status> {
+        let mut leaves = drafts.chunks(AccessScope::MAX_TOUCHED - 1);
+        scope.touch_all(leaves.next().unwrap_or_default().iter().cloned());
+        for touched in leaves {
+            let person = &caller.peer.id;
+            let call = AccessRecord::new(comity_system::now(), caller.remote.to_string(), LIST_GAPS);
+            let record = AccessRecord {
+                who: Some(person.clone()),
+                member: Some(caller.peer.member),
+                touched: touched.to_vec(),
+                ..call
+            };
+            self.node.access_log.record_access(record).await.map_err(|error| status::of(error.into()))?;
+        }
+        Ok(())
+    }
+}
 
 #[tonic::async_trait]
 impl v1::gap_service_server::GapService for Gaps {
@@ -48,6 +70,9 @@ impl v1::gap_service_server::GapService for Gaps {
         };
         let (gaps, next_page_token) = page(report.gaps, (page_size, &page_token), key)?;
         let gaps: Vec<v1::Gap> = gaps.into_iter().map(convert::gap).collect();
+        let drafts = BTreeSet::from_iter(gaps.iter().map(|gap| &gap.drafted).filter(|id| !id.is_empty()));
+        let drafts = drafts.into_iter().map(|id| Touched::resource(id).by("name")).collect();
+        self.log_drafts(&caller, &scope, drafts).await?;
         let mut answers: Vec<v1::ListGapsResponse> = gaps
             .chunks(GAPS_PER_MESSAGE)
             .map(|gaps| v1::ListGapsResponse { gaps: gaps.to_vec(), ..Default::default() })

@@ -1,15 +1,19 @@
 //! `PersonalDataService`.
 
-use comity_app::Holding;
-use comity_core::FieldProblem;
+use std::collections::BTreeSet;
+
+use comity_app::{ErasuresPreview, ExportedVersion, Holding};
 use comity_core::access::Touched;
+use comity_core::action::Erasures;
 use comity_core::holdings::{Ended, NotSearched, inventory};
+use comity_core::release::Action as View;
+use comity_core::{FieldProblem, RecordId, canonical};
 use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use super::pending::pending;
-use crate::caller::context;
+use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
 use crate::repeated::Repeatable;
 use crate::services::records::record_id;
@@ -43,6 +47,10 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         if self.node.records.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
             not_searched.insert(0, NotSearched::Damaged);
         }
+        if !names_only {
+            let count = self.node.recalls.count_unsearched_copies(person).await.map_err(status::of)?;
+            not_searched.extend((count > 0).then_some(NotSearched::RetainedCopies { count }));
+        }
         Ok(Response::new(v1::SearchPersonResponse {
             holdings: page.into_iter().map(holding).collect(),
             next_page_token,
@@ -57,13 +65,21 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         request: Request<v1::PreviewErasureRequest>,
     ) -> Result<Response<v1::PreviewErasureResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        let record = record_id("record", &request.into_inner().record, &scope)?;
+        let v1::PreviewErasureRequest { record, more_records } = request.into_inner();
+        let record = record_id("record", &record, &scope)?;
+        if !more_records.is_empty() {
+            let mut records = chosen("more_records", &more_records, &scope)?;
+            records.insert(record);
+            let preview = self.node.recalls.preview_erasures(&caller.peer.id, &records).await.map_err(status::of)?;
+            return Ok(Response::new(preview_of_many(preview)));
+        }
         let preview = self.node.approvals.preview_erasure(&caller.peer.id, record).await.map_err(status::of)?;
         Ok(Response::new(v1::PreviewErasureResponse {
             is_erased: preview.is_erased,
             obstacles: convert::cautions(preview.obstacles),
             remains: convert::cautions(preview.remains),
             banner: preview.marking.to_string(),
+            records: Vec::new(),
         }))
     }
 
@@ -76,6 +92,77 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let ask = self.node.recalls.ask_erasure(&caller.peer.id, record, reason, overruled);
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
+    }
+
+    async fn erase_records(&self, request: Request<v1::EraseRecordsRequest>) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::EraseRecordsRequest { records, reason, .. } = request.into_inner();
+        let records = chosen("records", &records, &scope)?;
+        let ask = self.node.recalls.ask_erasures(&caller.peer.id, &records, reason);
+        let asked = call.ask_once(ask).await.map_err(status::of)?;
+        Ok(pending(asked, &scope))
+    }
+
+    async fn export_record(
+        &self,
+        request: Request<v1::ExportRecordRequest>,
+    ) -> Result<Response<v1::ExportRecordResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ExportRecordRequest { record, with_sources, page_token } = request.into_inner();
+        let record = record_id("record", &record, &scope)?;
+        let first = if page_token.is_empty() { 0 } else { page_token.parse().map_err(|_| paging::unknown_token())? };
+        let exported = self.node.recalls.export_record(&caller.peer.id, record, first, with_sources).await;
+        let exported = exported.map_err(status::of)?;
+        let view = if with_sources { View::ReadSources } else { View::Read };
+        scope.touch_all(exported.versions.iter().map(|it| Touched::record(record, Some(it.version)).by(view.as_str())));
+        Ok(Response::new(v1::ExportRecordResponse {
+            kind: exported.kind.to_string(),
+            versions: exported.versions.into_iter().map(exported_version).collect(),
+            next_page_token: exported.next.map(|number| number.to_string()).unwrap_or_default(),
+            is_tabled: exported.is_tabled,
+            may_be_incomplete: exported.may_have_more_receivers,
+            authorities: exported.authorities.iter().map(ToString::to_string).collect(),
+            marking: canonical::to_vec(&exported.marking),
+        }))
+    }
+}
+
+fn chosen(field: &'static str, ids: &[String], scope: &AccessScope) -> Result<BTreeSet<RecordId>, Status> {
+    if ids.len() > Erasures::RECORDS_MAX {
+        return Err(status::field(field, FieldProblem::TooMany { max: Erasures::RECORDS_MAX }));
+    }
+    ids.iter().map(|id| record_id(field, id, scope)).collect()
+}
+
+fn preview_of_many(preview: ErasuresPreview) -> v1::PreviewErasureResponse {
+    let records = preview.records.into_iter().map(|(planned, obstacles)| v1::PlannedErasure {
+        record: planned.record.to_string(),
+        obstacles: convert::cautions(obstacles),
+        parties: planned.parties.iter().map(ToString::to_string).collect(),
+        authorities: planned.authorities.iter().map(ToString::to_string).collect(),
+        is_stopped: planned.is_stopped,
+    });
+    v1::PreviewErasureResponse {
+        records: records.collect(),
+        remains: convert::cautions(preview.remains),
+        banner: preview.marking.map(|marking| marking.to_string()).unwrap_or_default(),
+        ..v1::PreviewErasureResponse::default()
+    }
+}
+
+fn exported_version(exported: ExportedVersion) -> v1::ExportedVersion {
+    let sent = exported.releases.iter().map(|release| v1::SentVersion {
+        party: release.party.to_string(),
+        view: release.view.as_str().to_owned(),
+        send_time: convert::time(release.at),
+    });
+    v1::ExportedVersion {
+        version: exported.version.to_string(),
+        write_time: convert::time(exported.written),
+        banner: exported.marking.to_string(),
+        sent: sent.collect(),
+        document: exported.document,
     }
 }
 

@@ -81,9 +81,12 @@ impl v1::task_service_server::TaskService for Tasks {
                 _ => Err(status::field("ids", FieldProblem::invalid("expected an id such as A-7K3M9QXT/3F9A2C1D07"))),
             },
             Tick::RecordsKept => convert::parse("ids", text).map(|party: MemberId| party.to_string()),
-            Tick::PrintoutsDestroyed | Tick::ApplicantTold | Tick::CourtTold | Tick::LeftPaused | Tick::ShareKept => {
-                convert::parse("ids", text).map(|id: RecordId| id.to_string())
-            }
+            Tick::PrintoutsDestroyed
+            | Tick::ApplicantTold
+            | Tick::CourtTold
+            | Tick::LeftPaused
+            | Tick::ShareKept
+            | Tick::NotErased => convert::parse("ids", text).map(|id: RecordId| id.to_string()),
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;
         scope.touch_all(ids.iter().map(Touched::resource));

@@ -15,6 +15,7 @@ use crate::approvals::view::ApprovalView;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::releases::Inactive;
+use crate::recalls::uses::UsesFor;
 use crate::records::shown::record_details;
 
 /// How many documents are on one page of an approval.
@@ -146,8 +147,16 @@ impl Approvals {
         }
         if let (Action::Recall(RecallAction::Erase(erasure)), None) = (action, shown.closed) {
             details.remains = self.recalls.remains(Some(person), erasure.record).await?;
-            let others = self.recalls.remaining_records(person, erasure.record).await?;
+            let others = self.recalls.remaining_records(person, &[erasure.record]).await?;
             details.remains.extend(others.into_iter().map(|(other, _)| other));
+        }
+        if let (Action::Recall(RecallAction::EraseMany(erasures)), None) = (action, shown.closed) {
+            let preview = self
+                .recalls
+                .preview_of(person, &shown.approval.author, &erasures.records, UsesFor::Approver(person))
+                .await?;
+            details.erasures = preview.records.into_iter().map(|(planned, _)| planned).collect();
+            details.remains = preview.remains;
         }
         for id in records {
             if let Some(draft) = shown.draft {

@@ -64,8 +64,8 @@ impl Approvals {
                     self.records.cautions_of_correction(person, &approval, correction.record).await?
                 }
                 Action::Record(action) => self.records.cautions_of_share(person, action).await?,
-                Action::Recall(RecallAction::Erase(erasure)) => {
-                    let others = self.recalls.remaining_records(person, erasure.record).await?;
+                Action::Recall(RecallAction::Erase(_) | RecallAction::EraseMany(_)) => {
+                    let others = self.recalls.remaining_records(person, &action.records()).await?;
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
                     Vec::new()
                 }

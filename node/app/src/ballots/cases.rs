@@ -1,7 +1,8 @@
 //! The entry and the ballots of one subject, and the news.
 
-use comity_core::list::{Ballot, Case, CaseId};
+use comity_core::list::{Ballot, Case, CaseId, EntryId};
 use comity_core::news::{self, NewsEvent, NewsKind};
+use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, SpiffeId};
 
 use crate::agreed_list::EntryView;
@@ -70,9 +71,10 @@ impl Ballots {
     /// proposal or one of its ballots that proposal with all its ballots. A motion has only its own ballot.
     ///
     /// # Errors
-    /// It is no id of an entry or a record, and no ballot has these digits.
+    /// It is no id of an entry or a record, and no ballot has these digits. A recipient follows no entry.
     pub fn audited_ids(&self, id: &str) -> Result<Vec<CaseId>, AppError> {
         let asked = match (id.parse(), id.parse()) {
+            (Ok(entry), _) if self.consensus.observes() => return Err(cannot_follow(&entry)),
             (Ok(entry), _) => CaseId::Entry(entry),
             (_, Ok(proposal)) => CaseId::Proposal(proposal),
             (Err(_), Err(_)) => {
@@ -119,4 +121,10 @@ impl Ballots {
         });
         Ok((lines.collect(), is_incomplete))
     }
+}
+
+/// The readers of an entry's proposal are logged under the proposal's id, which only the list connects with the number.
+fn cannot_follow(entry: &EntryId) -> AppError {
+    let problem = format!("a recipient has no list, so it cannot tell what {entry} is: ask for the id of its proposal");
+    AppError::Precondition { reason: Reason::RecipientHoldsNoList, problem }
 }

@@ -69,6 +69,11 @@ impl Addressees {
         self.named.into_iter().collect()
     }
 
+    /// Whether there is a dossier that the reader may not see.
+    pub(crate) fn has_hidden(&self) -> bool {
+        !self.hidden.is_empty()
+    }
+
     /// Those that must be removed from a stored text before the reader gets it.
     pub(crate) fn to_remove(&self) -> impl Iterator<Item = &Addressee> {
         self.hidden.iter().filter(|to| !self.named.contains(to))

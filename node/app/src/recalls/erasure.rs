@@ -54,26 +54,31 @@ impl Recalls {
         let mut remains = self.remains(Some(person), id).await?;
         let dossiers = self.dossiers.addressees_of(Some(person), id).await?;
         let mut marking = dossiers.markings.iter().fold(own.marking, |all, next| all.combine(next));
-        for (other, its_marking) in self.remaining_records(person, id).await? {
+        for (other, its_marking) in self.remaining_records(person, &[id]).await? {
             remains.push(other);
             marking = marking.combine(&its_marking);
         }
         Ok(ErasurePreview { is_erased, obstacles, remains, marking })
     }
 
-    /// The records that refer to one that is to be erased, each with its marking.
+    /// The other records that refer to those that are to be erased, each with its marking.
     pub(crate) async fn remaining_records(
         &self,
         person: &SpiffeId,
-        id: RecordId,
+        erased: &[RecordId],
     ) -> Result<Vec<(Remainder, Marking)>, AppError> {
         let candidates = Candidates::new(None);
         self.send_own_records(person, BTreeMap::new(), &candidates).await?;
         self.send_copies(person, &candidates).await?;
+        let mut ids = BTreeSet::new();
+        for id in erased {
+            ids.extend(self.ids_that_lose_their_name(person, *id).await?);
+        }
         let mut found = Vec::new();
-        for holding in candidates.mentioning(&self.ids_that_lose_their_name(person, id).await?).await? {
+        for holding in candidates.mentioning(&ids).await? {
             // A recall is a part of its record.
-            let other = holding.id.parse::<RecordId>().ok().filter(|it| *it != id && it.kind() != RecordKind::Recall);
+            let other = holding.id.parse::<RecordId>().ok();
+            let other = other.filter(|it| !erased.contains(it) && it.kind() != RecordKind::Recall);
             found.extend(other.map(|record| Remainder::Record { record }).zip(holding.marking));
         }
         found.truncate(REFERENCES_MAX);
@@ -111,13 +116,7 @@ impl Recalls {
         mut overruled: BTreeSet<MemberId>,
     ) -> Result<Asked, AppError> {
         let row = self.records.own_row(author, record).await?;
-        if reason.trim().is_empty() || reason.chars().count() > REASON_MAX_CHARS {
-            return Err(Violations::one("reason", FieldProblem::empty_or_too_long(&reason, REASON_MAX_CHARS)).into());
-        }
-        if matches!(&row.document, Document::Proposal(it) if Mention::is_named(&it.subject, &reason)) {
-            let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");
-            return Err(Violations::one("reason", problem).into());
-        }
+        ensure_fit_reason(&reason, &row)?;
         let parties = self.parties_of(record).await?;
         overruled.retain(|party| parties.iter().any(|it| it.party == *party && it.answer.is_none()));
         let mut summary = format!("erase {record} for good");
@@ -169,7 +168,7 @@ impl Recalls {
         Ok(Outcome::Erased { record, remains })
     }
 
-    async fn obstacles(
+    pub(super) async fn obstacles(
         &self,
         row: &StoredRecord,
         overruled: &BTreeSet<MemberId>,
@@ -215,7 +214,11 @@ impl Recalls {
         remains.extend((!self.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
         remains.extend((self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days }));
         remains.extend(self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer));
-        remains.extend((id.kind() == RecordKind::Proposal).then_some(Remainder::Dismissal));
+        if id.kind() == RecordKind::Proposal
+            && self.store.eraser().may_dismiss(id).await.map_err(InternalError::Store)?
+        {
+            remains.push(Remainder::Dismissal);
+        }
         remains.extend([Remainder::Traces, Remainder::OtherSources]);
         Ok(remains)
     }
@@ -236,14 +239,26 @@ impl Recalls {
     }
 
     /// The parties of a record's recall.
-    async fn parties_of(&self, record: RecordId) -> Result<Vec<PartyAnswer>, AppError> {
+    pub(super) async fn parties_of(&self, record: RecordId) -> Result<Vec<PartyAnswer>, AppError> {
         let recall = self.store.recalls().get(record).await.map_err(InternalError::Store)?;
         Ok(recall.filter(|it| it.record == record).map(|it| it.parties).unwrap_or_default())
     }
 
-    async fn is_erased(&self, record: RecordId) -> Result<bool, AppError> {
+    pub(super) async fn is_erased(&self, record: RecordId) -> Result<bool, AppError> {
         Ok(self.store.eraser().is_erased(record).await.map_err(InternalError::Store)?)
     }
+}
+
+/// The reason outlasts the record.
+pub(super) fn ensure_fit_reason(reason: &str, row: &StoredRecord) -> Result<(), AppError> {
+    if reason.trim().is_empty() || reason.chars().count() > REASON_MAX_CHARS {
+        return Err(Violations::one("reason", FieldProblem::empty_or_too_long(reason, REASON_MAX_CHARS)).into());
+    }
+    if matches!(&row.document, Document::Proposal(it) if Mention::is_named(&it.subject, reason)) {
+        let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");
+        return Err(Violations::one("reason", problem).into());
+    }
+    Ok(())
 }
 
 fn ensure_none(obstacles: &[ErasureObstacle]) -> Result<(), AppError> {

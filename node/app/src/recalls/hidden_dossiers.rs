@@ -22,6 +22,10 @@ impl Recalls {
         let record = match action {
             Action::Recall(RecallAction::Recall { recall, .. }) => recall.about,
             Action::Recall(RecallAction::Erase(erasure)) => erasure.record,
+            Action::Recall(RecallAction::EraseMany(_)) => {
+                let addressees = self.dossiers.addressees(Some(reader), &action.records()).await?;
+                return Ok(addressees.into_values().flat_map(|it| it.markings).collect());
+            }
             _ => return Ok(Vec::new()),
         };
         let addressees = self.dossiers.addressees_of(Some(reader), record).await?;

@@ -76,6 +76,19 @@ impl Recalls {
         Ok(found)
     }
 
+    /// How many of those are recalled, so that no search reads them.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn count_unsearched_copies(&self, person: &SpiffeId) -> Result<u64, AppError> {
+        let mut count = 0;
+        for retained in self.retained_copies(person).await?.iter().filter(|it| !it.closed.is_empty()) {
+            count += u64::from(self.searchable_closed_documents(retained.record).await?.is_empty());
+        }
+        Ok(count)
+    }
+
     /// The documents of a record's closed copies, only to be compared with a name.
     ///
     /// INVARIANT: after a recall nothing is read, because a search would let somebody test guesses against it.

@@ -200,14 +200,21 @@ impl Recalls {
         Ok(Outcome::LostRecordsRecalled { count: recalled, has_more: record.is_none() && left > 0 })
     }
 
-    /// The recall of a lost record. Its id, version and salts are derived from `seed`, so that a retry makes the same
-    /// recall.
-    fn recall_of_lost(&self, author: &SpiffeId, record: RecordId, reason: &str, seed: Hex32) -> NewRecord {
+    fn recall_of_lost(&self, author: &SpiffeId, about: RecordId, reason: &str, seed: Hex32) -> NewRecord {
+        self.drawn_recall(
+            author,
+            Recall { marking: self.records.marking_of_lost(), about, reason: reason.into() },
+            seed,
+        )
+    }
+
+    /// The id, version and salts are derived from `seed`, so that a retry makes the same recall.
+    pub(super) fn drawn_recall(&self, author: &SpiffeId, recall: Recall, seed: Hex32) -> NewRecord {
+        let record = recall.about;
         let drawn = |what: &str| sha256(format!("{what}/{seed}/{record}").as_bytes());
         let (mut id, mut version) = ([0; 10], [0; 16]);
         id.iter_mut().zip(drawn("id")).for_each(|(to, from)| *to = from);
         version.iter_mut().zip(drawn("version")).for_each(|(to, from)| *to = from);
-        let recall = Recall { marking: self.records.marking_of_lost(), about: record, reason: reason.to_owned() };
         NewRecord {
             id: RecordId::new(self.members.member(), RecordKind::Recall, id),
             version: VersionId::new(version),

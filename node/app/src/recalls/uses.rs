@@ -136,7 +136,8 @@ impl Recalls {
 
     /// Whether an approval is an obstacle that they are told of.
     async fn counts_for(&self, whom: UsesFor<'_>, approval: &Approval, action: &Action) -> Result<bool, AppError> {
-        if matches!(action, Action::Recall(RecallAction::Erase(_))) && !matches!(whom, UsesFor::Requester(_)) {
+        let is_erasure = matches!(action, Action::Recall(RecallAction::Erase(_) | RecallAction::EraseMany(_)));
+        if is_erasure && !matches!(whom, UsesFor::Requester(_)) {
             return Ok(false);
         }
         let Some(reader) = whom.reader() else { return Ok(true) };

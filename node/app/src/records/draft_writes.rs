@@ -12,7 +12,7 @@ use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::StoreError;
 use comity_store::records::{NewRecord, Revision};
-use comity_store::request_id::{RequestId, RequestKind};
+use comity_store::request_id::{OF_KEY, RequestId, RequestKind};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -224,7 +224,7 @@ impl Records {
 
 /// The request id under which a key's draft with this number is stored.
 fn request_text(number: usize, key: &str) -> String {
-    format!("key/{number}/{key}")
+    format!("{OF_KEY}{number}/{key}")
 }
 
 #[cfg(test)]

@@ -75,10 +75,10 @@ async fn an_edit_a_taking_back_a_withdrawal_and_a_policy_end_it_and_a_correction
         let corrected = node.records.correct_record(&operator(), record, draft.version, text.as_bytes()).await;
         assert_eq!(corrected.unwrap_err().reason(), Reason::ShareWithheld);
         match way {
-            "edit" => drop(node.edit(record, &text).await),
-            "take back" => drop(node.approve(ask_take_back(&node, &[record]).await.unwrap()).await),
+            "edit" => node.edit(record, &text).await,
+            "take back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
             "withdraw" => drop(node.records.withdraw_record(&operator(), record, None).await.unwrap()),
-            _ => drop(node.approve(ask_policy(&node, "DE", &["discover"]).await).await),
+            _ => node.approve(ask_policy(&node, "DE", &["discover"]).await).await,
         }
         assert_eq!(germany.fetch().await, [(record, RETRACTION)].into(), "{way}");
         assert_eq!(is_open(&node, record, AfterRestore::EndedByPolicy).await, way == "policy", "{way}");
@@ -108,8 +108,8 @@ async fn a_copy_from_before_a_decision_that_the_store_has_is_not_kept() {
         node.approve(ask_share(&node, record, "DE").await.unwrap()).await;
         let copy = copy_of(&node, record).await;
         match decision {
-            "edit" => drop(node.edit(record, &proposal("Another")).await),
-            "take back" => drop(node.approve(ask_take_back(&node, &[record]).await.unwrap()).await),
+            "edit" => node.edit(record, &proposal("Another")).await,
+            "take back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
             _ => share_with_past_end(&node, record).await,
         }
         assert!(restore(&node, copy).await.1, "{decision}");

@@ -149,7 +149,7 @@ impl Records {
     }
 
     /// The newest note with each key.
-    pub(super) async fn all_notes<T: Note>(&self) -> Result<BTreeMap<String, T>, AppError> {
+    pub(crate) async fn all_notes<T: Note>(&self) -> Result<BTreeMap<String, T>, AppError> {
         let notes = self.store.judgements().in_force(T::KIND).await.map_err(InternalError::Store)?;
         notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
     }

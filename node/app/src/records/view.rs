@@ -8,6 +8,7 @@ use comity_core::list::BallotId;
 use comity_core::no_access::NoAccess;
 use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
+use comity_names::without_accents;
 use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
 
@@ -100,7 +101,7 @@ pub struct RecordFilter {
     pub about: Option<LinkTarget>,
     /// A prefix of the id, or of its last part.
     pub id_begins: String,
-    /// A part of the title, in any letter case.
+    /// A part of the title, in any letter case, with or without its accents.
     pub title: String,
     /// With this status.
     pub standing: Option<RecordStanding>,
@@ -130,7 +131,7 @@ impl RecordFilter {
         let id = id.to_string();
         let begins = |text: &str| text.starts_with(&self.id_begins);
         (begins(&id) || id.rsplit_once('-').is_some_and(|(_, digits)| begins(digits)))
-            && title.to_lowercase().contains(&self.title.to_lowercase())
+            && without_accents(title).contains(&without_accents(&self.title))
     }
 }
 
@@ -265,5 +266,25 @@ impl RecordView {
                 links.filter_map(read).flat_map(|view| view.links).collect()
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::testing::{member, proposal_id};
+
+    use super::*;
+
+    #[test]
+    fn a_search_by_title_ignores_accents_and_letter_case() {
+        let finds = |typed: &str, title: &str| {
+            let filter = RecordFilter { title: typed.to_owned(), ..RecordFilter::default() };
+            filter.wants_name(proposal_id(member("FR"), 1), title)
+        };
+        for (typed, title) in [("emeric", "ÉMERIC"), ("Émeric", "E\u{301}meric"), ("lodz", "Łódź"), ("محمد", "مُحَمَّد")]
+        {
+            assert!(finds(typed, title) && finds(title, typed), "{typed}");
+        }
+        assert!(!finds("emeric", "Aymeric") && !finds("ivan", "Иван"));
     }
 }

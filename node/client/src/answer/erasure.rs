@@ -9,6 +9,7 @@ use super::approval::Approval;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
+use crate::wire::{parse, parse_all};
 
 /// What prevents the erasure of a record, and what would remain or has remained.
 #[derive(Debug, Clone, Serialize)]
@@ -22,7 +23,7 @@ pub struct ErasurePreview {
 
 impl ErasurePreview {
     pub async fn get(node: &Node, record: RecordId) -> Result<Self, CallError> {
-        let request = v1::PreviewErasureRequest { record: record.to_string() };
+        let request = v1::PreviewErasureRequest { record: record.to_string(), more_records: Vec::new() };
         let answer = node.personal_data().preview_erasure(request).await?.into_inner();
         Ok(Self {
             record,
@@ -54,5 +55,61 @@ impl ErasurePreview {
         let (record, overrule) = (record.to_string(), overruled.iter().map(ToString::to_string).collect());
         let request = v1::EraseRecordRequest { record, reason, overrule, request_id: node.request_id() };
         node.personal_data().erase_record(request).await?.into_inner().try_into()
+    }
+}
+
+/// What the erasure of several records would do.
+#[derive(Debug, Clone, Serialize)]
+pub struct ErasuresPreview {
+    pub banner: String,
+    /// Empty if the node is older than 0.8.0.
+    pub records: Vec<PlannedErasure>,
+    pub remains: Vec<Coded<Remainder>>,
+}
+
+/// What becomes of one of them.
+#[derive(Debug, Clone, Serialize)]
+pub struct PlannedErasure {
+    pub record: RecordId,
+    /// What refuses the request.
+    pub obstacles: Vec<Coded<ErasureObstacle>>,
+    /// Those that must first answer that they have destroyed it.
+    pub parties: Vec<MemberId>,
+    /// Those that must first be told of its recall.
+    pub authorities: Vec<String>,
+    /// It has an obstacle, or a party keeps it.
+    pub is_stopped: bool,
+}
+
+impl ErasuresPreview {
+    /// For at least two records.
+    pub async fn get(node: &Node, records: &[RecordId]) -> Result<Self, CallError> {
+        let mut ids = records.iter().map(ToString::to_string);
+        let request = v1::PreviewErasureRequest { record: ids.next().unwrap_or_default(), more_records: ids.collect() };
+        let answer = node.personal_data().preview_erasure(request).await?.into_inner();
+        Ok(Self {
+            banner: answer.banner,
+            records: answer.records.into_iter().map(PlannedErasure::read).collect::<Result<_, _>>()?,
+            remains: answer.remains.into_iter().map(|it| Coded::read(it.code, it.message)).collect(),
+        })
+    }
+
+    /// Requests one approval to erase them all.
+    pub async fn request(node: &Node, records: &[RecordId], reason: String) -> Result<Approval, CallError> {
+        let records = records.iter().map(ToString::to_string).collect();
+        let request = v1::EraseRecordsRequest { records, reason, request_id: node.request_id() };
+        node.personal_data().erase_records(request).await?.into_inner().try_into()
+    }
+}
+
+impl PlannedErasure {
+    fn read(planned: v1::PlannedErasure) -> Result<Self, CallError> {
+        Ok(Self {
+            record: parse("records.record", &planned.record)?,
+            obstacles: planned.obstacles.into_iter().map(|it| Coded::read(it.code, it.message)).collect(),
+            parties: parse_all("records.parties", &planned.parties)?,
+            authorities: planned.authorities,
+            is_stopped: planned.is_stopped,
+        })
     }
 }

@@ -46,7 +46,9 @@ impl Holding {
 impl Holdings {
     /// What this search has left out beyond what every search does.
     pub fn unusually_not_searched(&self) -> impl Iterator<Item = &Coded<NotSearched>> {
-        self.not_searched.iter().filter(|part| matches!(part.code, Some(NotSearched::Damaged) | None))
+        self.not_searched
+            .iter()
+            .filter(|part| matches!(part.code, Some(NotSearched::Damaged | NotSearched::RetainedCopies { .. }) | None))
     }
 
     /// Finds up to `limit` holdings, those with the whole name first.

@@ -1,5 +1,7 @@
 //! What the ministry holds on a person. The form is posted, so that no address has the name.
 
+mod chosen;
+
 use askama::Template;
 use comity_client::Coded;
 use comity_client::answer::{Holding, Holdings};
@@ -19,13 +21,29 @@ use crate::visit::Visit;
 
 const ROWS_MAX: usize = 1_000;
 
-pub(super) const PAGES: &[Page] = &[Page {
-    path: "/personal-data",
-    call: Rpc::named("PersonalDataService/SearchPerson"),
-    in_navigation: Some(|language| Words::of(language).title),
-    show: |visit| Box::pin(async { form(visit).content(HighestMarking::default()) }),
-    send: Some(|visit| Box::pin(send(visit))),
-}];
+pub(super) const PAGES: &[Page] = &[
+    Page {
+        path: "/personal-data",
+        call: Rpc::named("PersonalDataService/SearchPerson"),
+        in_navigation: Some(|language| Words::of(language).title),
+        show: |visit| Box::pin(async { form(visit).content(HighestMarking::default()) }),
+        send: Some(|visit| Box::pin(send(visit))),
+    },
+    Page {
+        path: "/personal-data/erase",
+        call: Rpc::named("PersonalDataService/EraseRecords"),
+        in_navigation: None,
+        show: |visit| Box::pin(chosen::show_erasure(visit)),
+        send: Some(|visit| Box::pin(chosen::send_erasure(visit))),
+    },
+    Page {
+        path: "/personal-data/copy",
+        call: Rpc::named("PersonalDataService/ExportRecord"),
+        in_navigation: None,
+        show: |visit| Box::pin(async { chosen::show_copy(visit) }),
+        send: Some(|visit| Box::pin(chosen::send_copy(visit))),
+    },
+];
 
 texts! { struct Words {
     title: "Personal data", "Données personnelles";
@@ -51,6 +69,10 @@ texts! { struct Words {
     marking: "Marking", "Marquage";
     action: "Erasure", "Effacement";
     erase: "Erase", "Effacer";
+    choose: "Tick the records that are about this person, and not about a namesake.",
+        "Cochez les documents qui concernent cette personne, et non un homonyme.";
+    copy_chosen: "Make a copy for the applicant", "Établir une copie pour le demandeur";
+    erase_chosen: "Erase the ticked records", "Effacer les documents cochés";
     whole_record: "A single version cannot be erased, only the whole record.",
         "Une version ne peut pas être effacée seule : seul le document entier peut l’être.";
     own: "Your ministry’s record", "Document de votre ministère";
@@ -105,6 +127,8 @@ texts! { struct Words {
         incomplete.",
         "Des données sont endommagées et illisibles sur le nœud de votre ministère. Cette réponse peut donc être \
         incomplète.";
+    retained: "Recalled copies that your ministry retains ({}) cannot be opened, and were not searched.",
+        "Les copies rappelées que votre ministère conserve ({}) ne peuvent pas être ouvertes et n’ont pas été examinées.";
     files: "Dossiers, exports and backups.", "Les dossiers, les exports et les sauvegardes.";
     kept: "What is kept, and for how long", "Ce qui est conservé, et pour combien de temps";
     kept_own: "Your ministry’s records are kept with all their versions until two of you erase them. A withdrawal or \
@@ -133,6 +157,10 @@ struct PersonalDataPage {
     form: Form,
     item: Item,
     tables: Vec<Table>,
+    /// Whether the tables have records that can be ticked.
+    has_ticks: bool,
+    /// How many records of partners have the whole name. A copy says so.
+    of_partners: usize,
     lists: Vec<(&'static str, Vec<String>)>,
 }
 
@@ -150,6 +178,8 @@ fn form(visit: &Visit) -> PersonalDataPage {
         form: visit.form(),
         item: visit.field("name", words.name).hint(words.name_hint).into(),
         tables: Vec::new(),
+        has_ticks: false,
+        of_partners: 0,
         lists: vec![(words.kept, kept.map(str::to_owned).into())],
     }
 }
@@ -164,6 +194,9 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
             Vec::from_iter(found.holdings.iter().filter(|it| it.is_partial == is_partial).map(|it| row(visit, it)));
         page.tables.extend((!rows.is_empty()).then(|| Table::new(visit.language, caption, &columns, rows)));
     }
+    page.has_ticks = found.holdings.iter().any(|it| can_be_ticked(visit, it));
+    let of_partners = found.holdings.iter().filter(|it| it.place == Place::PartnerCopy && !it.is_partial);
+    page.of_partners = of_partners.count();
     page.lists.insert(0, (words.searched, found.searched.iter().map(|it| searched(words, it)).collect()));
     page.lists.insert(1, (words.not_searched, found.not_searched.iter().map(|it| not_searched(words, it)).collect()));
     let status = match (found.total, found.holdings.len() as u64) {
@@ -197,6 +230,8 @@ fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
     });
     let title = Some(capitalised(&language.title(&found.title))).filter(|title| !title.is_empty());
     let title = Cell::link(title.as_deref().unwrap_or(place), to.unwrap_or_default());
+    // Namesakes are found, too, so nothing is ticked beforehand.
+    let title = if can_be_ticked(visit, found) { title.tick(chosen::IDS, id, false) } else { title };
     let fields = Vec::from_iter(found.fields.iter().map(|field| language.term("field", field)));
     let mut row = vec![
         if found.place == Place::Ballot { title } else { title.note(id) },
@@ -211,6 +246,10 @@ fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
     let erase = (found.place == Place::OwnRecord).then(|| Cell::link(words.erase, format!("/records/{id}/erase")));
     row.extend((visit.person.role == Role::Operator).then(|| erase.unwrap_or_default()));
     row
+}
+
+fn can_be_ticked(visit: &Visit, found: &Holding) -> bool {
+    visit.person.role == Role::Operator && found.place == Place::OwnRecord
 }
 
 fn address_of_record(found: &Holding) -> Option<String> {
@@ -249,6 +288,7 @@ fn not_searched(words: &Words, what: &Coded<NotSearched>) -> String {
         Some(NotSearched::Administration) => words.administration,
         Some(NotSearched::Logs) => words.logs,
         Some(NotSearched::Bookkeeping) => words.bookkeeping,
+        Some(NotSearched::RetainedCopies { count }) => return fill(words.retained, &[&count.to_string()]),
         None => &what.english,
     };
     text.to_owned()

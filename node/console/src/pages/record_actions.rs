@@ -2,7 +2,7 @@
 //! request its onward release.
 
 mod consent;
-mod erase;
+pub(super) mod erase;
 mod grant;
 mod recall;
 mod release;

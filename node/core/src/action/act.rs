@@ -73,6 +73,7 @@ pub enum ActKind {
     StopRetainingCopy,
     CannotComply,
     Erase,
+    EraseMany,
     TakeBack {
         is_all: bool,
     },
@@ -111,6 +112,7 @@ impl ActKind {
             Self::RetainCopy | Self::StopRetainingCopy => ActionName::HoldCopy,
             Self::CannotComply => ActionName::CannotComply,
             Self::Erase => ActionName::Erase,
+            Self::EraseMany => ActionName::EraseMany,
             Self::TakeBack { .. } => ActionName::TakeBack,
             Self::Policy => ActionName::Policy,
             Self::Policies => ActionName::Policies,
@@ -165,6 +167,7 @@ impl ActKind {
             ActionName::RecallLost => vec![Self::RecallLost],
             ActionName::CannotComply => vec![Self::CannotComply],
             ActionName::Erase => vec![Self::Erase],
+            ActionName::EraseMany => vec![Self::EraseMany],
             ActionName::TakeBack => vec![Self::TakeBack { is_all: false }, Self::TakeBack { is_all: true }],
             ActionName::Policy => vec![Self::Policy],
             ActionName::Policies => vec![Self::Policies],

@@ -1,6 +1,6 @@
 //! Actions that recall, take back or erase records, or answer recalls.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -47,6 +47,8 @@ pub enum RecallAction {
     CannotComply { recall: RecordId, because: String },
     /// Erase an own record.
     Erase(Erasure),
+    /// Erase several own records, each as soon as those who have it have given it up.
+    EraseMany(Erasures),
     /// End the shares and grants of records for one party.
     TakeBack(TakeBack),
 }
@@ -84,6 +86,23 @@ pub struct Erasure {
     pub overruled: BTreeSet<MemberId>,
 }
 
+/// The decision to erase several own records, and first to recall those that have left.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Erasures {
+    /// Each with the version that the author saw.
+    pub records: BTreeMap<RecordId, VersionId>,
+    /// Why, for this member's own people. It outlasts the records.
+    pub reason: String,
+    /// The recalls' ids and salts are derived from this.
+    pub seed: Hex32,
+}
+
+impl Erasures {
+    /// The most records of one request.
+    pub const RECORDS_MAX: usize = 100;
+}
+
 impl RecallAction {
     pub(super) fn about(&self) -> About {
         match self {
@@ -94,6 +113,10 @@ impl RecallAction {
             }
             Self::CannotComply { recall, .. } => About::record(ApprovalKind::Recall, *recall),
             Self::Erase(erasure) => About::record(ApprovalKind::Erase, erasure.record),
+            Self::EraseMany(erasures) => About {
+                records: erasures.records.keys().copied().collect(),
+                ..About::new(ApprovalKind::Erase, "records")
+            },
             Self::TakeBack(TakeBack { party, records, .. }) => About {
                 records: records.iter().copied().collect(),
                 ..About::new(ApprovalKind::Recall, format!("member/{party}"))
@@ -109,6 +132,7 @@ impl RecallAction {
             Self::HoldCopy { because: None, .. } => Act::new(ActKind::StopRetainingCopy),
             Self::CannotComply { .. } => Act::new(ActKind::CannotComply),
             Self::Erase(_) => Act::new(ActKind::Erase),
+            Self::EraseMany(_) => Act::new(ActKind::EraseMany),
             Self::TakeBack(TakeBack { party, is_all, .. }) => {
                 Act { parties: vec![*party], ..Act::new(ActKind::TakeBack { is_all: *is_all }) }
             }

@@ -8,7 +8,7 @@ use crate::canonical::{self, Hex32};
 use crate::digest::sha256;
 use crate::document::{Document, Stance};
 use crate::dossier::Addressee;
-use crate::erasure::Remainder;
+use crate::erasure::{PlannedErasure, Remainder};
 use crate::list::{Choice, Measure, Motion};
 use crate::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
@@ -69,6 +69,9 @@ pub struct Details {
     /// For an erasure that waits: what it will not remove.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remains: Vec<Remainder>,
+    /// For an erasure of several records that waits. No released reader knows that action.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub erasures: Vec<PlannedErasure>,
     /// What mergers have brought to the entry that it is about, while it waits. It travels beside the JSON, which
     /// released readers must still understand.
     #[serde(skip)]
@@ -95,6 +98,7 @@ impl Details {
             suspended: Vec::new(),
             dossiers: Vec::new(),
             remains: Vec::new(),
+            erasures: Vec::new(),
             supplies: Supplies::default(),
         }
     }

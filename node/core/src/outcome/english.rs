@@ -122,6 +122,19 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             Self::CannotComply { originator, record } => {
                 write!(f, "{originator} is told that its recall of {record} cannot be complied with")
             }
+            Self::ErasuresBegun { erased, waiting, stopped, remains } => {
+                let ids = |records: &[crate::RecordId]| Vec::from_iter(records.iter().map(ToString::to_string)).join(", ");
+                write!(f, "erased {}", crate::counted(erased.len(), "record"))?;
+                if !waiting.is_empty() {
+                    let ids = ids(waiting);
+                    write!(f, ". Erased once partners have destroyed them and authorities are told: {ids}")?;
+                }
+                if !stopped.is_empty() {
+                    write!(f, ". NOT erased, and now a task: {}", ids(stopped))?;
+                }
+                let remains = Vec::from_iter(remains.iter().map(ToString::to_string));
+                if remains.is_empty() { Ok(()) } else { write!(f, ". What remains: {}", remains.join("; ")) }
+            }
             Self::Erased { record, remains } => {
                 let remains = Vec::from_iter(remains.iter().map(ToString::to_string));
                 write!(f, "{record} is erased. What remains: {}", remains.join("; "))

@@ -81,6 +81,12 @@ impl Outcome {
             Self::CopyNoLongerRetained { record },
             Self::CannotComply { originator: party, record },
             Self::Erased { record, remains: vec![Remainder::Retained { party }, Remainder::Backups { days: 30 }] },
+            Self::ErasuresBegun {
+                erased: vec![record],
+                waiting: vec![record],
+                stopped: vec![record],
+                remains: vec![Remainder::Dismissal],
+            },
             Self::TakenBack { party, is_all: true },
             Self::PolicyApplied { party, version: 3, is_copy_written: false },
             Self::PoliciesApplied { parties: vec![ca, party], are_copies_written: false },

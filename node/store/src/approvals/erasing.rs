@@ -1,6 +1,6 @@
 //! Removes the texts about an erased record from approvals and their items.
 
-use comity_core::action::Action;
+use comity_core::action::{Action, RecallAction};
 use comity_core::approval::ApprovalKind;
 use comity_core::canonical;
 use comity_core::code::Code as _;
@@ -52,7 +52,9 @@ async fn rewrite(
     let summary = erased.summary_without_name(&action, &summary).unwrap_or(summary);
     // The erasure that is carried out keeps its reason. After a crash, it is pending with an outcome.
     let is_underway = state == ApprovalState::Running || (state == ApprovalState::Pending && outcome.is_some());
-    if erased.concerns(&action) && !(kind == ApprovalKind::Erase && is_underway) {
+    // That of several records goes on after its approval is done.
+    let goes_on = state == ApprovalState::Done && matches!(action, Action::Recall(RecallAction::EraseMany(_)));
+    if erased.concerns(&action) && !(kind == ApprovalKind::Erase && (is_underway || goes_on)) {
         erased.erase_texts(&mut action);
         outcome = outcome.map(|outcome| without_text(outcome, state));
     }

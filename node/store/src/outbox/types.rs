@@ -103,6 +103,15 @@ pub struct PartyAccess {
     pub until: Option<Timestamp>,
 }
 
+/// That a party was sent a view of a version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Release {
+    pub party: MemberId,
+    pub version: VersionId,
+    pub view: Action,
+    pub at: Timestamp,
+}
+
 /// A numbered change for a party.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Numbered {

@@ -15,7 +15,7 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::{lost_copies, withheld};
-use crate::request_id::{RequestKind, keep_created};
+use crate::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
 use crate::sealed_title;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
@@ -36,8 +36,8 @@ pub(super) async fn insert(
     let (key, wrapped) = sealer.new_key(&id.to_string())?;
     query(
         "INSERT INTO record (id, position, kind, state, version, marking, about, author, seal_key,
-             written_at, created_at, updated_at, document_version)
-         VALUES ($1, $2, $3, 'draft', $4, $5, $6, $7, $8, $9, $9, $9, $10)",
+             written_at, created_at, updated_at, document_version, is_keyed)
+         VALUES ($1, $2, $3, 'draft', $4, $5, $6, $7, $8, $9, $9, $9, $10, $11)",
     )
     .bind(id.to_string())
     .bind(position)
@@ -49,6 +49,7 @@ pub(super) async fn insert(
     .bind(wrapped)
     .bind(at.as_micros())
     .bind(i64::from(document.version().get()))
+    .bind(i64::from(request_id.as_ref().is_some_and(|request| request.text.starts_with(OF_KEY))))
     .execute(&mut *connection)
     .await?;
     if let Some(request) = request_id {

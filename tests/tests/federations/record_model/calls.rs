@@ -12,8 +12,6 @@ use crate::record_model::follower::WATCH_RECORDS;
 use crate::record_model::model::{Action, Approval, Record};
 use crate::record_model::plan::Kind;
 
-const SERVICES: [&str; 8] = ["Record", "Approval", "Recall", "Case", "Task", "Dossier", "Inquiry", "PersonalData"];
-
 /// A reading call. Everybody whose role may make it does so after each step.
 pub struct Read {
     pub rpc: &'static str,
@@ -143,6 +141,53 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ApprovalService/SignApproval", "only commands for the list are signed"),
     ("RecallService/RecallLostRecords", "no store is lost here; `losses` and `restored` lose them"),
     ("TaskService/TickTasks", "it answers nothing, and only ends a task that its caller was shown"),
+    ("PersonalDataService/EraseRecords", "the checks of single erasures; `recalls::many_erasures` has its tests"),
+    ("PersonalDataService/ExportRecord", "it shows versions as approvals do; `recalls::applicant_copy` has its tests"),
+];
+
+/// The calls of other services that nobody makes here: a reason, a service, and the names of its calls.
+#[rustfmt::skip]
+const EXEMPT_GROUPS: &[(&str, &str, &str)] = &[
+    ("no list is imported here; `personal_data` shows that their readers are logged", "Gap", "ListGaps DraftGaps"),
+    ("they show official lists and the scope, and no record", "Gap",
+        "DismissGap ListDismissedGaps CompareMeasures GetScope ApplyScope ListScopeVersions"),
+    ("they show official lists, which are public", "Import", "ImportList ListSnapshots UpdateList GetDesignation DiffSnapshots"),
+    ("they show official lists and the agreed one", "Match",
+        "ListCandidates GetSubject ListSubjects ScreenName DecideMatch DecideMatches ListMixedTexts ListMatchDecisions"),
+    ("no record is released onward here; the matrix calls them without a clearance", "Release",
+        "RequestRelease AnswerRelease ListReleases"),
+    ("no delisting is requested here; the matrix calls them without a clearance", "Delisting",
+        "RegisterDelistingRequest RefuseDelistingRequest ListDelistingRequests"),
+    ("nothing is tabled in a set here; the matrix calls them without a clearance", "Set",
+        "TableProposals ListApprovalItems"),
+    ("they act on ballots and entries, whose texts every member has", "Set",
+        "CastVotes WithdrawBallots EndMeasures AttachMeasures ReviewEntries TableDelistings ObjectToDelistings \
+         AcknowledgeBallots"),
+    ("`BALLOT_READS` has them, for the test with a tabled text", "Ballot", "ListBallots GetBallot CastVote"),
+    ("they act on ballots, whose texts every member has", "Ballot",
+        "TableMotion AcknowledgeBallot PlaceHold ExtendHold LiftHold Object WithdrawBallot"),
+    ("they show the agreed list, which is public", "List",
+        "GetEntry ListEntries GetListStatus ExportList ListPublications ListAttacks WatchList AttachMeasure EndMeasure \
+         ReviewEntry"),
+    ("they show members and keys, and no record", "Member", "ListMembers Invite ChangeKeys SubmitSigned"),
+    ("they show certificates, and no record", "Revocation", "SubmitRevocationList GetRevocationList GetRevocationStatus"),
+    ("they name records only by their ids; the matrix calls them without a clearance", "Policy",
+        "ExplainRelease SimulatePolicy ApplyPolicy PreviewPolicies ApplyPolicies ExtendGroupPolicy"),
+    ("they show policies, groups, people and pins, and no record", "Policy",
+        "CheckPolicy TestPolicy ListPartyGroups SetPartyGroup DeletePartyGroup DeclineGroupPolicy ConfirmPolicies \
+         GetPolicy ListPolicies ListPolicyVersions ApplyPeople GetDisplayNames GetPeople ApplyPins GetPins ConfirmPins"),
+    ("only auditors call it, and nobody is one here; the matrix calls it without a clearance", "Audit", "ListAuditedTitles"),
+    ("they show the access log, which has only ids", "Audit",
+        "ListAccessRecords WatchAccessRecords ReadAccessLeaves GetAccessCheckpoint CheckAccessLog ListArchivedSegments \
+         ListWitnessConflicts SignOffReview GetLastSignOff GetAuditedBallots ExportAccessLog"),
+    ("they show counts and the node's state", "Node",
+        "GetNodeStatus ReportRefusedPage DeclareLoss ArchiveLog StartUnconfirmed RotateStoreKey"),
+    ("the two nodes make them, and people read the result", "Peer", "Exchange FetchRecalls AnswerRecall"),
+    ("only nodes make them, and they carry no record", "Line", "Greet Relay FetchRevocationLists"),
+    ("only nodes make them, and they carry no record", "Checkpoint", "CosignDigest GetRoster Cosign"),
+    ("only nodes make them, and they carry no record", "Witness", "AddCheckpoint CompareCheckpoint GetWitnessed"),
+    ("only nodes make them, and they carry the members' log", "Consensus",
+        "AppendEntries Vote PreVote TransferLeader Submit InstallSnapshot ReadCommands ReadIndex Announce"),
 ];
 
 /// The calls that sequences make.
@@ -151,10 +196,13 @@ pub fn covered() -> BTreeSet<&'static str> {
 }
 
 #[test]
-fn every_call_of_these_services_is_made_or_exempted_with_a_reason() {
-    let is_ours = |name: &&str| name.split_once("Service/").is_some_and(|(service, _)| SERVICES.contains(&service));
-    let in_table = BTreeSet::from_iter(RPCS.iter().map(|rpc| rpc.name).filter(is_ours));
-    let exempt = BTreeSet::from_iter(EXEMPT.iter().map(|(rpc, _)| *rpc));
+fn every_call_is_made_or_exempted_with_a_reason() {
+    let in_table = BTreeSet::from_iter(RPCS.iter().map(|rpc| rpc.name));
+    let of_groups = EXEMPT_GROUPS
+        .iter()
+        .flat_map(|(_, service, calls)| calls.split_whitespace().map(move |call| format!("{service}Service/{call}")));
+    let of_groups = Vec::from_iter(of_groups);
+    let exempt = BTreeSet::from_iter(EXEMPT.iter().map(|(rpc, _)| *rpc).chain(of_groups.iter().map(String::as_str)));
     assert!(covered().is_disjoint(&exempt));
     let differing = Vec::from_iter(in_table.symmetric_difference(&(&covered() | &exempt)).copied());
     assert!(differing.is_empty(), "{differing:?}: add each new call to READS, STEPS or EXEMPT, and remove old ones");

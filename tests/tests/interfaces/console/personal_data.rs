@@ -68,3 +68,22 @@ async fn a_record_is_found_and_erased_and_the_log_has_neither_the_name_nor_the_r
     );
     setup.ok("FR", Auditor, &["audit", "verify"]).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_ticked_records_give_a_copy_and_go_with_one_approval() {
+    let setup = Setup::start(&["FR"], "unanimity").await;
+    let visitor = Visitor::at(&setup).await;
+    let records = [setup.draft("FR", &[]).await, setup.draft("FR", &[]).await];
+    visitor.act_as(FRANCE);
+    let found = visitor.send("/personal-data", "name=quiet").text;
+    assert!(found.matches(r#"name="ids""#).count() == 2 && !found.contains(" checked"), "{found}");
+
+    let ticked = format!("ids={}&ids={}", records[0], records[1]);
+    let copy = visitor.send(&format!("/personal-data/copy?{ticked}"), "").text;
+    assert!(copy.contains("A lawyer must still decide") && records.iter().all(|id| copy.contains(id)), "{copy}");
+    let erase = format!("/personal-data/erase?{ticked}");
+    assert_eq!(visitor.get(&erase).text.matches("It is erased at once.").count(), 2);
+    visitor.send(&erase, "reason=A+mistake.");
+    approve(&setup, "FR").await;
+    assert!(visitor.send("/personal-data", "name=quiet").text.contains("Nothing that was searched"));
+}

@@ -196,9 +196,18 @@ impl Caller<'_> {
             "PersonalDataService/SearchPerson" => {
                 v1::SearchPersonRequest { name: "quiet title".into(), ..Default::default() }.encode_to_vec()
             }
-            "PersonalDataService/PreviewErasure" => v1::PreviewErasureRequest { record }.encode_to_vec(),
+            "PersonalDataService/PreviewErasure" => {
+                v1::PreviewErasureRequest { record, ..Default::default() }.encode_to_vec()
+            }
             "PersonalDataService/EraseRecord" => {
                 v1::EraseRecordRequest { record, reason: "A mistake.".into(), ..Default::default() }.encode_to_vec()
+            }
+            "PersonalDataService/EraseRecords" => {
+                v1::EraseRecordsRequest { records: vec![record], reason: "A mistake.".into(), ..Default::default() }
+                    .encode_to_vec()
+            }
+            "PersonalDataService/ExportRecord" => {
+                v1::ExportRecordRequest { record, ..Default::default() }.encode_to_vec()
             }
             "RecallService/GetRecall" => v1::GetRecallRequest { id: subject.recall.clone() }.encode_to_vec(),
             "RecallService/ListRecalls" => v1::ListRecallsRequest::default().encode_to_vec(),

@@ -49,6 +49,7 @@ pub(super) enum Row {
     Retain,
     CannotComply,
     Erasure,
+    Erasures,
     TakeBack,
     Policy,
     Policies,
@@ -81,6 +82,7 @@ pub(super) fn rows_of(name: ActionName) -> Vec<Row> {
         ActionName::HoldCopy => vec![Row::Retain],
         ActionName::CannotComply => vec![Row::CannotComply],
         ActionName::Erase => vec![Row::Erasure],
+        ActionName::EraseMany => vec![Row::Erasures],
         ActionName::TakeBack => vec![Row::TakeBack],
         ActionName::Policy => vec![Row::Policy],
         ActionName::Policies => vec![Row::Policies],
@@ -132,7 +134,7 @@ impl Scene {
                 approved(node, asked).await.unwrap();
                 scene.record = Some(record);
             }
-            Row::Answer | Row::Dossier | Row::Erasure => {
+            Row::Answer | Row::Dossier | Row::Erasure | Row::Erasures => {
                 scene.record = Some(evidence(node, scene.entry.as_ref()).await)
             }
             Row::Listing | Row::Amendment | Row::Set => scene.record = Some(draft(node).await),
@@ -230,6 +232,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Aske
             node.recalls.ask_cannot_comply(author, scene.other.unwrap(), "It is printed.".into()).await
         }
         Row::Erasure => node.recalls.ask_erasure(author, record(), "A mistake.".into(), [].into()).await,
+        Row::Erasures => node.recalls.ask_erasures(author, &[record()].into(), "A mistake.".into()).await,
         Row::TakeBack => node.recalls.ask_take_back(author, de, Chosen::Records([record()].into())).await,
         Row::Policy => {
             let text = policy("DE", &["discover", "read", "read_sources"]);

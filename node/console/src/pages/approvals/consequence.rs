@@ -65,6 +65,10 @@ texts! { struct Words {
     share_later: "if you approve, nothing is sent yet, because it needs a newer version of comity. After their upgrade, it will be sent {}.", "si vous approuvez, rien n’est encore transmis, car une version plus récente de comity est nécessaire. Après leur mise à jour, il sera transmis {}.";
     share_unknown: "if you approve, it is sent immediately {}, as far as your policies allow. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}, dans la mesure où vos politiques le permettent. Il pourra être rappelé, mais aura peut-être déjà été lu.";
     table_all: "if you approve, this text is sent immediately to all states for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement à tous les États pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
+    erase_many: "if you approve, these records are recalled from those who have them, and then erased without a further \
+        approval. This cannot be undone.",
+        "si vous approuvez, ces documents sont rappelés auprès de ceux qui les détiennent, puis effacés sans autre \
+        approbation. Cette décision est irrévocable.";
     erase: "if you approve, the record and all its versions are erased immediately. This cannot be undone.",
         "si vous approuvez, le document et toutes ses versions sont effacés immédiatement. Cette décision est \
         irrévocable.";
@@ -121,6 +125,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
         ActKind::TakeBack { .. } => words.take_back.to_owned(),
         ActKind::Erase => words.erase.to_owned(),
+        ActKind::EraseMany => words.erase_many.to_owned(),
         ActKind::RetainCopy => words.retain.to_owned(),
         ActKind::StopRetainingCopy => words.stop_retaining.to_owned(),
         ActKind::CannotComply => words.cannot_comply.to_owned(),

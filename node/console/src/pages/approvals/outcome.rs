@@ -87,6 +87,10 @@ texts! { struct Words {
     waiting: "The node was waiting for more members.", "Le nœud attendait d’autres membres.";
     more_to_declare: "A member had seen further entries of the log, whose loss must also be declared.", "Un membre avait vu d’autres entrées du journal, dont la perte doit aussi être déclarée.";
     rolled_back: "The node was out of service: its copy of the members’ log was rolled back.", "Le nœud n’était pas en service : sa copie du journal des membres est revenue à un état antérieur.";
+    erased_many: "Erased: {}.", "Effacement effectué : {}.";
+    erased_later: "To be erased once partners have destroyed them and authorities have been told: {}.",
+        "Effacement dès que les partenaires les auront détruits et que les autorités auront été informées : {}.";
+    not_erased: "Not erased, and now a task: {}.", "Effacement non effectué, qui fait l’objet d’une tâche : {}.";
     erased: "{} has been erased.", "{} a été effacé.";
 } }
 
@@ -199,6 +203,13 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::LostRecordsRecalled { count, has_more } => {
             let more = has_more.then(|| words.more_lost.to_owned());
             one(words.lost_recalled, &[&count.to_string()]).into_iter().chain(more).collect()
+        }
+        Outcome::ErasuresBegun { erased, waiting, stopped, remains } => {
+            let groups = [(words.erased_many, erased), (words.erased_later, waiting), (words.not_erased, stopped)];
+            let groups = groups.into_iter().filter(|(_, records)| !records.is_empty()).map(|(text, records)| {
+                fill(text, &[&Vec::from_iter(records.iter().map(ToString::to_string)).join(", ")])
+            });
+            groups.chain(remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it))).collect()
         }
         Outcome::Erased { record, remains } => {
             let remains = remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it));

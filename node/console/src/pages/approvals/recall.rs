@@ -31,7 +31,7 @@ texts! { struct Words {
 /// The heading above [`facts`].
 pub(super) fn heading(language: Language, details: Option<&Details>) -> &'static str {
     match details.map(|details| &details.action) {
-        Some(Action::Recall(RecallAction::Erase(_))) => Words::of(language).erasure,
+        Some(Action::Recall(RecallAction::Erase(_) | RecallAction::EraseMany(_))) => Words::of(language).erasure,
         Some(Action::Recall(RecallAction::TakeBack(_))) => Words::of(language).take_back,
         _ => Words::of(language).recall,
     }
@@ -67,6 +67,20 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
                     words.remains,
                     details.remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it)),
                 ),
+            ];
+            return facts.into_iter().flatten().collect();
+        }
+        Action::Recall(RecallAction::EraseMany(erasures)) => {
+            let words = remainder::Words::of(language);
+            let fates = details.erasures.iter().map(|planned| {
+                let link = Cell::link(planned.record.to_string(), address_of(planned.record).unwrap_or_default());
+                link.note(language.fate(&planned.parties, &planned.authorities, planned.is_stopped))
+            });
+            let remains = details.remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it));
+            let facts = [
+                Fact::several(words.reason, [&erasures.reason]),
+                Fact::several(words.records, fates),
+                Fact::several(words.remains, remains),
             ];
             return facts.into_iter().flatten().collect();
         }

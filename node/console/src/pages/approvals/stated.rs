@@ -46,9 +46,12 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
             [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(until(&grant.until)).collect()
         }
         // Their reason stays in the ministry.
-        Action::Recall(RecallAction::Recall { .. } | RecallAction::RecallLost { .. } | RecallAction::Erase(_)) => {
-            Vec::new()
-        }
+        Action::Recall(
+            RecallAction::Recall { .. }
+            | RecallAction::RecallLost { .. }
+            | RecallAction::Erase(_)
+            | RecallAction::EraseMany(_),
+        ) => Vec::new(),
         Action::Recall(RecallAction::HoldCopy { because, .. }) => {
             because.iter().map(|text| fact("reason", text)).collect()
         }

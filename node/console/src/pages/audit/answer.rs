@@ -39,6 +39,11 @@ texts! { struct Words {
         "Ceux qui n’ont lu que son nom dans une liste de scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
     no_case: "Those who read its proposals or ballots are not shown until your node is upgraded.",
         "Ceux qui ont lu ses propositions ou ses scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
+    not_of_case: "Those who read its evidence, opinions on it, drafts that were never tabled, or earlier proposals on \
+        its subject are not shown. Ask for each by its number, which an operator finds under “Personal data”.",
+        "Ceux qui ont lu ses preuves, les avis le concernant, des projets jamais déposés ou des propositions \
+        antérieures sur le même sujet n’apparaissent pas. Interrogez chaque document par son numéro, qu’un rédacteur \
+        trouve sous « Données personnelles ».";
     whole_list: "Those who exported or followed the whole list are not shown.",
         "Ceux qui ont exporté ou suivi la liste entière n’apparaissent pas.";
     with_another: "If it is about another record, ask for that, too: its readers may have seen parts of this one.",
@@ -96,7 +101,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
         return Ok(file);
     }
     let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
-    let is_short = record.is_some() && visit.query.raw("details").is_none();
+    let is_short = (record.is_some() || is_case) && visit.query.raw("details").is_none();
     let (listing, proof) = if is_short {
         let asked = ["record", "since", "until"].map(|name| (name, visit.asked(name)));
         let details = |reader: Option<&str>| {
@@ -124,6 +129,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
             .filter(|it| it.lacks_ballots)
             .map(|_| if is_case { words.no_case } else { words.no_ballots }.to_owned()),
         question.watched.as_ref().filter(|it| it.is_shown_with_another()).map(|_| words.with_another.to_owned()),
+        is_case.then(|| words.not_of_case.to_owned()),
         is_case.then(|| words.whole_list.to_owned()),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];

@@ -8,6 +8,7 @@ use comity_core::access::Outcome;
 use comity_core::access::certificate::names_certificate;
 use comity_core::list::EntryId;
 use comity_core::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
+use comity_core::reason::Reason;
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 
@@ -29,6 +30,9 @@ texts! { struct Words {
     person: "What did this person read?", "Qu’a lu cette personne ?";
     partner: "What did this partner receive?", "Qu’a reçu ce partenaire ?";
     refused: "What was refused?", "Quels accès ont été refusés ?";
+    no_list: "Your organisation holds no list, so it cannot follow an entry’s number. Enter the number of its proposal.",
+        "Votre organisme ne détient pas la liste et ne peut donc pas suivre un numéro d’inscription. Saisissez le \
+        numéro de la proposition.";
     id: "Reference number", "Numéro de référence";
     id_hint: "The number of a record, entry, ballot or approval, such as FR-P-8K3M9QXT2V4N6R7W.", "Le numéro d’un document, d’une inscription, d’un scrutin ou d’une approbation, par exemple FR-P-8K3M9QXT2V4N6R7W.";
     name: "Name", "Nom";
@@ -199,7 +203,10 @@ impl Question {
     /// Adds the ballots of the record that the question is about.
     pub(super) async fn follow_ballots(&mut self, visit: &Visit) -> Result<(), Problem> {
         if let Some(id) = self.filter.resource.as_ref().filter(|id| *id != PINS) {
-            let watched = Watched::get(visit.node(), id).await?;
+            let watched = Watched::get(visit.node(), id).await.map_err(|error| match error.reason() {
+                Some(Reason::RecipientHoldsNoList) => Problem::field("record", Words::of(visit.language).no_list),
+                _ => error.into(),
+            })?;
             self.filter.resource = watched.ids.first().cloned();
             self.watched = Some(watched);
         }

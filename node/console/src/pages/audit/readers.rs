@@ -7,7 +7,7 @@ use comity_client::accesses::{Part, Seen, Touch};
 use comity_core::{Role, SpiffeId};
 
 /// The calls that show the content of a record to a person.
-pub(super) const OPENINGS: [&str; 7] = [
+pub(super) const OPENINGS: [&str; 8] = [
     "RecordService/GetRecord",
     "ApprovalService/GetApproval",
     "SetService/ListApprovalItems",
@@ -15,6 +15,7 @@ pub(super) const OPENINGS: [&str; 7] = [
     "RecordService/ExportDrafts",
     "RecordService/WatchRecords",
     "DossierService/ExportDossier",
+    "PersonalDataService/ExportRecord",
 ];
 /// The calls with which a person writes it.
 const WRITINGS: [&str; 3] = ["RecordService/CreateRecord", "RecordService/UpdateRecord", "RecordService/SaveDrafts"];

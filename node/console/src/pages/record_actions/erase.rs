@@ -113,7 +113,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
-fn remaining(language: Language, remainder: &Coded<Remainder>) -> Cell {
+pub(in crate::pages) fn remaining(language: Language, remainder: &Coded<Remainder>) -> Cell {
     let Some(code) = &remainder.code else { return Cell::from(&remainder.english) };
     let to = match code {
         Remainder::Record { record } => address_of(*record),
@@ -124,7 +124,7 @@ fn remaining(language: Language, remainder: &Coded<Remainder>) -> Cell {
 }
 
 /// A link to the page on which an obstacle is removed.
-fn next_step(language: Language, id: RecordId, obstacle: &Coded<ErasureObstacle>) -> Cell {
+pub(in crate::pages) fn next_step(language: Language, id: RecordId, obstacle: &Coded<ErasureObstacle>) -> Cell {
     let words = Words::of(language);
     let link = |text, value: &dyn ToString, to| Cell::link(fill(text, &[&value.to_string()]), to);
     let (withdraw, recall) = (format!("/records/{id}/withdraw"), format!("/records/{id}/recall"));

@@ -156,6 +156,10 @@ impl Describing<'_> {
                 let to = record_page::address_of(*record).unwrap_or_default();
                 self.say(words.take_back_again, &[name, &from], to).note(words.take_back_again_note.to_owned())
             }
+            TaskKind::FinishErasure { record, is_stopped } => {
+                let note = if *is_stopped { words.erasure_stopped } else { words.erasure_waits };
+                self.say(words.finish_erasure, &[name], format!("/records/{record}/erase")).note(note.to_owned())
+            }
             TaskKind::EraseEarlierTexts { entry } => {
                 self.say(words.erase_texts, &[name], format!("/list/{entry}/erase-texts"))
             }

@@ -20,6 +20,7 @@ texts! { struct Words {
     kept: "They may keep them", "Il peut les conserver";
     paused: "Leave it paused", "Laisser en pause";
     share_kept: "Keep the share", "Maintenir le partage";
+    not_erased: "Keep the record", "Conserver le document";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -51,6 +52,7 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::RecordsKept => words.kept,
         Tick::LeftPaused => words.paused,
         Tick::ShareKept => words.share_kept,
+        Tick::NotErased => words.not_erased,
     }
 }
 

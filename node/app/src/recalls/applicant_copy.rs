@@ -1,0 +1,147 @@
+//! All that is kept of an own record, for the copy that a person may ask for.
+
+use comity_core::dossier::Addressee;
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
+use comity_store::outbox::Release;
+use serde_json::{Value, json};
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::recalls::Recalls;
+
+/// An answer ends with the version that brings it beyond this size.
+const PAGE_BYTES: usize = 1_000_000;
+
+/// Some versions of a record.
+#[derive(Debug, Clone)]
+pub struct ExportedRecord {
+    /// That of its document.
+    pub kind: RecordKind,
+    /// Only those that the reader is cleared for, the earliest first.
+    pub versions: Vec<ExportedVersion>,
+    /// The number of the version with which the next page begins.
+    pub next: Option<u64>,
+    /// Whether the public part of a version was put before all members.
+    pub is_tabled: bool,
+    /// Whether a loss of this node's store may hide what was sent.
+    pub may_have_more_receivers: bool,
+    /// Those of the dossiers that have it, if they were asked for.
+    pub authorities: Vec<Addressee>,
+    /// It covers the record, these versions and those dossiers.
+    pub marking: Marking,
+}
+
+/// One version, with those who were sent it.
+#[derive(Debug, Clone)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct ExportedVersion {
+    pub version: VersionId,
+    pub written: Timestamp,
+    pub marking: Marking,
+    /// The JSON of its fields.
+    pub document: Vec<u8>,
+    pub releases: Vec<Release>,
+}
+
+impl Recalls {
+    /// The versions of an own record from the one with the number `first` on, and who was sent each. Sources and the
+    /// authorities with a dossier are there only `with_sources`.
+    ///
+    /// # Errors
+    /// There is none, or this person may not see it.
+    #[boxed]
+    pub async fn export_record(
+        &self,
+        person: &SpiffeId,
+        id: RecordId,
+        first: u64,
+        with_sources: bool,
+    ) -> Result<ExportedRecord, AppError> {
+        let row = self.records.own_row(person, id).await?;
+        let releases = self.store.outbox().releases_of(id).await.map_err(InternalError::Store)?;
+        let mut exported = ExportedRecord {
+            kind: row.document.kind(),
+            versions: Vec::new(),
+            next: None,
+            is_tabled: !self.with_ballots(id).ballots.is_empty(),
+            may_have_more_receivers: self.records.may_have_more_holders(row.created).await?,
+            authorities: Vec::new(),
+            marking: row.document.marking().clone(),
+        };
+        // Versions are numbered among those that the person may see, so that no number tells of a hidden one.
+        let mut number = 0;
+        let mut bytes = 0;
+        for info in self.store.records().versions(id).await.map_err(InternalError::Store)? {
+            let Some(shown) = self.records.show_version(person, id, info.version).await? else { continue };
+            number += 1;
+            if number < first {
+                continue;
+            }
+            if bytes > PAGE_BYTES {
+                exported.next = Some(number);
+                break;
+            }
+            let document = if with_sources { shown.to_json() } else { fields_of(&json!(shown.read_body())) };
+            bytes += document.len();
+            exported.marking = exported.marking.combine(shown.marking());
+            exported.versions.push(ExportedVersion {
+                version: info.version,
+                written: info.at,
+                marking: shown.marking().clone(),
+                document,
+                releases: releases.iter().filter(|release| release.version == info.version).copied().collect(),
+            });
+        }
+        if with_sources {
+            let dossiers = self.dossiers.addressees_of(Some(person), id).await?;
+            exported.marking = dossiers.markings.iter().fold(exported.marking, |all, next| all.combine(next));
+            exported.authorities = dossiers.into_named();
+        }
+        Ok(exported)
+    }
+}
+
+/// A body is an object with one field, which is named after its kind.
+fn fields_of(body: &Value) -> Vec<u8> {
+    body.as_object().and_then(|kinds| kinds.values().next()).unwrap_or(body).to_string().into_bytes()
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::testing::member;
+
+    use crate::recalls::take_back_tests::{Partner, node, shared};
+    use crate::test_node::{operator, person, proposal};
+
+    #[tokio::test]
+    async fn each_version_comes_with_its_receivers_within_the_clearance_and_sources_only_if_asked_for() {
+        let node = node().await;
+        let record = shared(&node, "secret").await;
+        Partner::of(&node, "DE").fetch().await;
+        let mut later: serde_json::Value = proposal("Second").replace("confidential", "restricted").parse().unwrap();
+        later["sources"] = serde_json::json!([{"description": "An informer"}]);
+        node.edit(record, &later.to_string()).await;
+        let has_source = |document: &[u8]| String::from_utf8_lossy(document).contains("An informer");
+
+        let all = node.recalls.export_record(&operator(), record, 0, false).await.unwrap();
+        let receivers = all.versions.iter().map(|it| Vec::from_iter(it.releases.iter().map(|sent| sent.party)));
+        assert_eq!(Vec::from_iter(receivers), [vec![member("DE")], vec![]]);
+        assert_eq!(all.marking.tier, comity_core::Tier::Secret);
+        assert!(!has_source(&all.versions[1].document));
+
+        let low = node.recalls.export_record(&person("operator", "low"), record, 0, true).await.unwrap();
+        assert_eq!(low.marking.tier, comity_core::Tier::Restricted);
+        assert!(matches!(&low.versions[..], [only] if has_source(&only.document) && only.releases.is_empty()));
+    }
+
+    #[tokio::test]
+    async fn a_proposal_stays_tabled_when_its_ballot_has_closed() {
+        let node = node().await;
+        let record = node.draft().await.id;
+        node.approve(node.ballots.ask_table(&operator(), record, None, None).await.unwrap()).await;
+        let ballot = node.records.ballot_of(record).unwrap().to_string();
+        let vote = node.ballots.ask_vote(&operator(), &ballot, comity_core::list::Choice::No, None, false).await;
+        node.approve(vote.unwrap()).await;
+        assert!(node.recalls.export_record(&operator(), record, 0, false).await.unwrap().is_tabled);
+    }
+}

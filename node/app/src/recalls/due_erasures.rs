@@ -1,0 +1,223 @@
+//! Carries out an approved erasure of several records: recalls each that has left, and erases it when its time has come.
+//!
+//! INVARIANT: a note on each record says that its erasure is approved, and goes with the record. Every other step
+//! follows from the store, so a restart loses none.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use comity_core::access::Touched;
+use comity_core::action::Erasures;
+use comity_core::canonical::Hex32;
+use comity_core::document::Recall;
+use comity_core::dossier::DossierChange;
+use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::outcome::Outcome;
+use comity_core::recall::Answer;
+use comity_core::{Marking, RecordId, SpiffeId, VersionId};
+use comity_store::records::{RecordError, StoredRecord};
+use serde::{Deserialize, Serialize};
+use tokio_util::sync::CancellationToken;
+
+use crate::error::{AppError, InternalError};
+use crate::recalls::many_erasures::{each_once, passes};
+use crate::recalls::uses::UsesFor;
+use crate::recalls::{Recalls, UNREACHABLE_AFTER_SECONDS};
+use crate::records::notes::Note;
+
+/// The least time between two looks at the erasures that wait.
+const PAUSE: Duration = Duration::from_secs(1);
+/// The reason of the recalls. That of the erasure is in its approval.
+const RECALL_REASON: &str = "It is to be erased.";
+
+/// That two people have decided to erase a record.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct DueErasure {
+    version: VersionId,
+    author: SpiffeId,
+    /// That of [`Erasures`], so the same for all records of one approval.
+    seed: Hex32,
+    /// The node does not erase it any more. People must decide again.
+    is_stopped: bool,
+}
+
+impl Note for DueErasure {
+    const KIND: &'static str = "due_erasure";
+}
+
+/// An approved erasure for which a person is needed.
+pub(crate) struct UnfinishedErasure {
+    pub(crate) record: RecordId,
+    /// Otherwise a party is silent.
+    pub(crate) is_stopped: bool,
+    /// It differs for another approval.
+    pub(crate) occasion: Hex32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Recall,
+    Wait,
+    Erase,
+    Stop,
+}
+
+impl Recalls {
+    pub(super) async fn begin_erasures(&self, author: &SpiffeId, erasures: &Erasures) -> Result<Outcome, AppError> {
+        let before = self.due_erasures().await?;
+        let mut notes = Vec::new();
+        let mut remains = Vec::new();
+        for (&record, &version) in &erasures.records {
+            remains.extend(self.remains_after_answers(None, record).await?);
+            // An attempt before a crash may have stopped or erased it.
+            if !self.is_erased(record).await? && before.get(&record).is_none_or(|due| due.seed != erasures.seed) {
+                notes.push((
+                    record,
+                    DueErasure { version, author: author.clone(), seed: erasures.seed, is_stopped: false },
+                ));
+            }
+        }
+        self.records.add_notes(author, notes).await?;
+        self.continue_erasures().await?;
+        let due = self.due_erasures().await?;
+        let with = |is_stopped: Option<bool>| {
+            let records = erasures.records.keys().copied();
+            records.filter(|record| due.get(record).map(|due| due.is_stopped) == is_stopped).collect()
+        };
+        // The outcome's readers may not know of every dossier.
+        remains.retain(|remainder| !matches!(remainder, Remainder::Dossier { .. }));
+        // The node goes on trying, and warns its administrator.
+        remains.extend((!self.store.eraser().empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
+        let remains = each_once(remains);
+        Ok(Outcome::ErasuresBegun {
+            erased: with(None),
+            waiting: with(Some(false)),
+            stopped: with(Some(true)),
+            remains,
+        })
+    }
+
+    /// Goes on with the approved erasures whenever the store has changed, until the node stops.
+    pub async fn follow_due_erasures(self, shutdown: CancellationToken) {
+        let mut changes = self.store.watch_changes();
+        let follow = async {
+            loop {
+                changes.mark_unchanged();
+                let done = Box::pin(self.continue_erasures()).await;
+                tokio::time::sleep(PAUSE).await;
+                match done {
+                    Ok(()) if changes.changed().await.is_err() => return,
+                    Ok(()) => {}
+                    Err(error) => tracing::error!(%error, "an approved erasure is not carried out yet: will retry"),
+                }
+            }
+        };
+        shutdown.run_until_cancelled(follow).await;
+    }
+
+    /// Takes every step that is due.
+    pub(crate) async fn continue_erasures(&self) -> Result<(), AppError> {
+        let _alone = self.erasing.lock().await;
+        // One record's step can be what another waits for.
+        let mut has_stepped = true;
+        while std::mem::take(&mut has_stepped) {
+            let all = self.due_erasures().await?;
+            let ids = Vec::from_iter(all.iter().filter(|(_, due)| !due.is_stopped).map(|(record, _)| *record));
+            for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
+                let Some(due) = all.get(&row.id) else { continue };
+                let chosen = all.iter().filter(|(_, other)| other.seed == due.seed && !other.is_stopped);
+                let step = self.next_step(&row, due, &chosen.map(|(record, _)| *record).collect()).await?;
+                self.take(step, &row, due).await?;
+                has_stepped |= step != Step::Wait;
+            }
+        }
+        Ok(())
+    }
+
+    async fn next_step(
+        &self,
+        row: &StoredRecord,
+        due: &DueErasure,
+        chosen: &BTreeSet<RecordId>,
+    ) -> Result<Step, AppError> {
+        let parties = self.parties_of(row.id).await?;
+        let is_kept = parties.iter().any(|it| it.answer.is_some_and(|answer| answer != Answer::Destroyed));
+        if row.version != due.version || is_kept {
+            return Ok(Step::Stop);
+        }
+        // A party can be silent for years, and the other obstacles take long to find.
+        if parties.iter().any(|it| it.answer.is_none()) {
+            return Ok(Step::Wait);
+        }
+        // Whether an authority was told is known only of the dossiers that the author may see.
+        let dossiers = self.dossiers.addressees_of(Some(&due.author), row.id).await?;
+        let mut obstacles = self.obstacles(row, &BTreeSet::new(), UsesFor::Node).await?;
+        obstacles.extend(self.obstacles(row, &BTreeSet::new(), UsesFor::Approver(&due.author)).await?);
+        let needs_recall =
+            |it: &ErasureObstacle| matches!(it, ErasureObstacle::NotRecalled | ErasureObstacle::WritableDossier { .. });
+        Ok(if dossiers.has_hidden() || !obstacles.iter().all(|obstacle| passes(obstacle, row, chosen)) {
+            Step::Stop
+        } else if row.recalled.is_none() && obstacles.iter().any(needs_recall) {
+            Step::Recall
+        } else if obstacles.is_empty() && !self.has_untold_authority(row.id, &due.author).await? {
+            Step::Erase
+        } else {
+            Step::Wait
+        })
+    }
+
+    /// Whether an authority has the record as an exhibit, and was not told that it is taken back. A single erasure does
+    /// not wait for that, because its people decide after the recall.
+    async fn has_untold_authority(&self, record: RecordId, reader: &SpiffeId) -> Result<bool, AppError> {
+        let dossiers = self.dossiers.dossiers(reader, &|_, _| true).await?;
+        let mut untold = dossiers.iter().flat_map(|dossier| &dossier.changes).filter(|view| view.told.is_none());
+        Ok(untold.any(|view| matches!(view.change, DossierChange::ExhibitWithdrawn { record: of, .. } if of == record)))
+    }
+
+    async fn take(&self, step: Step, row: &StoredRecord, due: &DueErasure) -> Result<(), AppError> {
+        let record = row.id;
+        match step {
+            Step::Wait => {}
+            Step::Stop => {
+                let stopped = DueErasure { is_stopped: true, ..due.clone() };
+                self.records.add_notes(&due.author, vec![(record, stopped)]).await?;
+            }
+            Step::Recall => {
+                let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
+                let recall = Recall { marking, about: record, reason: RECALL_REASON.to_owned() };
+                self.store.recalls().start_all(vec![self.drawn_recall(&due.author, recall, due.seed)]).await?;
+                self.notify_recalls();
+            }
+            Step::Erase => {
+                let erased = self.store.eraser().erase(self.with_ballots(record), due.version, comity_system::now());
+                match erased.await {
+                    // It was edited or fetched just now, which the next step sees.
+                    Err(RecordError::Conflict { .. }) => return Ok(()),
+                    erased => erased?,
+                }
+                let touched = vec![Touched::record(record, None).by("erased")];
+                self.access_log.record_own("erase record", "erasure".to_owned(), None, touched).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Those that are stopped, and those whose recall a party has not answered in the time that a node needs.
+    pub(crate) async fn unfinished_erasures(&self) -> Result<Vec<UnfinishedErasure>, AppError> {
+        let mut found = Vec::new();
+        for (record, DueErasure { is_stopped, seed, .. }) in self.due_erasures().await? {
+            let recall = self.store.recalls().get(record).await.map_err(InternalError::Store)?;
+            let is_silent = recall.is_some_and(|recall| {
+                comity_system::now().as_seconds() - recall.started.as_seconds() >= UNREACHABLE_AFTER_SECONDS
+                    && recall.parties.iter().any(|party| party.answer.is_none())
+            });
+            found.extend((is_stopped || is_silent).then_some(UnfinishedErasure { record, is_stopped, occasion: seed }));
+        }
+        Ok(found)
+    }
+
+    async fn due_erasures(&self) -> Result<BTreeMap<RecordId, DueErasure>, AppError> {
+        let notes = self.records.all_notes::<DueErasure>().await?;
+        Ok(notes.into_iter().filter_map(|(record, due)| Some((record.parse().ok()?, due))).collect())
+    }
+}

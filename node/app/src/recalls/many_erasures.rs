@@ -1,0 +1,189 @@
+//! The request to erase several own records, and what its readers are told of each.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{Erasures, RecallAction};
+use comity_core::erasure::{ErasureObstacle, PlannedErasure, Remainder};
+use comity_core::reason::Reason;
+use comity_core::recall::Answer;
+use comity_core::{FieldProblem, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
+use comity_store::records::StoredRecord;
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::plan::Occasion;
+use crate::recalls::Recalls;
+use crate::recalls::erasure::ensure_fit_reason;
+use crate::recalls::uses::UsesFor;
+
+/// What the erasure of several records would do, as far as one person may know.
+#[derive(Debug, Clone)]
+pub struct ErasuresPreview {
+    /// Each with what would refuse the request.
+    pub records: Vec<(PlannedErasure, Vec<ErasureObstacle>)>,
+    /// What stays of any of them.
+    pub remains: Vec<Remainder>,
+    /// It covers the records, and the others and the dossiers that are named.
+    pub marking: Option<Marking>,
+}
+
+impl Recalls {
+    /// # Errors
+    /// There are none or too many, or this person may not see one.
+    #[boxed]
+    pub async fn preview_erasures(
+        &self,
+        person: &SpiffeId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<ErasuresPreview, AppError> {
+        let rows = self.chosen_rows(person, records).await?;
+        self.preview_of(person, person, &versions(&rows), UsesFor::Requester(person)).await
+    }
+
+    /// Asks that several own records be erased, and first recalled if they have left.
+    ///
+    /// # Errors
+    /// As the preview, or the reason is missing or names a subject, or a record has an obstacle that no recall ends.
+    #[boxed]
+    pub async fn ask_erasures(
+        &self,
+        author: &SpiffeId,
+        records: &BTreeSet<RecordId>,
+        reason: String,
+    ) -> Result<Asked, AppError> {
+        let rows = self.chosen_rows(author, records).await?;
+        rows.iter().try_for_each(|row| ensure_fit_reason(&reason, row))?;
+        let erasures = Erasures { records: versions(&rows), reason, seed: fresh::salt()? };
+        self.plan_erasures(Occasion::Request(author), &erasures).await?;
+        let summary =
+            format!("erase {} for good, and first recall those that have left", counted(rows.len(), "record"));
+        Ok(Asked::new(author, RecallAction::EraseMany(erasures), summary, None))
+    }
+
+    /// Only the request is refused. After it, an obstacle stops no other record than its own.
+    pub(super) async fn plan_erasures(&self, occasion: Occasion<'_>, erasures: &Erasures) -> Result<(), AppError> {
+        let Occasion::Request(author) = occasion else { return Ok(()) };
+        let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
+        let mut problems = Vec::new();
+        for record in &chosen {
+            let row = self.records.own_row(author, *record).await?;
+            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(author)).await?;
+            obstacles.retain(|obstacle| !passes(obstacle, &row, &chosen));
+            problems.extend(obstacles.iter().map(|obstacle| format!("{record}: {obstacle}")));
+        }
+        if problems.is_empty() {
+            return Ok(());
+        }
+        let problem = format!("nothing was requested, because some cannot be erased yet. {}", problems.join("; "));
+        Err(AppError::Precondition { reason: Reason::NotErasable, problem })
+    }
+
+    /// Records that are erased already are left out.
+    pub(crate) async fn preview_of(
+        &self,
+        person: &SpiffeId,
+        author: &SpiffeId,
+        versions: &BTreeMap<RecordId, VersionId>,
+        whom: UsesFor<'_>,
+    ) -> Result<ErasuresPreview, AppError> {
+        let ids = Vec::from_iter(versions.keys().copied());
+        let chosen = BTreeSet::from_iter(ids.iter().copied());
+        let mut records = Vec::new();
+        let mut remains = Vec::new();
+        let mut markings = Vec::new();
+        for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
+            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), whom).await?;
+            obstacles.retain(|obstacle| !passes(obstacle, &row, &chosen));
+            let answers = self.parties_of(row.id).await?;
+            let mut parties = self.store.outbox().ever_received(row.id).await.map_err(InternalError::Store)?;
+            parties
+                .retain(|party| !answers.iter().any(|it| it.party == *party && it.answer == Some(Answer::Destroyed)));
+            let is_kept = answers.iter().any(|it| it.answer.is_some_and(|answer| answer != Answer::Destroyed));
+            let dossiers = self.dossiers.addressees_of(Some(person), row.id).await?;
+            // The node stops at a dossier that is hidden from the author, which this reader may know of.
+            let of_author = self.dossiers.addressees_of(Some(author), row.id).await?;
+            let is_hidden_from_author = dossiers.markings.len() > of_author.markings.len();
+            let has_changed = versions.get(&row.id) != Some(&row.version);
+            let is_stopped = is_kept || is_hidden_from_author || has_changed || !obstacles.is_empty();
+            markings.extend(dossiers.markings.iter().chain([row.document.marking()]).cloned());
+            remains.extend(self.remains_after_answers(Some(person), row.id).await?);
+            let parties = parties.into_iter().collect();
+            let planned = PlannedErasure { record: row.id, parties, authorities: dossiers.into_named(), is_stopped };
+            records.push((planned, obstacles));
+        }
+        for (other, marking) in self.remaining_records(person, &ids).await? {
+            remains.push(other);
+            markings.push(marking);
+        }
+        let marking = markings.into_iter().reduce(|all, next| all.combine(&next));
+        Ok(ErasuresPreview { records, remains: each_once(remains), marking })
+    }
+
+    /// What an erasure leaves that waits for the answer of every party that is asked.
+    pub(super) async fn remains_after_answers(
+        &self,
+        reader: Option<&SpiffeId>,
+        record: RecordId,
+    ) -> Result<Vec<Remainder>, AppError> {
+        let asked = self.parties_of(record).await?;
+        let mut remains = self.remains(reader, record).await?;
+        remains
+            .retain(|it| !matches!(it, Remainder::Unanswered { party } if asked.iter().any(|it| it.party == *party)));
+        Ok(remains)
+    }
+
+    /// A recall goes with its record, and so is left out beside it.
+    async fn chosen_rows(
+        &self,
+        person: &SpiffeId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<Vec<StoredRecord>, AppError> {
+        if !(1..=Erasures::RECORDS_MAX).contains(&records.len()) {
+            let problem = FieldProblem::none_or_too_many(records.len(), Erasures::RECORDS_MAX);
+            return Err(Violations::one("records", problem).into());
+        }
+        let mut rows = Vec::new();
+        for record in records {
+            rows.push(self.records.own_row(person, *record).await?);
+        }
+        rows.retain(|row| {
+            row.id.kind() != RecordKind::Recall || row.document.about().is_none_or(|it| !records.contains(&it))
+        });
+        Ok(rows)
+    }
+}
+
+/// Whether an obstacle ends by the record's recall, by the answers to that, or by the erasure of another chosen record.
+pub(super) fn passes(obstacle: &ErasureObstacle, row: &StoredRecord, chosen: &BTreeSet<RecordId>) -> bool {
+    match obstacle {
+        ErasureObstacle::NotRecalled | ErasureObstacle::WritableDossier { .. } | ErasureObstacle::Unanswered { .. } => {
+            true
+        }
+        ErasureObstacle::UntoldAuthority { .. } => row.recalled.is_some(),
+        ErasureObstacle::PartOf { record } => chosen.contains(record),
+        ErasureObstacle::OpenBallot { .. }
+        | ErasureObstacle::ListedEntry { .. }
+        | ErasureObstacle::EvidenceInUse { .. }
+        | ErasureObstacle::WaitingApproval { .. } => false,
+    }
+}
+
+pub(super) fn each_once(remains: Vec<Remainder>) -> Vec<Remainder> {
+    let mut once = Vec::new();
+    for remainder in remains {
+        if !once.contains(&remainder) {
+            once.push(remainder);
+        }
+    }
+    once
+}
+
+fn versions(rows: &[StoredRecord]) -> BTreeMap<RecordId, VersionId> {
+    rows.iter().map(|row| (row.id, row.version)).collect()
+}
+
+#[cfg(test)]
+#[path = "many_erasures_tests.rs"]
+mod tests;

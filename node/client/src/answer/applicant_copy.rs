@@ -1,0 +1,107 @@
+//! What a member keeps of some records, for the person whom they are about.
+
+use comity_core::release::Action;
+use comity_core::{Marking, MemberId, RecordId, RecordKind, canonical};
+use comity_proto::v1;
+use jiff::Timestamp;
+use serde_json::Value;
+
+use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::wire::{instant, parse};
+
+/// The chosen own records with all their kept versions.
+#[derive(Debug, Clone)]
+pub struct ApplicantCopy {
+    pub member: MemberId,
+    pub records: Vec<ExportedRecord>,
+    /// How many records of partners were chosen. Only their originators may give them out.
+    pub of_partners: usize,
+    pub with_sources: bool,
+    /// Whether a loss of the node's store may hide versions, or what was sent.
+    pub may_be_incomplete: bool,
+    /// It covers everything in it. `None` if there is no own record.
+    pub marking: Option<Marking>,
+}
+
+#[derive(Debug, Clone)]
+pub struct ExportedRecord {
+    pub id: RecordId,
+    pub kind: RecordKind,
+    pub versions: Vec<ExportedVersion>,
+    /// Whether its public part was put before all members.
+    pub is_tabled: bool,
+    pub authorities: Vec<String>,
+}
+
+#[derive(Debug, Clone)]
+pub struct ExportedVersion {
+    pub written: Option<Timestamp>,
+    pub banner: String,
+    pub document: Value,
+    /// Each party with the view that it was sent, and when.
+    pub sent: Vec<(MemberId, Action, Option<Timestamp>)>,
+}
+
+impl ApplicantCopy {
+    /// The node logs each own record as exported.
+    pub async fn get(node: &Node, records: &[RecordId], with_sources: bool) -> Result<Self, CallError> {
+        let member = node.member();
+        let (own, others): (Vec<RecordId>, Vec<RecordId>) = records.iter().partition(|id| id.originator() == member);
+        let mut copy = Self {
+            member,
+            records: Vec::new(),
+            of_partners: others.len(),
+            with_sources,
+            may_be_incomplete: false,
+            marking: None,
+        };
+        for id in own {
+            copy.add(node, id).await?;
+        }
+        Ok(copy)
+    }
+
+    async fn add(&mut self, node: &Node, id: RecordId) -> Result<(), CallError> {
+        let mut versions = Vec::new();
+        let mut page_token = String::new();
+        loop {
+            let request =
+                v1::ExportRecordRequest { record: id.to_string(), with_sources: self.with_sources, page_token };
+            let page = node.personal_data().export_record(request).await?.into_inner();
+            let marking: Marking = json("marking", &page.marking)?;
+            self.marking = Some(self.marking.take().map_or_else(|| marking.clone(), |all| all.combine(&marking)));
+            self.may_be_incomplete |= page.may_be_incomplete;
+            for version in page.versions {
+                versions.push(ExportedVersion::read(version)?);
+            }
+            page_token = page.next_page_token;
+            if page_token.is_empty() {
+                let kind = parse("kind", &page.kind)?;
+                let v1::ExportRecordResponse { is_tabled, authorities, .. } = page;
+                self.records.push(ExportedRecord { id, kind, versions, is_tabled, authorities });
+                return Ok(());
+            }
+        }
+    }
+}
+
+impl ExportedVersion {
+    fn read(version: v1::ExportedVersion) -> Result<Self, CallError> {
+        let sent = version.sent.iter().map(|sent| {
+            let view = Action::ALL.into_iter().find(|view| view.as_str() == sent.view);
+            let view = view.ok_or(CallError::InvalidAnswer { field: "sent.view" })?;
+            Ok((parse("sent.party", &sent.party)?, view, instant(sent.send_time.as_ref())))
+        });
+        Ok(Self {
+            written: instant(version.write_time.as_ref()),
+            document: json("document", &version.document)?,
+            sent: sent.collect::<Result<_, CallError>>()?,
+            banner: version.banner,
+        })
+    }
+}
+
+fn json<T: serde::de::DeserializeOwned>(field: &'static str, bytes: &[u8]) -> Result<T, CallError> {
+    canonical::from_slice(bytes).map_err(|_| CallError::InvalidAnswer { field })
+}
