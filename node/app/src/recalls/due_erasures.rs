@@ -196,7 +196,7 @@ impl Recalls {
                     erased => erased?,
                 }
                 let touched = vec![Touched::record(record, None).by("erased")];
-                self.access_log.record_own("erase record", "erasure".to_owned(), None, touched).await?;
+                self.access_log.record_own("erase record", "this node".to_owned(), None, touched).await?;
             }
         }
         Ok(())

@@ -237,4 +237,5 @@ pub async fn annul_and_erase(typist: &mut Typist<'_>, Case { entry, proposal, ev
     typist.approved("FR", "StartRecall", &format!("record: '{proposal}' reason: '~'")).await;
     until(typist, "FR", &format!("recall status {proposal}"), is_answered("retained")).await;
     typist.approved("FR", "EraseRecord", &format!("record: '{proposal}' reason: '~'")).await;
+    typist.approved("FR", "EraseRecords", &format!("records: '{evidence}' reason: '~'")).await;
 }
