@@ -370,3 +370,22 @@ async fn an_untold_relisting_outlasts_the_texts_that_show_it() {
         assert_eq!(changes[0].change, DossierChange::ListedAgain { entry: again }, "{lost}");
     }
 }
+
+#[tokio::test]
+async fn an_exhibit_that_is_erased_with_others_waits_until_the_authority_is_told() {
+    let (node, entry, tape) = with_evidence().await;
+    let id = ask(&node, &entry).await.unwrap();
+    approve(&node, &id).await.unwrap();
+    write(&node, operator(), &id, |_| ()).await.unwrap();
+    delist(&node, &entry, "criteria_no_longer_met").await;
+
+    node.approve(node.recalls.ask_erasures(&operator(), &[tape].into(), "Her request.".into()).await.unwrap()).await;
+    node.recalls.continue_erasures().await.unwrap();
+    assert!(!node.store.eraser().is_erased(tape).await.unwrap());
+
+    let dossiers = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap();
+    let tasks = dossiers.into_iter().flat_map(|dossier| dossier.changes).map(|change| change.task);
+    node.tasks.tick(&operator(), Tick::AuthorityTold, tasks.collect(), false).await.unwrap();
+    node.recalls.continue_erasures().await.unwrap();
+    assert!(node.store.eraser().is_erased(tape).await.unwrap());
+}
