@@ -67,6 +67,15 @@ impl Element {
         stated(&item.value)
     }
 
+    /// An attribute of XML Schema's type `boolean`, which is also written `1` or `0`.
+    pub(crate) fn flag(&self, name: &str) -> Option<bool> {
+        match self.attribute(name)? {
+            "true" | "1" => Some(true),
+            "false" | "0" => Some(false),
+            _ => None,
+        }
+    }
+
     /// Its own trimmed text. `None` if it [says nothing](stated).
     pub(crate) fn text(&self) -> Option<&str> {
         self.is_read.set(true);

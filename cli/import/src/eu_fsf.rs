@@ -61,18 +61,7 @@ fn day(text: &str) -> Option<PartialDate> {
 
 fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Unread) -> Designation {
     record.skip_attributes(&["logicalId"]);
-    let kind = record.child("subjectType").and_then(|kind| {
-        kind.skip_attributes(&["classificationCode"]);
-        kind.attribute("code")
-    });
-    let mut subject = Subject::new(match kind {
-        Some("person") => SubjectKind::Person,
-        Some("enterprise") | None => SubjectKind::Organization,
-        Some(other) => {
-            unread.push(("subjectType".to_owned(), other.to_owned()));
-            SubjectKind::Organization
-        }
-    });
+    let mut subject = Subject::new(kind(record, unread));
     subject.source_records.push(source.record(id));
     if let Some(number) = record.attribute("unitedNationId") {
         match un_reference::record(number) {
@@ -81,7 +70,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Unr
         }
     }
     names(record, &mut subject);
-    details::add(record, &mut subject, unread);
+    details::add(record, source.hints.today(), &mut subject, unread);
     subject.notes.extend(record.child_texts("remark").chain(record.attribute("designationDetails")).map(str::to_owned));
     let acts = Acts::of(record, &mut subject.programmes);
     Designation {
@@ -89,11 +78,33 @@ fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Unr
         subject,
         listed_on: record.attribute("designationDate").and_then(day).or(acts.listed_on),
         amended_on: acts.amended_on,
-        delisted_on: None,
+        delisted_on: day_in(record, "delistingDate", unread),
         legal_basis: acts.titles,
         reasons: Vec::new(),
         imposes: Vec::new(),
     }
+}
+
+/// The schema fixes the values of `classificationCode`, and not those of `code`.
+fn kind(record: &Element, unread: &mut Unread) -> SubjectKind {
+    let stated = |name| record.child("subjectType")?.attribute(name);
+    let class = stated("classificationCode");
+    match stated("code") {
+        Some("person") => SubjectKind::Person,
+        Some("enterprise") => SubjectKind::Organization,
+        other => {
+            unread.extend(other.map(|code| ("subjectType".to_owned(), code.to_owned())));
+            if class == Some("P") { SubjectKind::Person } else { SubjectKind::Organization }
+        }
+    }
+}
+
+/// The day in an attribute. One that cannot be read goes into the notes.
+fn day_in(element: &Element, name: &str, unread: &mut Unread) -> Option<PartialDate> {
+    let text = element.attribute(name)?;
+    let read = day(text);
+    unread.extend(read.is_none().then(|| (format!("@{name}"), text.to_owned())));
+    read
 }
 
 /// The acts that a record and its parts come from.
@@ -142,7 +153,7 @@ fn names(record: &Element, subject: &mut Subject) {
         let is_parts = |whole: &str| whole.split(' ').filter_map(stated).eq(parts.split(' '));
         let full = alias.attribute("wholeName").filter(|whole| !is_parts(whole)).unwrap_or(&parts).to_owned();
         let remarks: Vec<&str> = alias.child_texts("remark").collect();
-        let is_weak = alias.attribute("strong") == Some("false") || remarks.iter().any(|remark| is_low_quality(remark));
+        let is_weak = alias.flag("strong") == Some(false) || remarks.iter().any(|remark| is_low_quality(remark));
         let said = remarks.into_iter().filter(|remark| !is_quality_alone(remark));
         // The remark names the alias. If that is too long, its beginning is enough.
         let short: String = full.chars().take(Name::MAX_CHARS).collect();

@@ -2,6 +2,7 @@
 
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Address, Contact, CountryCode, FALSE_SCHEME, Identifier, Subject};
+use jiff::civil::Date;
 
 use crate::countries;
 use crate::dates;
@@ -28,16 +29,13 @@ const DOCUMENTS: &[(&str, &str)] = &[
     ("swiftbic", "swift_bic"),
 ];
 
-/// Adds all these details to the subject.
-pub(super) fn add(record: &Element, subject: &mut Subject, unread: &mut Unread) {
+/// Adds all these details to the subject. `today` decides which citizenships have ended.
+pub(super) fn add(record: &Element, today: Date, subject: &mut Subject, unread: &mut Unread) {
     for birth in record.children("birthdate") {
         add_birth(birth, subject, unread);
     }
     for citizenship in record.children("citizenship") {
-        let (code, name) = country(citizenship);
-        subject.nationalities.extend(code);
-        unread.extend(name.map(|name| ("citizenship".to_owned(), name)));
-        subject.notes.extend(citizenship.child_texts("remark").map(|remark| format!("citizenship: {remark}")));
+        add_citizenship(citizenship, today, subject, unread);
     }
     for element in record.children("address") {
         add_address(element, subject, unread);
@@ -55,6 +53,19 @@ fn country(element: &Element) -> (Option<CountryCode>, Option<String>) {
     (code, name.or(stated).filter(|_| code.is_none()).map(str::to_owned))
 }
 
+fn add_citizenship(citizenship: &Element, today: Date, subject: &mut Subject, unread: &mut Unread) {
+    let (code, name) = country(citizenship);
+    let end = citizenship.attribute("disenfranchisementDate");
+    let has_ended = end.and_then(|text| text.get(..10)?.parse::<Date>().ok()).is_some_and(|day| day <= today);
+    subject.nationalities.extend(code.filter(|_| !has_ended));
+    if let Some(end) = end {
+        let country = code.map(|code| code.to_string()).or(name.clone()).unwrap_or_default();
+        subject.notes.push(format!("citizenship: {country} until {end}"));
+    }
+    unread.extend(name.filter(|_| end.is_none()).map(|name| ("citizenship".to_owned(), name)));
+    subject.notes.extend(citizenship.child_texts("remark").map(|remark| format!("citizenship: {remark}")));
+}
+
 fn add_birth(birth: &Element, subject: &mut Subject, unread: &mut Unread) {
     let country = birth.attribute("countryDescription").filter(|name| *name != "UNKNOWN");
     birth.skip_attributes(&["countryIso2Code"]);
@@ -64,29 +75,30 @@ fn add_birth(birth: &Element, subject: &mut Subject, unread: &mut Unread) {
 
     let stated = ["birthdate", "year", "monthOfYear", "dayOfMonth", "yearRangeFrom", "yearRangeTo"];
     let [date, year, month, day, from, to] = stated.map(|part| birth.attribute(part));
-    let is_circa = birth.attribute("circa") == Some("true");
+    let is_circa = birth.flag("circa") == Some(true);
     let calendar = birth.attribute("calendarType").filter(|calendar| *calendar != "GREGORIAN");
     let range = || {
         let year = |text| dates::of_parts(text, None, None, is_circa);
         DateRange::between(year(from)?, year(to)?).ok()
     };
-    let read = match (calendar, date, year, from, to) {
-        (Some(_), ..) => None,
-        (None, None, None, Some(_), Some(_)) => range(),
-        (None, Some(date), ..) => dates::parse(&format!("{}{date}", if is_circa { "circa " } else { "" })),
-        (None, None, Some(_), ..) => dates::of_parts(year, month, day, is_circa).map(DateRange::single),
-        _ => None,
+    let single = || match date {
+        Some(date) => dates::parse(&format!("{}{date}", if is_circa { "circa " } else { "" })),
+        None => dates::of_parts(year, month, day, is_circa).map(DateRange::single),
     };
-    let said = [calendar, date, year, month, day, from, to];
-    match read {
-        Some(date) => subject.birth_dates.push(birth.child_texts("remark").fold(date, dates::with_remark)),
-        // Another calendar, a range with one end, or no date at all.
-        None if said.iter().any(Option::is_some) => {
-            let names = ["calendarType"].into_iter().chain(stated);
-            let said = names.zip(said).filter_map(|(name, text)| Some(format!("{name} {}", text?)));
-            unread.push(("birthdate".to_owned(), said.collect::<Vec<_>>().join(", ")));
+    // One element can have a date and a range of years, and each is a claim of its own.
+    let mut is_all_read = true;
+    for (parts, read) in [(&[date, year, month, day][..], single()), (&[from, to][..], range())] {
+        match read.filter(|_| calendar.is_none()) {
+            Some(date) => subject.birth_dates.push(birth.child_texts("remark").fold(date, dates::with_remark)),
+            None => is_all_read &= calendar.is_none() && parts.iter().all(Option::is_none),
         }
-        None => {}
+    }
+    // That is another calendar, a range with one end, or a month without a year.
+    if !is_all_read {
+        let names = ["calendarType"].into_iter().chain(stated);
+        let said = names.zip([calendar, date, year, month, day, from, to]);
+        let said: Vec<String> = said.filter_map(|(name, text)| Some(format!("{name} {}", text?))).collect();
+        unread.push(("birthdate".to_owned(), said.join(", ")));
     }
 }
 
@@ -95,10 +107,7 @@ fn add_address(element: &Element, subject: &mut Subject, unread: &mut Unread) {
     let (code, name) = country(element);
     let po_box = text("poBox").map(|number| format!("PO Box {number}"));
     let street = [text("street"), text("place"), po_box].into_iter().flatten().collect::<Vec<_>>().join(", ");
-    let former = element
-        .attribute("asAtListingTime")
-        .filter(|said| *said == "true")
-        .map(|_| "at the time of listing".to_owned());
+    let former = (element.flag("asAtListingTime") == Some(true)).then(|| "at the time of listing".to_owned());
     let remarks = element.child_texts("remark").map(str::to_owned);
     let remarks: Vec<String> = remarks.chain(former).chain(name.map(|name| format!("country: {name}"))).collect();
     for contact in element.children("contactInfo") {
@@ -136,14 +145,14 @@ fn add_document(element: &Element, subject: &mut Subject, unread: &mut Unread) {
     let is = |code: &str| stated.is_some_and(|stated| stated.eq_ignore_ascii_case(code));
     let known = DOCUMENTS.iter().find(|(code, _)| is(code)).map(|(_, kind)| *kind);
     let kind = known.unwrap_or("other_id");
-    let is_diplomatic = element.attribute("diplomatic") == Some("true");
+    let is_diplomatic = element.flag("diplomatic") == Some(true);
     let scheme = title.or(stated).filter(|_| known.is_none()).or(is_diplomatic.then_some("diplomatic"));
-    let is_false = element.attribute("knownFalse") == Some("true") || element.child_texts("remark").any(calls_false);
+    let is_false = element.flag("knownFalse") == Some(true) || element.child_texts("remark").any(calls_false);
     let scheme = if is_false { Some(FALSE_SCHEME) } else { scheme };
 
     // Remarks on the document itself: its dates, and whether it is false or lost.
     let flags = ["knownExpired", "knownFalse", "reportedLost", "revokedByIssuer"];
-    let flags = flags.into_iter().filter(|name| element.attribute(name) == Some("true")).map(str::to_owned);
+    let flags = flags.into_iter().filter(|name| element.flag(name) == Some(true)).map(str::to_owned);
     let texts = ["nameOnDocument", "issuedBy", "region", "issueDate", "validFrom", "validTo"];
     let texts = texts.into_iter().filter_map(|name| Some(format!("{name} {}", element.attribute(name)?)));
     let remarks = element.child_texts("remark").map(str::to_owned);

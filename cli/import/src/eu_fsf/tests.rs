@@ -144,3 +144,45 @@ fn invalid_lists_are_refused_with_the_line() {
         assert!(error.contains(expected), "{expected}: {error}");
     }
 }
+
+#[test]
+fn one_and_zero_are_booleans() {
+    for (yes, no) in [("true", "false"), ("1", "0")] {
+        let parts = format!(
+            "{}<nameAlias wholeName=\"Annie\" strong=\"{no}\"/><birthdate circa=\"{yes}\" year=\"1961\"/>
+             <identification knownFalse=\"{yes}\" number=\"N7104455\" identificationTypeCode=\"passport\"/>",
+            alias("Anna Orlo", "", "")
+        );
+        let designation = import_one(FORMAT, list(&person(&parts)));
+        assert_eq!(names(&designation), ["Primary Latn Anna Orlo", "Alias Weak Latn Annie"]);
+        assert_eq!(shown(&designation.subject.birth_dates), ["1961~"]);
+        assert!(designation.subject.identifiers[0].is_forged());
+    }
+}
+
+#[test]
+fn a_sanction_and_a_citizenship_end_on_their_days() {
+    let citizenship = |code, end| format!("<citizenship countryIso2Code=\"{code}\" disenfranchisementDate=\"{end}\"/>");
+    let parts = [alias("Anna Orlo", "", ""), citizenship("SY", "2019-03-04"), citizenship("LB", "2999-01-01")];
+    let record = person(&parts.concat()).replace("designationDate=\"\"", "delistingDate=\"2025-05-28+02:00\"");
+    let designation = import_one(FORMAT, list(&record));
+    assert_eq!(designation.delisted_on, "2025-05-28".parse().ok());
+    assert_eq!(shown(&designation.subject.nationalities), ["LB"]);
+    assert_eq!(designation.subject.notes[0], "citizenship: SY until 2019-03-04");
+}
+
+#[test]
+fn a_range_stays_beside_a_year() {
+    let birth = "<birthdate year=\"1961\" yearRangeFrom=\"1958\" yearRangeTo=\"1963\"/>";
+    let designation = import_one(FORMAT, list(&person(&(alias("Anna Orlo", "", "") + birth))));
+    assert_eq!(shown(&designation.subject.birth_dates), ["1961", "1958/1963"]);
+}
+
+#[test]
+fn the_classification_decides_where_the_code_is_unknown() {
+    for (class, kind) in [("P", "person"), ("E", "organization")] {
+        let stated = format!("code=\"other\" classificationCode=\"{class}\"");
+        let record = person(&alias("Anna Orlo", "", "")).replace("code=\"person\" classificationCode=\"P\"", &stated);
+        assert_eq!(import_one(FORMAT, list(&record)).subject.kind.as_str(), kind);
+    }
+}
