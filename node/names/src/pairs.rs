@@ -25,6 +25,8 @@ const KEPT_WORDS_MAX: usize = 50_000;
 const LIKENESS_PER_POINT: f64 = 0.0075;
 /// Common words of this rarity hardly occur twice by chance.
 const UNIQUE_BITS: f64 = 14.0;
+/// The lowest score of two rare names that make a pair although the dates of birth differ.
+const DISTINCTIVE_MIN_SCORE: u8 = 90;
 
 /// Subjects that may be the same, the most likely first, at most `max`. `matters` must be true for at least one of the two.
 pub fn candidates(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize) -> Vec<Candidate> {
@@ -154,11 +156,13 @@ fn compare<'a>((written, a): &Form<'a>, (other, b): &Form<'a>) -> Option<Similar
     let [there, back] = [Comparison::new(a, b), Comparison::new(b, a)]
         .map(|it| (if it.has_same_words() { 100 } else { it.score() }, it.rarity(), it.has_other_word()));
     let (score, bits, has_other_word) = if there > back { there } else { back };
+    let is_doubtful = score < SCORE_AT_ALLOWANCE || has_other_word;
     (score >= MIN_SCORE).then(|| SimilarNames {
         names: [written, other],
         likeness: 1.0 - LIKENESS_PER_POINT * f64::from(100 - score),
         rarity: (f64::from(bits) / UNIQUE_BITS).min(1.0),
-        is_doubtful: score < SCORE_AT_ALLOWANCE || has_other_word,
+        is_doubtful,
+        is_distinctive: !is_doubtful && score >= DISTINCTIVE_MIN_SCORE && f64::from(bits) >= UNIQUE_BITS,
     })
 }
 

@@ -9,7 +9,7 @@ use crate::same_subject::evidence::{Reason, is_craft};
 use crate::same_subject::groups::{Group, Groups};
 use crate::same_subject::join::pair;
 use crate::same_subject::profile::{ONE_NAME, Profile, has_name_alike, has_one_name, overlap};
-use crate::subject::{SourceRecord, SubjectKind};
+use crate::subject::{CountryCode, SourceRecord, SubjectKind};
 
 /// Two records whose subjects may be the same.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -28,8 +28,9 @@ impl Candidate {
     /// Whether similar names can make a candidate of two records, whichever subjects they belong to.
     pub fn is_possible(x: &Profile, y: &Profile) -> bool {
         let are_on_one_list = x.record().list == y.record().list && x.is_on_its_list() && y.is_on_its_list();
-        // No name makes up for different dates.
-        x.record() != y.record() && !x.dates_differ(y) && (!are_on_one_list || x.has_same_birthday(y))
+        // Lists disagree on dates of birth, so different ones rule out only records that share nothing but a name.
+        let may_be_one = || !x.dates_differ(y) || common_country(x, y).is_some() || common_regime(x, y).is_some();
+        x.record() != y.record() && (!are_on_one_list || x.has_same_birthday(y)) && may_be_one()
     }
 }
 
@@ -48,8 +49,14 @@ pub struct NamePair {
 impl NamePair {
     /// `None` if too much is against it. It depends on nothing but the two records.
     pub fn new([x, y]: [&Profile; 2], similar: &SimilarNames<'_>) -> Option<Self> {
-        let (circumstances, [name, other]) = (Circumstances::of(x, y), similar.names);
-        let score = shown_score(70.0 * similar.weight() + circumstances.score)?;
+        let dates_differ = x.dates_differ(y);
+        if dates_differ && !similar.is_distinctive {
+            return None;
+        }
+        let circumstances = Circumstances::of(x, y);
+        let [name, other] = similar.names;
+        let score = 70.0 * similar.weight() + circumstances.score;
+        let score = shown_score(if dates_differ { score.max(MIN_SCORE) } else { score })?;
         let support = Support::given(x, y, &circumstances);
         let is_doubtful = similar.is_doubtful && support == Support::Supported;
         Some(Self {
@@ -176,6 +183,8 @@ pub struct SimilarNames<'a> {
     pub rarity: f64,
     /// They may well be two names, as those of twins are.
     pub is_doubtful: bool,
+    /// They are one name, and so rare that a person must be asked even if the dates of birth differ.
+    pub is_distinctive: bool,
 }
 
 impl SimilarNames<'_> {
@@ -339,7 +348,12 @@ impl<'a> Candidates<'a> {
             for (i, (x, number)) in holders.iter().enumerate() {
                 for (y, other) in holders.iter().skip(i + 1) {
                     if number.may_be(other) && self.is_open(x.0, y.0) {
-                        let reason = format!("they have the same {number}, as far as the lists say who issued it");
+                        let mut reason = format!("they have the same {number}, as far as the lists say who issued it");
+                        // Lists copy a passport's number into a neighbour's row.
+                        if !x.1.may_be(y.1) {
+                            reason.push_str("; but their names do not agree");
+                            self.contested.insert(pair(x.0, y.0));
+                        }
                         self.add_for(*x, *y, reason, |more| 75.0 + more);
                     }
                 }
@@ -372,13 +386,12 @@ impl Circumstances {
         let mut found = Self { score: 0.0, because: Vec::new(), has_date: false, is_against: false };
         found.dates(&x.birth_dates, &y.birth_dates);
         found.has_date = found.score > 0.0;
-        if let Some(country) = x.countries.iter().find(|country| y.countries.contains(country)) {
+        if let Some(country) = common_country(x, y) {
             found.add_reason(8.0, format!("both have to do with {country}"));
         } else if !x.countries.is_empty() && !y.countries.is_empty() {
             found.add_reason(-8.0, "against it: they have no country in common".to_owned());
         }
-        let (these, those) = (regimes(x), regimes(y));
-        if let Some(word) = these.iter().find(|word| those.contains(word)) {
+        if let Some(word) = common_regime(x, y) {
             found.add_reason(5.0, format!("both are listed under programmes on {word}"));
         }
         found
@@ -401,6 +414,15 @@ impl Circumstances {
             self.add_reason(-30.0, format!("against it: their dates of birth or foundation differ, {a} and {b}"));
         }
     }
+}
+
+fn common_country(x: &Profile, y: &Profile) -> Option<CountryCode> {
+    x.countries.iter().copied().find(|country| y.countries.contains(country))
+}
+
+fn common_regime(x: &Profile, y: &Profile) -> Option<String> {
+    let those = regimes(y);
+    regimes(x).into_iter().find(|word| those.contains(word))
 }
 
 /// The words in the names of programmes, such as the country in `SYRIA` and `Autonomous (Syria)`.

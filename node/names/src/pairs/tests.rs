@@ -137,3 +137,34 @@ fn an_abbreviation_in_brackets_is_a_name_and_a_place_is_not() {
     assert_eq!(others("Meridan Research Center (MRC)"), ["MRC"]);
     assert!(others("MERIDAN RESEARCH INSTITUTE (SYRIA)").is_empty());
 }
+
+#[test]
+fn different_dates_of_birth_leave_a_pair_only_of_one_rare_name_with_something_in_common() {
+    let syrian = r#","nationalities":["SY"]"#;
+    let programme = r#","programmes":[{"authority":"A","code":"Syria"}]"#;
+    for (names, common, is_pair) in [
+        (["VELMAR, Orhan", "Orhan Velmar"], syrian, true),
+        (["VELMAR, Orhan", "Orhan Velmar"], programme, true),
+        (["VELMAR, Orhan", "Orhan Velmar"], "", false),
+        (["VELMAR, Orhan", "Kasimir Velmar"], syrian, false),
+        (["IBRAHIM, Muhammad", "Muhammad Ibrahim"], syrian, false),
+    ] {
+        let one = listed("us:1", names[0], &(born_on("1947") + common));
+        let other = listed("uk:2", names[1], &(born_on("1946-02-19") + common));
+        let found = candidates(&Groups::new(vec![one, other], &[]), |_| true, 10);
+        assert_eq!(found.len(), usize::from(is_pair), "{names:?} {common}");
+        for pair in found {
+            assert_eq!(pair.support, Support::Against);
+            assert!(pair.because.iter().any(|reason| reason.contains("differ, 1946-02-19 and 1947")), "{pair:?}");
+        }
+    }
+}
+
+#[test]
+fn no_batch_joins_two_people_by_a_number_if_their_names_do_not_agree() {
+    let holder = |id, name| listed(id, name, &(born_on("1951") + &PASSPORT.replace(r#","country":"SY""#, "")));
+    for (name, support) in [("Orhan Velmar", Support::Supported), ("Pavo Quibell", Support::Against)] {
+        let groups = Groups::new(vec![holder("au:1", "VELMAR, Orhan"), holder("uk:2", name)], &[]);
+        assert_eq!(candidates(&groups, |_| true, 10)[0].support, support, "{name}");
+    }
+}
