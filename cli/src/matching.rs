@@ -1,6 +1,7 @@
 //! `comity match`: which records of official lists are about the same subject.
 
 mod candidates;
+mod different;
 mod review;
 mod set;
 mod shown;
@@ -9,12 +10,12 @@ mod transfer;
 use clap::{Args, Subcommand};
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision};
 use comity_client::{Node, StatusCode};
-use comity_core::document::LinkTarget;
 use comity_core::subject::SourceRecord;
 use serde::Serialize;
 
 pub(crate) use self::candidates::undecided;
 use self::candidates::{CandidateOptions, candidates, decided, refused};
+use self::different::{mixed_in_words, mixed_texts};
 use self::set::SetOptions;
 use self::transfer::ImportOptions;
 use crate::failure::Failure;
@@ -44,11 +45,17 @@ pub(crate) enum MatchCommand {
         after_long_help = "Examples:\n  comity match same us-ofac-sdn:9352 agreed:CW-2026-0001 --reason 'the same centre in Barzeh'"
     )]
     Same(DecideOptions),
-    /// Decide that two records are about different subjects
+    /// Decide that two records are about different subjects, for one pair or for many
     #[command(
         after_long_help = "Examples:\n  comity match different us-ofac-sdn:900002 au-dfat:5413 --reason 'father and son'"
     )]
-    Different(DecideOptions),
+    Different {
+        #[command(flatten)]
+        options: DecideOptions,
+        /// Further pairs, each as two records. All pairs are stored, or none
+        #[arg(value_name = "MORE", conflicts_with = "force")]
+        more: Vec<SourceRecord>,
+    },
     /// Show many pairs in one table, and decide that each is one subject
     #[command(
         after_long_help = "Examples:\n  comity match accept --min-score 90 --reason 'same names and dates of birth'\n  comity match accept -f pairs.txt --reason 'checked against the legal acts'"
@@ -106,7 +113,10 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
         MatchCommand::List { decided: true, .. } => decisions(session).await,
         MatchCommand::List { options, .. } => list(&options, session).await,
         MatchCommand::Same(options) => record_decision(options, true, session).await,
-        MatchCommand::Different(options) => record_decision(options, false, session).await,
+        MatchCommand::Different { options, more } if more.is_empty() => record_decision(options, false, session).await,
+        MatchCommand::Different { options: DecideOptions { a, b, reason, .. }, more } => {
+            different::run(&[vec![a, b], more].concat(), &reason, session).await
+        }
         MatchCommand::Accept(options) => set::run(&options, true, session).await,
         MatchCommand::Reject(options) => set::run(&options, false, session).await,
         MatchCommand::Export => transfer::export(session).await,
@@ -169,13 +179,7 @@ async fn record_decision(options: DecideOptions, is_same: bool, session: &mut Se
     let decision = NewMatchDecision { a, b, is_same, reason, force };
     let node = session.node_for_lists().await?;
     let view = MatchDecision::decide(&node, &decision).await.map_err(|error| refused(&decision, error))?;
-    let mixed = if is_same { Ok(Vec::new()) } else { MixedText::list(&node, Some(&decision.a)).await };
-    let mixed = mixed.unwrap_or_else(|error| {
-        session
-            .output
-            .note(&format!("warning: the decision is stored, but drafts and entries were not checked: {error}"));
-        Vec::new()
-    });
+    let mixed = if is_same { Vec::new() } else { mixed_texts(&node, Some(&decision.a), session).await };
     let in_words = |decision: &MatchDecision| {
         let what = if decision.is_same { "one subject" } else { "two subjects" };
         format!("{} and {} are {what}", decision.a, decision.b)
@@ -198,14 +202,6 @@ struct DecidedView<'a> {
     decision: &'a MatchDecision,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     mixed: &'a [MixedText],
-}
-
-fn mixed_in_words(MixedText { id, name, records }: &MixedText) -> String {
-    let next = match id {
-        LinkTarget::Record(_) => "edit the proposal, or withdraw it and draft again",
-        LinkTarget::Entry(_) => "amend the entry",
-    };
-    crate::page::one_line(&format!("{id} ({name}) mixes {}: {next}", records.join(" and ")))
 }
 
 async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {

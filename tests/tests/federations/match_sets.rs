@@ -99,3 +99,18 @@ async fn the_set_that_was_shown_is_decided_and_another_member_takes_it_over() {
     let exported = setup.ok("FR", Operator, &["match", "export"]).await;
     assert_eq!(exported["include"], json!([{"record": "us-ofac-sdn:2"}, {"record": "au-dfat:3"}]));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn several_pairs_are_told_apart_in_one_command_or_none_is() {
+    let setup = Setup::start(&["FR"], "unanimity").await;
+    for list in ["aa", "bb"] {
+        import(&setup, "FR", list, 2).await;
+    }
+    let different = |records: &[&'static str]| [&["match", "different"], records, &["--reason", "namesakes"]].concat();
+    setup.refused(Exit::Usage, "FR", Operator, &different(&["aa:1", "bb:1", "aa:2"]), &["3 records"]).await;
+    setup.refused(Exit::Error, "FR", Operator, &different(&["aa:1", "bb:1", "aa:2", "bb:9"]), &["bb:9"]).await;
+    assert_eq!(decided(&setup, "FR").await, 0);
+    setup.ok("FR", Operator, &different(&["aa:1", "bb:1", "aa:2", "bb:2"])).await;
+    assert_eq!(decided(&setup, "FR").await, 2);
+}
