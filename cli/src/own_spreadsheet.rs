@@ -57,7 +57,7 @@ impl MapOptions {
 
     /// The options that apply to any spreadsheet.
     pub(crate) fn hints(&self) -> Hints {
-        Hints { code_page: self.encoding, day_order: self.dates, as_of: None }
+        Hints { code_page: self.encoding, day_order: self.dates, ..Hints::default() }
     }
 }
 

@@ -5,6 +5,7 @@
 //! identify the subject, whose rows need not be together. Dates are numbers, years, or text in some hundred forms.
 
 mod citizenships;
+mod columns;
 mod documents;
 mod places;
 mod shared_number;
@@ -18,6 +19,7 @@ use comity_core::designation::{Designation, NO_SANCTION};
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Identifier, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind};
 
+use self::columns::Columns;
 use self::shared_number::Alone;
 use crate::dates::{self, DayOrder, Evidence};
 use crate::element::{filled, stated};
@@ -153,14 +155,15 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         record: record.map(str::to_owned),
         problem,
     };
-    let columns = Columns::of(&header);
-    if MEASURES.iter().any(|(measure, _)| columns.0.values().any(|name| name == measure)) {
+    let columns = Columns::of(&header, &COLUMNS, source.hints);
+    if MEASURES.iter().any(|(measure, _)| columns.has(measure)) {
         sink.clear_default_measure();
     }
     let mut subjects: Vec<Entry> = Vec::new();
     let mut places: HashMap<String, usize> = HashMap::new();
     let mut bytes = 0;
-    while let Some(row) = sheet.next_row()? {
+    while let Some(mut row) = sheet.next_row()? {
+        columns.leave_out_foreign(&mut row, sink);
         let reference = record_number(columns.text(&row, REFERENCE).unwrap_or_default()).into_owned();
         let (id, alias) = au_reference::parts(&reference);
         // In `9,101a`, the 9 alone would be the number of another subject.
@@ -253,27 +256,6 @@ fn orders(subjects: &[Entry], columns: &Columns, hints: &Hints) -> Result<Orders
     let nothing = Evidence::default();
     let saved = if births.shows_month_first() { &births } else { &nothing };
     Ok(Orders { birth_date: order(&births, &controls).unwrap_or_default(), control_date: order(&controls, saved)? })
-}
-
-/// The names of the columns, by position.
-struct Columns(HashMap<usize, String>);
-
-impl Columns {
-    fn of(header: &Row) -> Self {
-        let name = |cell: &Cell| {
-            let text = cell.text();
-            COLUMNS.into_iter().find(|known| layout::is_column(known, text)).unwrap_or(text).to_owned()
-        };
-        Self(header.cells.iter().map(|(column, cell)| (*column, name(cell))).collect())
-    }
-
-    fn cell<'a>(&self, row: &'a Row, name: &str) -> Option<&'a Cell> {
-        row.cells.iter().find(|(column, _)| self.0.get(column).is_some_and(|n| n == name)).map(|(_, cell)| cell)
-    }
-
-    fn text<'a>(&self, row: &'a Row, name: &str) -> Option<&'a str> {
-        self.cell(row, name).map(Cell::text)
-    }
 }
 
 /// A subject's rows.
@@ -443,7 +425,7 @@ impl Reader<'_> {
     fn unknown_columns(&mut self) {
         let mut found = HashSet::new();
         for (column, cell) in self.entry.rows.iter().flat_map(|row| &row.cells) {
-            let name = self.columns.0.get(column).map_or_else(|| format!("column {}", column + 1), |name| shared(name));
+            let name = shared(&self.columns.name(*column));
             let item = (name, cell.text().to_owned());
             if !COLUMNS.contains(&item.0.as_str()) && found.insert(item.clone()) {
                 self.unread.push(item);

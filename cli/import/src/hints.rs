@@ -14,6 +14,9 @@ pub struct Hints {
     pub day_order: Option<DayOrder>,
     /// The day that decides which measures have ended, such as the date of the list.
     pub as_of: Option<Date>,
+    /// Whether the columns that the format does not have are left out of a table. Otherwise they go into the notes.
+    /// Somebody may have added them, so they must not be published as the authority's words.
+    pub only_official_columns: bool,
 }
 
 impl Hints {

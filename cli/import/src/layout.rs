@@ -1,7 +1,8 @@
 //! Detects how a table was saved: its separator, header row, code page and order of day and month. Files do not declare these, and they
 //! depend on the spreadsheet's language, so the whole file is examined once.
 
-use std::collections::HashMap;
+use std::borrow::Cow;
+use std::collections::{BTreeSet, HashMap};
 
 use comity_core::edtf::PartialDate;
 
@@ -52,6 +53,8 @@ pub(crate) struct Layout {
     pub(crate) rows_above: usize,
     /// The names of the columns. Known columns have the format's spelling.
     pub(crate) columns: Vec<String>,
+    /// The positions of the columns that are not to be read.
+    pub(crate) left_out: BTreeSet<usize>,
     /// The order of day and month, for each column of dates.
     pub(crate) dates: HashMap<usize, DayOrder>,
     /// The columns that contain dates of birth.
@@ -93,6 +96,8 @@ impl Layout {
             found.map_or_else(|| cell.clone(), |(_, name)| (*name).to_owned())
         };
         let columns: Vec<String> = header.iter().map(named).collect();
+        let is_known = |name: &str| known.iter().any(|(_, known)| *known == name);
+        let left_out = left_out_among(columns.iter().map(String::as_str).enumerate(), is_known, hints);
         // A missing column has no cell in any row.
         let place = |name: &&str| columns.iter().position(|column| column == name).unwrap_or(usize::MAX);
         let wanted: Vec<usize> = wanted.iter().map(place).collect();
@@ -161,6 +166,7 @@ impl Layout {
             guessed: (hints.code_page.is_none() && first_strange.is_some()).then_some(code_page),
             rows_above,
             columns,
+            left_out,
             dates,
             births,
             is_from_1904,
@@ -176,6 +182,22 @@ impl Layout {
             None => dates::in_any_order(text, dates::saved_of_list),
         }
     }
+}
+
+/// The positions of the columns that are not to be read. A second column with a known name is not the authority's.
+pub(crate) fn left_out_among<'a>(
+    columns: impl Iterator<Item = (usize, &'a str)>,
+    is_known: impl Fn(&str) -> bool,
+    hints: &Hints,
+) -> BTreeSet<usize> {
+    let mut seen = BTreeSet::new();
+    let foreign = columns.filter(|(_, name)| !is_known(name) || !seen.insert(*name));
+    foreign.map(|(at, _)| at).filter(|_| hints.only_official_columns).collect()
+}
+
+/// The name of a column for people. `at` counts from 0.
+pub(crate) fn column_name(header: &str, at: usize) -> Cow<'_, str> {
+    if header.is_empty() { format!("column {}", at + 1).into() } else { header.into() }
 }
 
 /// Whether these first bytes are those of a table with these columns.

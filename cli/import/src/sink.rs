@@ -37,6 +37,9 @@ pub struct Tally {
     pub identifiers: u64,
     /// Values that fit into no field and went into the notes: their places in the source, and how often.
     pub noted: BTreeMap<String, u64>,
+    /// The columns that the format does not have, and that were not read, each with its number of filled cells.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub left_out_columns: BTreeMap<String, u64>,
     /// Records and rows that could not be read and are not among the designations.
     pub left_out: u64,
     /// The first of them.
@@ -184,14 +187,12 @@ impl<'a> Sink<'a> {
 
     /// Counts a value that an importer put into the notes itself.
     pub(crate) fn noted(&mut self, place: &str) {
-        let has_room = self.tally.noted.len() < PLACES_MAX && place.len() <= PLACE_MAX_BYTES;
-        let place = if has_room || self.tally.noted.contains_key(place) { place } else { OTHER_PLACES };
-        match self.tally.noted.get_mut(place) {
-            Some(count) => *count += 1,
-            None => {
-                self.tally.noted.insert(place.to_owned(), 1);
-            }
-        }
+        count(&mut self.tally.noted, place);
+    }
+
+    /// Counts a cell of a column that is not the authority's.
+    pub(crate) fn leave_out_cell(&mut self, column: &str) {
+        count(&mut self.tally.left_out_columns, column);
     }
 
     /// Counts a subject that nobody sanctions.
@@ -214,6 +215,17 @@ impl<'a> Sink<'a> {
 
     pub(crate) fn finish(self, published: Option<PartialDate>) -> Tally {
         Tally { published, ..self.tally }
+    }
+}
+
+fn count(counts: &mut BTreeMap<String, u64>, place: &str) {
+    let has_room = counts.len() < PLACES_MAX && place.len() <= PLACE_MAX_BYTES;
+    let place = if has_room || counts.contains_key(place) { place } else { OTHER_PLACES };
+    match counts.get_mut(place) {
+        Some(count) => *count += 1,
+        None => {
+            counts.insert(place.to_owned(), 1);
+        }
     }
 }
 

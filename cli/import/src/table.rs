@@ -11,7 +11,7 @@ use crate::dates;
 use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::input::Input;
-use crate::layout::{ENDS, Layout};
+use crate::layout::{ENDS, Layout, column_name};
 use crate::rows::{Rows, UNCLOSED_QUOTE};
 use crate::sink::Sink;
 use crate::text::{record_number, whole_number};
@@ -69,11 +69,11 @@ impl<'a> Table<'a> {
                     beyond = true;
                     continue;
                 };
-                let mut child = if column.is_empty() {
-                    Element::new(&format!("column {}", at + 1), line)
-                } else {
-                    Element::new(column, line)
-                };
+                if self.layout.left_out.contains(&at) {
+                    sink.leave_out_cell(&column_name(column, at));
+                    continue;
+                }
+                let mut child = Element::new(&column_name(column, at), line);
                 // Spreadsheets show the number of a day, and a year, as `22,660` and `1,961`.
                 let order = self.layout.dates.get(&at);
                 let text = if order.is_some() { record_number(text) } else { Cow::Borrowed(text) };

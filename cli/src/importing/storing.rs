@@ -97,7 +97,7 @@ impl ListOptions {
             imposes: self.imposes.iter().cloned().map(crate::typed::measure_kind).collect(),
             list,
         };
-        Ok((what, Hints { code_page: self.encoding, day_order: self.dates, as_of }))
+        Ok((what, Hints { code_page: self.encoding, day_order: self.dates, as_of, only_official_columns: true }))
     }
 }
 
@@ -271,6 +271,8 @@ fn report(
             page.field("not imported", format!("{} that nobody sanctions", comity_core::counted(others, "target")));
         }
         page.fields("kept as notes", view.tally.noted.iter().map(|(place, count)| format!("{place}: {count}")));
+        let columns = view.tally.left_out_columns.iter();
+        page.fields("columns left out", columns.map(|(name, cells)| format!("{name}: {cells}")));
         if let Some(snapshot) = &view.snapshot {
             let Snapshot { number, added, changed, removed, .. } = snapshot;
             let came = format!("{added} added, {changed} changed, {removed} removed");
@@ -306,6 +308,14 @@ fn report_skipped(session: &mut Session<'_>, tally: &Tally) {
     const NAMED: usize = 5;
     for record in tally.left_out_first.iter().take(NAMED) {
         session.output.note(&format!("left out: {}", clean(&record.to_string())));
+    }
+    if !tally.left_out_columns.is_empty() {
+        let names: Vec<String> = tally.left_out_columns.keys().map(|name| format!("`{}`", clean(name))).collect();
+        session.output.note(&format!(
+            "left out, because comity does not know them as columns of this list: {}. If the authority has added one, \
+             what it says is missing until comity is upgraded",
+            names.join(", ")
+        ));
     }
     if tally.left_out > FEW {
         session.output.note(&format!(

@@ -149,7 +149,7 @@ pub(super) fn open_file(
     let map = map.clone().map(Into::into).unwrap_or_default();
     let code_page = encoding.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
     let day_order = dates.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
-    let (hints, progress) = (Hints { code_page, day_order, as_of: None }, Progress::default());
+    let (hints, progress) = (Hints { code_page, day_order, ..Hints::default() }, Progress::default());
     output.working("reading the customers");
     let file = CustomerFile::open_for_matcher(matcher, path, &sheets, &map, &hints, &progress);
     let file = file.map_err(|error| refusal(path, error))?;
