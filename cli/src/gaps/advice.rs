@@ -15,11 +15,21 @@ const NAMED_MAX: usize = 250;
 pub(super) fn next_for_all(gaps: &[&Gap], step: GapStep) -> String {
     let ids: Vec<String> = gaps.iter().take(NAMED_MAX).map(|gap| gap.id.to_string()).collect();
     let dismiss = format!("comity gaps dismiss {} --reason TEXT", ids.join(" "));
-    if step != GapStep::Replace {
-        return format!("if the entries can stay as they are  {dismiss}");
+    match step {
+        GapStep::Replace => {}
+        GapStep::Amend | GapStep::ReadAndAmend => {
+            return format!("{}, or if the entries can stay as they are  {dismiss}", draft_by_ids(gaps));
+        }
+        _ => return format!("if the entries can stay as they are  {dismiss}"),
     }
     let entries: Vec<String> = gaps.iter().take(NAMED_MAX).map(|gap| text_or_empty(gap.entry.as_ref())).collect();
     format!("comity gaps draft --replace --entry {}, or if the measures are right  {dismiss}", entries.join(","))
+}
+
+/// The command that drafts the first of these gaps, as many as it can name.
+pub(super) fn draft_by_ids(gaps: &[&Gap]) -> String {
+    let ids: Vec<String> = gaps.iter().take(NAMED_MAX).map(|gap| gap.id.to_string()).collect();
+    format!("comity gaps draft --gap {} --tier official", ids.join(","))
 }
 
 /// The command that closes it, or who else can close it. Two spaces come before a command inside the text.
@@ -36,6 +46,9 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
         (GapStep::DecideMatch, _) => "comity match review".to_owned(),
         (GapStep::Draft | GapStep::Amend | GapStep::Attach, _) => {
             format!("comity gaps draft --gap {id} --tier official")
+        }
+        (GapStep::ReadAndAmend, _) => {
+            format!("{}, or  {dismiss}, or if it ends the listing  {}", draft_by_ids(&[gap]), delist("other"))
         }
         (GapStep::Review, _) if gap.remedy == Some(Remedy::Review) => {
             format!("comity list review {entry}, or  {}", delist("criteria_no_longer_met"))

@@ -1,8 +1,10 @@
 //! `comity gaps draft` and `comity gaps --apply drafts`.
 
+use std::collections::BTreeMap;
+
 use comity_client::answer::{GapDraft, GapDrafts, GapFilter, Gaps, NewDraft};
 use comity_client::{GapStep, Node};
-use comity_core::gaps::{GapKind, GivenParts};
+use comity_core::gaps::{GapId, GapKind, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::{Violations, counted};
 
@@ -31,7 +33,7 @@ pub(super) async fn singly(
     session.output.show(&view, |style| view.each_in_full(style, &options))?;
     summarise(&made, &filter, (&GivenParts::default(), ""), session);
     note_delisted(&node, &filter, session).await;
-    note_decided(&node, &filter, &made, session).await;
+    note_skipped(&node, &filter, &made, session).await;
     Ok(())
 }
 
@@ -81,7 +83,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     summarise(&made, &filter, (&given, if options.replace { " --replace" } else { "" }), session);
     note_delisted(&node, &filter, session).await;
     if !options.replace {
-        note_decided(&node, &filter, &made, session).await;
+        note_skipped(&node, &filter, &made, session).await;
     }
     for entry in &made.ambiguous {
         session.output.note(&format!(
@@ -123,17 +125,32 @@ async fn note_delisted(node: &Node, filter: &GapFilter, session: &mut Session<'_
     }
 }
 
-/// Names the gaps that a filter has skipped, because their drafts would undo a decision.
-async fn note_decided(node: &Node, filter: &GapFilter, made: &GapDrafts, session: &mut Session<'_>) {
-    if made.left == 0 || !filter.ids.is_empty() {
+/// Says why gaps were skipped that a draft can close.
+async fn note_skipped(node: &Node, filter: &GapFilter, made: &GapDrafts, session: &mut Session<'_>) {
+    if made.left == 0 {
         return;
     }
     let Ok(Some(found)) = Gaps::all(node, filter).await else { return };
-    let skipped = Vec::from_iter(found.gaps.iter().filter(|gap| gap.step(node.member()) == GapStep::Reconsider));
-    if let Some(first) = skipped.first() {
-        let count = counted(skipped.len(), "gap");
-        let why = "about what an amendment has removed or this member has ended";
-        session.output.note(&format!("not drafted: {count} {why}, such as:  comity gaps --gap {}", first.id));
+    let mut skipped = BTreeMap::<&str, Vec<GapId>>::new();
+    for gap in &found.gaps {
+        let is_of_sentences = matches!(gap.kind, Some(GapKind::NewAtSource | GapKind::ChangedAtSource));
+        let why = match gap.step(node.member()) {
+            GapStep::Reconsider if filter.ids.is_empty() => {
+                "about what an amendment has removed or this member has ended"
+            }
+            GapStep::ReadAndAmend if filter.ids.is_empty() => "about remarks or reasons, which only their ids draft",
+            GapStep::Amend | GapStep::ReadAndAmend | GapStep::Reconsider if is_of_sentences => {
+                "whose entry has an undecided amendment, or no room for more text"
+            }
+            _ => continue,
+        };
+        skipped.entry(why).or_default().push(gap.id);
+    }
+    for (why, ids) in skipped {
+        let Some(first) = ids.first() else { continue };
+        session
+            .output
+            .note(&format!("not drafted: {} {why}, such as:  comity gaps --gap {first}", counted(ids.len(), "gap")));
     }
 }
 
@@ -172,8 +189,7 @@ fn summarise(made: &GapDrafts, filter: &GapFilter, (given, flag): (&GivenParts, 
     }
     if made.left > made.more.saturating_add(made.incomplete_count) {
         session.output.note(match flag {
-            "" => "for the gaps that are left, the lists have too little detail or others decide: attach a measure yourself with  comity measure attach, or dismiss \
-             the gap",
+            "" => "for what each of the other gaps needs:  comity gaps",
             _ => "a measure whose gap is dismissed is not replaced:  comity gaps dismissed",
         });
     }

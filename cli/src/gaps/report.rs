@@ -89,10 +89,21 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
             .output
             .note("to end all of this member's measures that its list has dropped:  comity measure end --dropped");
     }
+    // Only gaps that were shown are named, because each must be read first.
+    let seen = groups.iter().take(shown).flatten().filter(|(_, step)| *step == GapStep::ReadAndAmend);
+    let seen: Vec<&Gap> = seen.map(|(gap, _)| gap).collect();
+    if is_operator && seen.len() > 1 && session.output.format() == Format::Table {
+        let command = advice::draft_by_ids(&seen);
+        session
+            .output
+            .note(&format!("once you have read these remarks and reasons, and none ends a listing:  {command}"));
+    }
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can close or dismiss them");
     } else if view.gaps.iter().any(|gap| matches!(gap.step, GapStep::Draft | GapStep::Amend | GapStep::Attach)) {
-        session.output.note("next:  comity gaps draft --tier official  drafts what closes them");
+        session
+            .output
+            .note("next:  comity gaps draft --tier official  drafts new entries, details, posts and measures");
     }
     Ok(())
 }

@@ -216,6 +216,7 @@ async fn store(
         member: what.member,
         programmes: what.programmes.clone(),
         force: what.force,
+        has_only_official_columns: true,
     };
     let mut import = ListImport::start(&node, options);
     let mut is_node_reading = true;

@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod corrections;
 mod deciding;
 mod dismissals;
 pub(crate) mod drafted;
@@ -106,6 +107,8 @@ struct InputVersions {
     /// The newest snapshot of each list.
     snapshots: Vec<Snapshot>,
     retired: BTreeSet<Slug>,
+    /// An import that changes no record can change these.
+    with_foreign_notes: BTreeSet<Slug>,
     /// How many publications the agreed list has.
     publications: u64,
     /// The position of the last judgement about lists.
@@ -149,6 +152,8 @@ pub struct ImportOptions {
     pub programmes: Vec<String>,
     /// Import it even if it is older or much smaller than the newest snapshot, lacks a date or a source, or has other programmes.
     pub anyway: bool,
+    /// Whether the client has left out the columns that the list's format does not have.
+    pub has_only_official_columns: bool,
 }
 
 /// A running import. Nothing of it is visible before [`ListImport::finish`].
@@ -200,13 +205,14 @@ impl ListImport {
                 Violations::one("sources", FieldProblem::TooMany { max: SOURCES_MAX }.explained(problem)).into()
             );
         }
-        let ImportOptions { member, programmes, anyway, .. } = self.what;
+        let ImportOptions { member, programmes, anyway, has_only_official_columns, .. } = self.what;
         let new = NewSnapshot {
             member,
             published,
             programmes,
             sources,
             unread,
+            has_only_official_columns,
             author: self.author,
             at: comity_system::now(),
         };
@@ -375,6 +381,8 @@ mod every_change_tests;
 mod following_tests;
 #[cfg(test)]
 mod redesignation_tests;
+#[cfg(test)]
+mod sentence_tests;
 #[cfg(test)]
 mod stated_sanctions_tests;
 #[cfg(test)]

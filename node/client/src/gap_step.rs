@@ -25,6 +25,8 @@ pub enum GapStep {
     Reconsider,
     /// Let the node draft an amendment.
     Amend,
+    /// Read what a list has changed in its remarks or reasons. Then let the node draft an amendment, or delist.
+    ReadAndAmend,
     /// Write an amendment.
     Rewrite,
     /// Attach the measure of the member's list.
@@ -59,7 +61,8 @@ impl Gap {
             (kind, Some(Remedy::Reconsider)) if kind != Some(MissingMeasure) || self.members.contains(&own) => {
                 GapStep::Reconsider
             }
-            (Some(GapKind::MissingDetail), _) | (_, Some(Remedy::Remove)) => GapStep::Amend,
+            (Some(GapKind::MissingDetail), _) | (_, Some(Remedy::Remove | Remedy::Amend)) => GapStep::Amend,
+            (_, Some(Remedy::ReadFirst)) => GapStep::ReadAndAmend,
             (Some(GapKind::ReviewDue | GapKind::NoMeasureLeft), _) | (Some(_), Some(Remedy::Review)) => GapStep::Review,
             (Some(MissingMeasure | DelistedAtSource | MovedProgramme), _) | (_, Some(Remedy::CheckMeasures))
                 if !self.members.contains(&own) =>

@@ -1,10 +1,12 @@
 //! Designations: subjects on the official lists of states and international bodies. Ballots of the members do not change them.
 
 mod legal_basis;
+mod list_traits;
 mod shrinking;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::list_traits::{marks_weak_aliases, may_have_added_columns};
 pub use self::shrinking::{LostSource, Unread, has_shrunk};
 use crate::edtf::PartialDate;
 use crate::list::Measure;
@@ -91,6 +93,11 @@ impl Designation {
             !authorities.is_empty() && authorities.iter().all(|it| ["US-BIS", "US-STATE"].contains(it));
         let is_non_sdn = is_on(NON_SDN) && !is_on("us-ofac-sdn");
         is_not_of_treasury || is_non_sdn || self.states_sanctions()
+    }
+
+    /// Whether it is known to freeze no assets, and names no other sanction. So are those of the Entity List.
+    pub(crate) fn imposes_nothing(&self) -> bool {
+        self.freezes_nothing() && !self.imposes.iter().any(Measure::is_kind)
     }
 
     /// Whether it says which of the sanctions of a measure apply, even if none does.

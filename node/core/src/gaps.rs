@@ -1,8 +1,8 @@
 //! Finds gaps: where official lists and the agreed list differ.
 //!
 //! Complete lists need not be in memory. [`Survey::gaps`] needs only [`Profile`](crate::same_subject::Profile)s, and [`compare`]
-//! needs the designations of one subject at a time. [`Report::new`] combines the results. [`draft`] and [`amend`] make texts that close
-//! the gaps.
+//! needs the designations of one subject at a time. [`Report::new`] combines the results. [`draft`], [`amend`] and [`revise`] make
+//! texts that close the gaps.
 
 mod backing;
 mod changed;
@@ -14,6 +14,7 @@ mod draft;
 mod entry_sources;
 mod fact;
 mod gap;
+mod generated;
 mod history;
 mod listed_measure;
 mod listings;
@@ -21,16 +22,20 @@ mod measure_gaps;
 mod missing_detail;
 mod moved;
 mod normal;
+mod outdated;
 mod pairing;
 mod passage;
 mod quote;
+mod quoting;
 mod record_changes;
 mod remarks;
 mod removed;
 mod reviewed;
+mod revision;
 mod statement;
 mod survey;
 mod union;
+mod weak_names;
 mod wrong_matches;
 
 use std::collections::BTreeSet;
@@ -48,6 +53,7 @@ pub use self::moved::Move;
 pub use self::pairing::{Pairing, cites};
 pub use self::removed::{Removed, RemovedDigests};
 pub use self::reviewed::close_reviewed;
+pub use self::revision::{Revision, revise};
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};
 pub use self::survey::{Contributor, Survey};
 pub use self::wrong_matches::duplicate_entry;
@@ -73,5 +79,7 @@ impl Report {
 
 #[cfg(test)]
 mod comparison_tests;
+#[cfg(test)]
+mod revision_tests;
 #[cfg(test)]
 mod tests;

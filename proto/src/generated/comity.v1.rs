@@ -11162,8 +11162,9 @@ pub struct Gap {
     /// The detail that is missing, withdrawn or new, as a code such as BIRTH_DATE.
     #[prost(message, optional, tag = "9")]
     pub detail: ::core::option::Option<Code>,
-    /// What closes it, where that differs within its kind: remove, end_measures, import_whole, review, check_measures, or
-    /// reconsider if that would undo a decision, so that only its id drafts it.
+    /// What closes it, where that differs within its kind: remove, amend, end_measures, import_whole, review or
+    /// check_measures. Only its id drafts it with read_first, for remarks and reasons, and with reconsider, which would undo
+    /// a decision.
     #[prost(string, tag = "10")]
     pub remedy: ::prost::alloc::string::String,
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
@@ -12417,6 +12418,10 @@ pub struct ImportListRequest {
     /// Until the next import, what the list lacks is then only reported. Empty if all was read.
     #[prost(string, tag = "10")]
     pub unread: ::prost::alloc::string::String,
+    /// In the first message: the designations have nothing from a column that the authority's format lacks. Without it,
+    /// the notes of a list that can be a table are not drafted into entries.
+    #[prost(bool, tag = "11")]
+    pub has_only_official_columns: bool,
 }
 /// One of the lists in a file that combines several.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -128,9 +128,17 @@ async fn fill(federation: &Federation, wanted: u64) -> Result<u64, Problem> {
         for some in Vec::from_iter(copies.take(usize::try_from(wanted - real)?)).chunks(1_000) {
             import.put(some.iter().map(|(original, copy)| changed(original, *copy, &counts)).collect()).await?;
         }
-        let (member, published, programmes, sources, unread) = Default::default();
-        let (author, at) = (last.author.clone(), last.at);
-        import.finish(NewSnapshot { member, published, programmes, sources, unread, author, at }, false).await?;
+        let new = NewSnapshot {
+            member: None,
+            published: None,
+            programmes: Vec::new(),
+            sources: Default::default(),
+            unread: None,
+            has_only_official_columns: true,
+            author: last.author.clone(),
+            at: last.at,
+        };
+        import.finish(new, false).await?;
     }
     store.close().await;
     Ok(real.max(wanted))

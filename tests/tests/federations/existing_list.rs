@@ -2,6 +2,8 @@
 //! and Research Center, each with its own measures, in a few commands.
 #![allow(clippy::print_stderr, reason = "the test prints the commands that it counts")]
 
+mod two_years_later;
+
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs;
@@ -41,7 +43,7 @@ const LISTS: [OfficialList; 4] = [
 async fn five_members_list_three_hundred_real_subjects_in_a_few_commands() {
     let folder = need(Need::Data("data/lists"));
     let setup = Setup::start(&MEMBERS, "unanimity").await;
-    let ministries = MEMBERS.map(|member| Ministry { setup: &setup, member, commands: Cell::new(0) });
+    let ministries = MEMBERS.map(|member| Ministry::new(&setup, member));
     let proposer = &ministries[0];
 
     for list in &LISTS {
@@ -132,12 +134,24 @@ struct Ministry<'a> {
     setup: &'a Setup,
     member: &'static str,
     commands: Cell<usize>,
+    /// How many of them were an approver's.
+    approvals: Cell<usize>,
 }
 
-impl Ministry<'_> {
+impl<'a> Ministry<'a> {
+    fn new(setup: &'a Setup, member: &'static str) -> Self {
+        Self { setup, member, commands: Cell::new(0), approvals: Cell::new(0) }
+    }
+
+    fn begin_counting(&self) {
+        self.commands.set(0);
+        self.approvals.set(0);
+    }
+
     /// Runs the program, which must succeed. Returns its output.
     fn run(&self, role: Role, arguments: &[&str]) -> String {
         self.commands.set(self.commands.get() + 1);
+        self.approvals.set(self.approvals.get() + usize::from(role == Approver));
         let begin = Instant::now();
         let output = self.setup.process(self.member, role, arguments).stdin(Stdio::null()).output().unwrap();
         let (member, number, seconds) = (self.member, self.commands.get(), begin.elapsed().as_secs_f64());
@@ -168,6 +182,10 @@ impl Ministry<'_> {
         let drafted = self.json(Operator, &[&["gaps", "draft"][..], &given].concat());
         assert_eq!(drafted["incomplete"], serde_json::json!([]));
         self.approve(&drafted["approvals"][0])
+    }
+
+    fn approve_one(&self, requested: &Value) {
+        self.run(Approver, &["approve", "yes", requested["id"].as_str().unwrap()]);
     }
 
     fn approve(&self, approval: &Value) -> usize {

@@ -60,6 +60,7 @@ impl WholeList {
             member: parse_optional("member", &first.member)?,
             programmes: first.programmes.clone(),
             anyway: first.anyway,
+            has_only_official_columns: first.has_only_official_columns,
         };
         let mut import = node.official_lists.begin_import(author, what).await.map_err(status::of)?;
         let mut digest = ListDigest::new(&first);

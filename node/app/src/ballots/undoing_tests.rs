@@ -55,7 +55,8 @@ async fn import(node: &TestNode, people: &[(&str, &str, &str)]) {
         json!({"record": record, "subject": subject(&[name], Some(id)), "listed_on": day}).to_string().into_bytes()
     };
     let (list, member) = ("fr".parse().unwrap(), Some(member("FR")));
-    let options = ImportOptions { list, member, programmes: Vec::new(), anyway: false };
+    let options =
+        ImportOptions { list, member, programmes: Vec::new(), anyway: false, has_only_official_columns: true };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&Vec::from_iter(people.iter().map(document))).await.unwrap();
     import.finish(people.len() as u64, None, Default::default(), None).await.unwrap();

@@ -64,8 +64,12 @@ impl OfficialLists {
         let newest = self.newest_snapshots().await?;
         let mut valid: BTreeSet<GapId> = dismissed.keys().copied().collect();
         for gap in gaps {
-            if dismissed.get(&gap.id).zip(gap.caused).is_some_and(|(at, caused)| *at < caused) {
-                valid.remove(&gap.id);
+            // A dismissed missing entry never lapses, so the other ids of a delisted subject stay.
+            let former = gap.known_as.iter().filter(|_| gap.kind != GapKind::DelistedBefore);
+            for id in former.chain([&gap.id]) {
+                if dismissed.get(id).zip(gap.caused).is_some_and(|(at, caused)| *at < caused) {
+                    valid.remove(id);
+                }
             }
             for id in gap.known_as.iter().chain([&gap.id]) {
                 let Some(at) = dismissed.get(id) else { continue };

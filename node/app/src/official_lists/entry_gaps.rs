@@ -61,12 +61,12 @@ impl OfficialLists {
                 true => Vec::new(),
                 false => self.voted_texts(&entry.id, &mergers, &own_texts).await?,
             };
-            let has_changed = histories.iter().any(History::has_changed);
+            let first_text = if histories.is_empty() { None } else { self.first_text(entry).await? };
             let sources = EntrySources {
                 entry,
                 part,
-                tabled: self.written_at(entry, has_changed).await?,
-                first_statement: &self.first_statement(entry, has_changed).await?,
+                tabled: self.written_at(entry).await?,
+                first_text: first_text.as_ref(),
                 cited,
                 voted: &voted,
                 histories: &histories,
@@ -76,6 +76,8 @@ impl OfficialLists {
                 whose: &subjects.whose,
                 whole: &subjects.whole,
                 unread: &subjects.unread,
+                marking_weak: &subjects.marking_weak,
+                with_foreign_notes: &subjects.with_foreign_notes,
                 network: &network,
                 own: self.members.member(),
                 now,
@@ -85,22 +87,20 @@ impl OfficialLists {
         Ok(gaps)
     }
 
-    /// When an entry's text was tabled. Its proposer knows that it was drafted earlier, which matters if a record
-    /// `has_changed`.
-    async fn written_at(&self, entry: &Entry, has_changed: bool) -> Result<Timestamp, AppError> {
+    /// When an entry's text was tabled. Its proposer knows when it was drafted.
+    async fn written_at(&self, entry: &Entry) -> Result<Timestamp, AppError> {
         let ballot = self.consensus.read(|list| list.ballot(&entry.ballot).map(|it| (it.tabled_at, it.proposal())));
         let (tabled, proposal) = ballot.unwrap_or((entry.listed_at, None));
-        let Some(own) = proposal.filter(|it| has_changed && it.originator() == self.members.member()) else {
-            return Ok(tabled);
-        };
-        Ok(self.drafted_at(own).await?.map_or(tabled, |drafted| drafted.min(tabled)))
+        let Some(own) = proposal.filter(|it| it.originator() == self.members.member()) else { return Ok(tabled) };
+        Ok(self.drafted_at(own).await?.unwrap_or(tabled))
     }
 
-    /// The statement of case that listed an entry. It is read only if a record `has_changed`.
-    async fn first_statement(&self, entry: &Entry, has_changed: bool) -> Result<String, AppError> {
-        let text = self.consensus.read(|list| Some(list.ballot(&entry.ballot)?.public_part));
-        let Some(text) = text.filter(|_| has_changed) else { return Ok(String::new()) };
-        Ok(self.agreed_list.parsed_text(text).await?.map(|part| part.statement_of_case).unwrap_or_default())
+    /// The text that listed an entry, unless it is erased.
+    async fn first_text(&self, entry: &Entry) -> Result<Option<PublicPart>, AppError> {
+        let Some(text) = self.consensus.read(|list| Some(list.ballot(&entry.ballot)?.public_part)) else {
+            return Ok(None);
+        };
+        self.agreed_list.parsed_text(text).await
     }
 
     async fn drafted_at(&self, proposal: RecordId) -> Result<Option<Timestamp>, AppError> {

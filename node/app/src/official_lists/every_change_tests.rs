@@ -113,12 +113,21 @@ fn changed_at(record: &Value, pointer: &str) -> Vec<Designation> {
 
 /// Imports the list of a state, which also has somebody else.
 pub(super) async fn import_of(node: &TestNode, state: &str, records: &[Designation]) {
+    import_columns(node, state, records, true).await;
+}
+
+pub(super) async fn import_columns(node: &TestNode, state: &str, records: &[Designation], only_official: bool) {
     let list = records.first().map_or("us", |first| first.record.list.as_str());
     let mut other = Designation::new(format!("{list}:8").parse().unwrap(), Subject::new(read(json!("person"))));
     other.subject.names = read(json!([{"full": "OTHER, Ann", "kind": "primary"}]));
     let documents = Vec::from_iter(records.iter().chain([&other]).map(canonical::to_vec));
-    let options =
-        ImportOptions { list: other.record.list, member: Some(member(state)), programmes: Vec::new(), anyway: true };
+    let options = ImportOptions {
+        list: other.record.list,
+        member: Some(member(state)),
+        programmes: Vec::new(),
+        anyway: true,
+        has_only_official_columns: only_official,
+    };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&documents).await.unwrap();
     import.finish(documents.len() as u64, None, Default::default(), None).await.unwrap();
@@ -128,7 +137,7 @@ pub(super) async fn import(node: &TestNode, record: &Designation) {
     import_of(node, "FR", std::slice::from_ref(record)).await;
 }
 
-fn official() -> Marking {
+pub(super) fn official() -> Marking {
     Marking::originator_only(Tier::Official)
 }
 
@@ -158,11 +167,11 @@ pub(super) async fn listed_by(state: &str, record: &Designation) -> (TestNode, E
     (node, entry)
 }
 
-async fn text_of(node: &TestNode, entry: &EntryId) -> PublicPart {
+pub(super) async fn text_of(node: &TestNode, entry: &EntryId) -> PublicPart {
     node.agreed_list.entry(entry).await.unwrap().whole_text.unwrap().into_part()
 }
 
-async fn amend(node: &TestNode, entry: &EntryId, change: impl FnOnce(&mut PublicPart)) {
+pub(super) async fn amend(node: &TestNode, entry: &EntryId, change: impl FnOnce(&mut PublicPart)) {
     let present = text_of(node, entry).await;
     let mut part = present.clone();
     change(&mut part);
@@ -199,6 +208,12 @@ pub(super) async fn follow_routine(node: &TestNode) {
     let together = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
     carry_out(node, drafted(node, &[], together).await).await;
     carry_out(node, drafted(node, &[], Drafting::Replace(GivenParts::default())).await).await;
+}
+
+pub(super) async fn drafted_by_ids(node: &TestNode, gaps: &[&Gap]) -> GapDrafts {
+    let filter = GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..GapFilter::default() };
+    let drafting = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
+    node.official_lists.draft_gaps(&operator(), &filter, &drafting).await.unwrap()
 }
 
 pub(super) async fn dismiss(node: &TestNode, gap: &Gap) {
@@ -259,7 +274,7 @@ async fn a_withdrawn_accusation_is_a_gap_while_the_entry_quotes_it() {
     let (node, entry) = listed_by("FR", &record).await;
     record.reasons = vec!["He ran a filling plant.".to_owned()];
     import(&node, &record).await;
-    let what = format!("us:7 has changed: reasons: now without “{ACCUSATION}.”");
+    let what = format!("us:7 has changed: reasons: now without “{ACCUSATION}.”; this node lacks un-sc:3");
     assert_eq!(only_gap(&node).await.what, what);
     amend(&node, &entry, |part| part.subject.birth_places.push("Hama".to_owned())).await;
     assert_eq!(only_gap(&node).await.kind, GapKind::ChangedAtSource);
@@ -270,19 +285,6 @@ async fn a_withdrawn_accusation_is_a_gap_while_the_entry_quotes_it() {
     import(&node, &whole_record()).await;
     follow_routine(&node).await;
     assert!(!text_of(&node, &entry).await.statement_of_case.contains(ACCUSATION));
-}
-
-#[tokio::test]
-async fn a_new_remark_stays_a_task_when_routine_has_quoted_it() {
-    let mut record = whole_record();
-    let (node, entry) = listed_by("FR", &record).await;
-    record.reasons[0].push_str(" Reportedly deceased.");
-    import(&node, &record).await;
-    follow_routine(&node).await;
-    assert!(text_of(&node, &entry).await.statement_of_case.contains("Reportedly deceased"));
-    let gap = only_gap(&node).await;
-    assert_eq!((gap.kind, gap.what.as_str()), (GapKind::NewAtSource, "remark: Reportedly deceased."));
-    assert_eq!(tasks(&node).await, [gap]);
 }
 
 #[tokio::test]
@@ -397,10 +399,9 @@ async fn what_was_removed_or_ended_returns_only_by_its_id_and_with_a_warning_eve
     let subject = text_of(&node, &entry).await.subject;
     assert_eq!((subject.nationalities.len(), subject.identifiers.len(), subject.contacts.len()), (2, 0, 0));
 
-    let decided = gaps(&node).await.into_iter().filter(|gap| gap.remedy == Some(Remedy::Reconsider));
-    let filter = GapFilter { ids: decided.map(|gap| gap.id).collect(), ..GapFilter::default() };
-    let drafting = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
-    let made = node.official_lists.draft_gaps(&operator(), &filter, &drafting).await.unwrap();
+    let found = gaps(&node).await;
+    let decided: Vec<&Gap> = found.iter().filter(|gap| gap.remedy == Some(Remedy::Reconsider)).collect();
+    let made = drafted_by_ids(&node, &decided).await;
     let Drafted::Proposal(id) = made.drafts[1].what else { panic!("{made:?}") };
     let tabling = node.ballots.ask_table(&operator(), id, None, Some(entry.clone())).await.unwrap().action;
     let mut cautions = Vec::new();
@@ -493,6 +494,8 @@ async fn follow_advice(node: &TestNode, entry: &EntryId) {
                 Some(Remedy::Review) => {
                     node.approve(node.ballots.ask_review(&operator(), entry.clone()).await.unwrap()).await
                 }
+                Some(Remedy::Amend) => {}
+                Some(Remedy::ReadFirst) => carry_out(node, drafted_by_ids(node, &[&gap]).await).await,
                 None if matches!(
                     gap.kind,
                     GapKind::MissingDetail | GapKind::MissingMeasure | GapKind::DifferingMeasure

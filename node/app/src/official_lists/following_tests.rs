@@ -46,7 +46,7 @@ async fn import_part(node: &TestNode, list: &str, changes: Option<Value>, unread
     let subjects = changes.map(|changes| subject(&[list], &changes)).into_iter().chain([other]);
     let documents = Vec::from_iter(subjects.map(document).map(String::into_bytes));
     let (list, member) = (list.parse().unwrap(), Some(member("FR")));
-    let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true };
+    let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true, has_only_official_columns: true };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&documents).await.unwrap();
     import.finish(documents.len() as u64, None, Default::default(), unread).await.unwrap();
@@ -104,7 +104,7 @@ async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() 
     assert_eq!(told(&node, GapKind::WithdrawnDetail).await, what("this node lacks au:7"));
     assert!(drafted(&node, &[GapKind::WithdrawnDetail], official()).await.drafts.is_empty());
     import(&node, "au", Some(json!({}))).await;
-    assert_eq!(told(&node, GapKind::WithdrawnDetail).await, what("au:7 still has it"));
+    assert_eq!(told(&node, GapKind::WithdrawnDetail).await, []);
 
     for list in ["us", "au"] {
         import(&node, list, Some(json!({"birth_dates": ["1958-11-22"], "names": names}))).await;
@@ -138,7 +138,8 @@ async fn new_remarks_and_links_are_reported_and_a_removed_record_keeps_only_its_
     let (node, _) = listed(&["us"]).await;
     let links = json!([{"relation": "linked_to", "name": "Dalmari Trading"}]);
     import(&node, "us", Some(json!({"notes": ["Deceased."], "links": links, "birth_dates": []}))).await;
-    let new = ["link: linked to Dalmari Trading", "remark: Deceased."].map(|what| (what.to_owned(), None));
+    let new = [("link: linked to Dalmari Trading", None), ("remark: Deceased.", Some(Remedy::ReadFirst))];
+    let new = new.map(|(what, remedy)| (what.to_owned(), remedy));
     assert_eq!(told(&node, GapKind::NewAtSource).await, new);
     assert_eq!(told(&node, GapKind::WithdrawnDetail).await.len(), 1);
     import(&node, "us", None).await;

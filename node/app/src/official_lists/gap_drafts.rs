@@ -1,5 +1,7 @@
 //! Drafts what closes gaps: proposals, amendments, and this member's measures.
 
+use std::collections::BTreeSet;
+
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::marking::Marking;
 use comity_core::{SpiffeId, Violations};
@@ -32,7 +34,7 @@ pub enum Drafting {
 
 impl OfficialLists {
     /// Makes drafts that close gaps. Gaps that already have an open draft are skipped. So are delisted subjects,
-    /// removed details and ended measures, unless the filter names the ids of their gaps.
+    /// remarks, reasons, removed details and ended measures, unless the filter names the ids of their gaps.
     ///
     /// # Errors
     /// A given part is invalid, the marking is above this node's accreditation or the author's clearance, or the lists cannot be read.
@@ -69,6 +71,12 @@ impl OfficialLists {
                 _ if gap.remedy == Some(Remedy::Reconsider) && !filter.ids.contains(&gap.id) => {}
                 GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap.clone()),
                 GapKind::WithdrawnDetail if gap.remedy.is_some() => texts.push(gap.clone()),
+                GapKind::NewAtSource | GapKind::ChangedAtSource if !open.amends_entry_of(gap) => {
+                    // INVARIANT: no filter drafts remarks or reasons, which can end the grounds of a listing.
+                    let is_named = filter.ids.contains(&gap.id);
+                    let revision = if is_named { gap.revision.clone() } else { gap.revision.routine_part() };
+                    texts.extend((!revision.is_empty()).then(|| Gap { revision, ..gap.clone() }));
+                }
                 // It gets a new entry, and the former one stays as it is.
                 GapKind::DelistedBefore if filter.ids.contains(&gap.id) => {
                     texts.push(Gap { entry: None, ..gap.clone() })
@@ -91,12 +99,14 @@ impl OfficialLists {
             }
         }
         if let Some(marking) = marking.filter(|_| !texts.is_empty()) {
-            self.draft_proposals(author, &surveyed, &Vec::from_iter(&texts), marking, proposals_max, &mut done).await?;
+            self.draft_proposals(author, &surveyed, &texts, marking, proposals_max, &mut done).await?;
         }
         self.draft_measures(author, &surveyed, &measures, &filter.programmes, given, &mut done).await?;
         // New entries, then measures, then amendments, as in the report.
         done.drafts.sort_by_key(|draft| (draft.entry.is_some(), matches!(draft.what, Drafted::Proposal(_))));
-        let drafted: usize = done.drafts.iter().map(|draft| draft.gaps.len()).sum();
+        // A correction also closes gaps that were not asked for.
+        let closed: BTreeSet<_> = done.drafts.iter().flat_map(|draft| &draft.gaps).collect();
+        let drafted = wanted.iter().filter(|gap| closed.contains(&gap.id)).count();
         done.left = wanted.len().saturating_sub(drafted + done.drafted_before);
         Ok(done)
     }

@@ -176,7 +176,7 @@ impl OfficialLists {
         Ok(())
     }
 
-    /// The designations of one subject.
+    /// The designations of one subject, for a draft. They have nothing that may be from a column which a desk has added.
     pub(crate) async fn sources(
         &self,
         subjects: &Subjects,
@@ -185,7 +185,11 @@ impl OfficialLists {
         let mut found = Vec::new();
         for record in records {
             let designation = self.store.official_lists().designation(record).await.map_err(InternalError::Store)?;
-            found.extend(designation.map(|it| subjects.cleaned(it)));
+            let Some(mut designation) = designation.map(|it| subjects.cleaned(it)) else { continue };
+            if subjects.with_foreign_notes.contains(&record.list) {
+                designation.subject.notes.retain(|note| !may_be_column(note));
+            }
+            found.push(designation);
         }
         Ok(found)
     }
@@ -292,6 +296,11 @@ impl OfficialLists {
         };
         found.into_iter().map(read).collect()
     }
+}
+
+/// Whether a note can be a cell after the name of its column, as earlier versions stored an unknown one.
+fn may_be_column(note: &str) -> bool {
+    note.split_once(": ").is_some_and(|(label, _)| !label.contains(". "))
 }
 
 /// Completes the dismissals by erasures, which store no name, from today's gaps. Those without a gap are removed.

@@ -25,6 +25,8 @@ pub(super) struct ImportedList {
     pub(super) profiles: Vec<Profile>,
     /// The positions of those that the newest snapshot lacks.
     pub(super) gone: BTreeSet<usize>,
+    /// Whether any name in the newest snapshot is weak.
+    pub(super) has_weak_name: bool,
 }
 
 /// The subjects of all lists.

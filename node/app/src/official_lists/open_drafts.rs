@@ -39,6 +39,11 @@ pub(crate) struct OpenDrafts {
 }
 
 impl OpenDrafts {
+    /// Whether the entry of a gap has an open amendment, which a second one would undo.
+    pub(super) fn amends_entry_of(&self, gap: &Gap) -> bool {
+        gap.entry.as_ref().is_some_and(|entry| self.amendments.contains_key(entry))
+    }
+
     /// The open draft that would close a gap.
     pub(crate) fn of(&self, gap: &Gap) -> Option<&str> {
         if matches!(gap.kind, GapKind::DelistedAtSource | GapKind::MovedProgramme | GapKind::DifferingMeasure) {

@@ -16,6 +16,7 @@ use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
+use crate::official_lists::status::lists_that;
 use crate::official_lists::subjects::Subjects;
 use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, OwnGaps, OwnTasks, gaps, matches, scopes};
 
@@ -128,14 +129,16 @@ impl OfficialLists {
     }
 
     async fn input_versions(&self) -> Result<InputVersions, AppError> {
-        let snapshots = self.snapshots(None, None).await?;
+        let statuses = self.statuses().await?;
+        let snapshots = statuses.iter().map(|status| status.newest.clone()).collect();
         // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
         let kinds = [matches::KIND, scopes::KIND, gaps::KIND, ERASED_DRAFT];
         let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions {
             snapshots,
-            retired: self.retired().await?,
+            retired: lists_that(&statuses, |it| it.is_retired),
+            with_foreign_notes: lists_that(&statuses, |it| it.may_have_foreign_notes),
             publications,
             judged,
             day: now.as_seconds() / 86_400,

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::code::Code as _;
 use comity_core::document::Document;
-use comity_core::gaps::{Gap, GapId, GapKind, History, Remedy, amend, draft, without_details};
+use comity_core::gaps::{Gap, GapId, GapKind, History, amend, draft, revise, without_details};
 use comity_core::list::EntryId;
 use comity_core::marking::Marking;
 use comity_core::network::{EndStatus, Network};
@@ -14,6 +13,7 @@ use comity_core::{RecordKind, SpiffeId, Violations, canonical};
 
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
+use crate::official_lists::corrections::with_corrections;
 use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::judgements::judgement;
@@ -27,7 +27,7 @@ impl OfficialLists {
         &self,
         author: &SpiffeId,
         surveyed: &SurveyResult,
-        gaps: &[&Gap],
+        gaps: &[Gap],
         marking: &Marking,
         max: usize,
         done: &mut GapDrafts,
@@ -35,11 +35,13 @@ impl OfficialLists {
         let mut violations = Violations::default();
         self.records.check_marking(author, marking, &mut violations);
         violations.within("document").into_result()?;
-        let gaps = &with_corrections(surveyed, gaps);
+        let gaps = &with_corrections(&surveyed.report.gaps, gaps);
         let (left_out, network) = (details_left_out(surveyed, gaps), self.agreed_list.network().await?);
         let (mut records, mut notes, mut amendments, mut joined) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let mut bases = Vec::new();
-        for (gap, ids) in by_proposal(gaps) {
+        for closed in by_proposal(gaps) {
+            let Some(gap) = closed.first() else { continue };
+            let ids = Vec::from_iter(closed.iter().map(|gap| gap.id).collect::<BTreeSet<_>>());
             if records.len() >= max {
                 done.more += ids.len();
                 continue;
@@ -48,7 +50,7 @@ impl OfficialLists {
                 None => {
                     draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone(), comity_system::now())
                 }
-                Some(entry) => self.amendment(surveyed, entry, (&ids, &left_out), &network, marking).await?,
+                Some(entry) => self.amendment(surveyed, entry, (&closed, &left_out), &network, marking).await?,
             };
             let Some(mut proposal) = proposal else { continue };
             network.number(&mut proposal.subject.links);
@@ -77,12 +79,12 @@ impl OfficialLists {
         Ok(self.store.records().create_all(records).await?)
     }
 
-    /// An entry's text without the withdrawn details among `closed`, and with the missing ones that are not left out.
+    /// An entry's text as the gaps in `closed` change it, with the missing details that are not left out.
     async fn amendment(
         &self,
         surveyed: &SurveyResult,
         entry: &EntryId,
-        (closed, left_out): (&[GapId], &BTreeSet<GapId>),
+        (closed, left_out): (&[&Gap], &BTreeSet<GapId>),
         network: &Network,
         marking: &Marking,
     ) -> Result<Option<Proposal>, AppError> {
@@ -90,11 +92,15 @@ impl OfficialLists {
         let Some(present) = &view.whole_text else { return Ok(None) };
         let histories = self.histories_of(&surveyed.subjects, &view.entry, present).await?;
         let sources = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
-        let part = without_details(entry, present, &sources, &closed.iter().copied().collect());
+        let part = without_details(entry, present, &sources, &closed.iter().map(|gap| gap.id).collect());
         let mut part = amend(entry, &part, &sources, left_out);
         keep_links(&mut part.subject.links, &present.subject.links, network);
         network.number(&mut part.subject.links);
         self.agreed_list.removed_from(entry, present, network).await?.keep_out(&mut part, present, network);
+        let dismissed = surveyed.report.dismissed.iter().filter(|gap| gap.entry.as_ref() == Some(entry));
+        let unwanted: Vec<&String> = dismissed.flat_map(|gap| gap.revision.added_posts()).collect();
+        part.subject.positions.retain(|post| present.subject.positions.contains(post) || !unwanted.contains(&post));
+        revise(&mut part, closed.iter().map(|gap| &gap.revision));
         Ok(Some(Proposal::of_text(part, marking.clone())))
     }
 }
@@ -120,44 +126,22 @@ fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<Joined
     (!pairs.is_empty()).then_some(JoinedByName { pairs })
 }
 
-/// Adds the other half of each correction: a withdrawn detail takes along what its record has instead, and a new one
-/// the withdrawn one, if the record has withdrawn only one of that sort.
-fn with_corrections<'a>(surveyed: &'a SurveyResult, requested: &[&'a Gap]) -> Vec<&'a Gap> {
-    let halves = |gap: &'a Gap| {
-        let is_removed = gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some();
-        // What would undo a decision comes only with another such gap.
-        let undoes = gap.remedy == Some(Remedy::Reconsider);
-        let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail);
-        gap.records
-            .iter()
-            .filter_map(move |record| Some(((gap.entry.as_ref()?, record, detail?.code(), undoes), is_removed)))
-    };
-    let mut all = BTreeMap::<_, Vec<&Gap>>::new();
-    for gap in &surveyed.report.gaps {
-        halves(gap).for_each(|half| all.entry(half).or_default().push(gap));
-    }
-    let others = BTreeSet::from_iter(requested.iter().flat_map(|gap| halves(gap))).into_iter();
-    let others = others.filter_map(|(of, removed)| all.get(&(of, !removed)).filter(|it| removed || it.len() == 1));
-    requested.iter().chain(others.flatten()).copied().collect()
-}
-
-/// For each proposal, its first gap and the ids of all its gaps. One amendment has all details of its entry.
-fn by_proposal<'a>(gaps: &[&'a Gap]) -> Vec<(&'a Gap, Vec<GapId>)> {
-    let (mut proposals, mut details) = (Vec::new(), BTreeMap::new());
-    for gap in gaps.iter().copied() {
+/// The gaps of each proposal. One amendment has all of its entry.
+fn by_proposal(gaps: &[Gap]) -> Vec<Vec<&Gap>> {
+    let mut proposals = Vec::new();
+    let mut amendments = BTreeMap::<_, Vec<_>>::new();
+    for gap in gaps {
         match &gap.entry {
-            None => proposals.push((gap, vec![gap.id])),
-            Some(entry) => {
-                details.entry(entry).or_insert_with(|| (gap, BTreeSet::new())).1.insert(gap.id);
-            }
+            None => proposals.push(vec![gap]),
+            Some(entry) => amendments.entry(entry).or_default().push(gap),
         }
     }
-    proposals.extend(details.into_values().map(|(gap, ids)| (gap, ids.into_iter().collect())));
+    proposals.extend(amendments.into_values());
     proposals
 }
 
 /// The details that were dismissed or not requested.
-fn details_left_out(surveyed: &SurveyResult, requested: &[&Gap]) -> BTreeSet<GapId> {
+fn details_left_out(surveyed: &SurveyResult, requested: &[Gap]) -> BTreeSet<GapId> {
     let requested: BTreeSet<GapId> = requested.iter().map(|gap| gap.id).collect();
     let details = surveyed.report.gaps.iter().filter(|gap| gap.kind == GapKind::MissingDetail).map(|gap| gap.id);
     details.filter(|id| !requested.contains(id)).chain(surveyed.dismissed.iter().copied()).collect()

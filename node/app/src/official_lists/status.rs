@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::calendar::days_after;
-use comity_core::designation::Unread;
+use comity_core::designation::{Unread, may_have_added_columns};
 use comity_core::subject::Slug;
 use comity_core::warning::Warning;
 use comity_core::{FieldProblem, Timestamp, Violations};
@@ -25,6 +25,8 @@ pub struct ListStatus {
     /// Its last import, even if that changed nothing.
     pub imported: Timestamp,
     pub unread: Option<Unread>,
+    /// Whether its notes may have a column that somebody has added to the authority's table.
+    pub may_have_foreign_notes: bool,
     /// A retired list asks for no entry, measure or detail, keeps no measure alive, and is not screened against.
     pub is_retired: bool,
     pub max_age_days: u32,
@@ -52,17 +54,24 @@ impl OfficialLists {
         let newest = self.snapshots(None, None).await?;
         let stored = self.store.official_lists().settings().await.map_err(InternalError::Store)?;
         let status = |snapshot: &Snapshot| {
-            let unknown = (LastImport { at: snapshot.at, unread: None }, ListSettings::default());
-            let (LastImport { at: imported, unread }, set) = stored.get(&snapshot.list).copied().unwrap_or(unknown);
+            let unknown = LastImport { at: snapshot.at, unread: None, has_only_official_columns: false };
+            let (import, set) = stored.get(&snapshot.list).copied().unwrap_or((unknown, ListSettings::default()));
             let is_retired = set.is_retired.unwrap_or_else(|| newest.iter().any(|other| succeeds(other, snapshot)));
             let max_age_days = set.max_age_days.unwrap_or(DEFAULT_MAX_AGE_DAYS);
-            ListStatus { newest: snapshot.clone(), imported, unread, is_retired, max_age_days }
+            ListStatus {
+                newest: snapshot.clone(),
+                imported: import.at,
+                unread: import.unread,
+                may_have_foreign_notes: !import.has_only_official_columns && may_have_added_columns(&snapshot.list),
+                is_retired,
+                max_age_days,
+            }
         };
         Ok(newest.iter().map(status).collect())
     }
 
     pub(super) async fn retired(&self) -> Result<BTreeSet<Slug>, AppError> {
-        Ok(self.statuses().await?.into_iter().filter(|it| it.is_retired).map(|it| it.newest.list).collect())
+        Ok(lists_that(&self.statuses().await?, |it| it.is_retired))
     }
 
     /// Changes the settings that are given.
@@ -89,6 +98,10 @@ impl OfficialLists {
         let lists = Vec::from_iter(stale.map(|it| it.newest.list));
         Ok((!lists.is_empty()).then_some(Warning::ListsStale { lists }))
     }
+}
+
+pub(super) fn lists_that(statuses: &[ListStatus], is_so: fn(&ListStatus) -> bool) -> BTreeSet<Slug> {
+    statuses.iter().filter(|it| is_so(it)).map(|it| it.newest.list.clone()).collect()
 }
 
 /// A part of the successor does not count, because the subjects of its other programmes would look removed.

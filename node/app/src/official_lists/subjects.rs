@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, marks_weak_aliases};
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, Profile};
 use comity_core::scope::{Scope, Standing};
-use comity_core::subject::Slug;
+use comity_core::subject::{NameQuality, Slug};
 use comity_store::official::Snapshot;
 
 use crate::agreed_list::EntryView;
@@ -17,7 +17,7 @@ use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::kept::{ImportedList, Joined};
-use crate::official_lists::status::ListStatus;
+use crate::official_lists::status::{ListStatus, lists_that};
 use crate::official_lists::{OfficialLists, matches, scopes};
 
 /// Records that are read at a time.
@@ -40,6 +40,10 @@ pub(crate) struct Subjects {
     pub(crate) whole: BTreeMap<Slug, PartialDate>,
     /// The lists whose last import could not read everything.
     pub(crate) unread: BTreeSet<Slug>,
+    /// The lists that mark weak aliases.
+    pub(super) marking_weak: BTreeSet<Slug>,
+    /// The lists whose notes may have a column that is not the authority's.
+    pub(super) with_foreign_notes: BTreeSet<Slug>,
     /// For each list of a state or body, whose measures it has.
     pub(crate) whose: BTreeMap<Slug, MemberId>,
 }
@@ -80,13 +84,11 @@ impl OfficialLists {
         };
         let (scope, lapsed_rules) = (joined.scope.clone(), joined.lapsed_rules.clone());
         let statuses = self.statuses().await?;
-        let lists_that = |is_so: fn(&ListStatus) -> bool| -> BTreeSet<Slug> {
-            statuses.iter().filter(|it| is_so(it)).map(|it| it.newest.list.clone()).collect()
-        };
-        let partial = lists_that(ListStatus::is_partial);
+        let partial = lists_that(&statuses, ListStatus::is_partial);
         let whole = joined.imported.iter().filter(|list| !partial.contains(&list.snapshot.list));
         let whole = whole.map(|list| (list.snapshot.list.clone(), list.first_day)).collect();
         let whose = joined.snapshots().into_iter().filter_map(|it| Some((it.list, it.member?))).collect();
+        let marking_weak = joined.imported.iter().filter(|it| marks_weak_aliases(&it.snapshot.list, it.has_weak_name));
         Ok(Subjects {
             groups,
             scope,
@@ -94,9 +96,11 @@ impl OfficialLists {
             entries,
             names,
             decisions,
-            retired: lists_that(|it| it.is_retired),
+            retired: lists_that(&statuses, |it| it.is_retired),
             whole,
-            unread: lists_that(|it| it.unread.is_some()),
+            unread: lists_that(&statuses, |it| it.unread.is_some()),
+            marking_weak: marking_weak.map(|list| list.snapshot.list.clone()).collect(),
+            with_foreign_notes: lists_that(&statuses, |it| it.may_have_foreign_notes),
             whose,
         })
     }
@@ -167,7 +171,8 @@ impl OfficialLists {
         let (days, now) = (self.days_of(&snapshot.list).await?, comity_system::now());
         let (index, profiles, gone, later_delistings) = Default::default();
         let first_day = days.values().next().copied().unwrap_or(day_of(&snapshot));
-        let mut list = ImportedList { snapshot, first_day, later_delistings, index, profiles, gone };
+        let mut list =
+            ImportedList { snapshot, first_day, later_delistings, index, profiles, gone, has_weak_name: false };
         let mut after = String::new();
         loop {
             let (stored, Snapshot { list: name, number, .. }) = (self.store.official_lists(), &list.snapshot);
@@ -182,6 +187,8 @@ impl OfficialLists {
                     profile.delist(*day);
                 }
                 list.gone.extend(gone.map(|_| list.profiles.len()));
+                list.has_weak_name |=
+                    gone.is_none() && designation.subject.names.iter().any(|it| it.quality == NameQuality::Weak);
                 list.index.add(&designation.subject);
                 list.profiles.push(profile);
                 tokio::task::consume_budget().await;

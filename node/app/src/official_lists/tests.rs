@@ -22,7 +22,13 @@ async fn import(node: &TestNode) -> ListImport {
         format!(r#"{{"record":{record},"subject":{{"kind":"person","names":{names},"source_records":[{record}]}}}}"#)
     };
     let documents = [designation("1", "DOE, Ada"), designation("2", "MILLER, Ben")].map(String::into_bytes);
-    let options = ImportOptions { list: "us".parse().unwrap(), member: None, programmes: Vec::new(), anyway: false };
+    let options = ImportOptions {
+        list: "us".parse().unwrap(),
+        member: None,
+        programmes: Vec::new(),
+        anyway: false,
+        has_only_official_columns: true,
+    };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&documents).await.unwrap();
     import
@@ -87,7 +93,13 @@ async fn import_namesakes(node: &TestNode, people: &[(&str, Option<&str>, Option
         let subject = json!({"kind": "person", "names": names, "source_records": records});
         json!({"record": records[0], "subject": subject, "delisted_on": delisted_on}).to_string().into_bytes()
     };
-    let options = ImportOptions { list: "us".parse().unwrap(), member: None, programmes: Vec::new(), anyway: false };
+    let options = ImportOptions {
+        list: "us".parse().unwrap(),
+        member: None,
+        programmes: Vec::new(),
+        anyway: false,
+        has_only_official_columns: true,
+    };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&people.iter().map(document).collect::<Vec<_>>()).await.unwrap();
     import.finish(people.len() as u64, None, BTreeMap::new(), None).await.unwrap();
@@ -138,7 +150,13 @@ async fn an_import_is_read_without_a_search_and_the_other_lists_are_not_read_aga
     let (record, names) = (json!({"list": "uk", "id": "1"}), json!([{"full": "Ada Doe", "kind": "primary"}]));
     let subject = json!({"kind": "person", "names": names, "source_records": [record]});
     let document = json!({"record": record, "subject": subject, "delisted_on": "2099-01-15"});
-    let options = ImportOptions { list: "uk".parse().unwrap(), member: None, programmes: Vec::new(), anyway: false };
+    let options = ImportOptions {
+        list: "uk".parse().unwrap(),
+        member: None,
+        programmes: Vec::new(),
+        anyway: false,
+        has_only_official_columns: true,
+    };
     let mut import = lists.begin_import(&operator(), options).await.unwrap();
     import.put(&[document.to_string().into_bytes()]).await.unwrap();
     import.finish(1, None, BTreeMap::new(), None).await.unwrap();

@@ -329,7 +329,8 @@ async fn the_gaps_of_a_kind_are_one_task_and_each_new_one_is_notified() {
             json!({"record": record, "subject": subject}).to_string().into_bytes()
         });
         let (list, member) = ("fr".parse().unwrap(), Some(member("FR")));
-        let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true };
+        let options =
+            ImportOptions { list, member, programmes: Vec::new(), anyway: true, has_only_official_columns: true };
         let mut import = node.official_lists.begin_import(&author, options).await.unwrap();
         import.put(&Vec::from_iter(documents)).await.unwrap();
         import.finish(names.len() as u64, None, Default::default(), None).await.unwrap();

@@ -30,6 +30,8 @@ pub struct ImportOptions {
     /// Imports the list even if it is older than the newest snapshot, has lost more than half of its records or one of its sources, or
     /// has other programmes.
     pub force: bool,
+    /// Whether the columns that the list's format does not have were left out.
+    pub has_only_official_columns: bool,
 }
 
 /// An import in progress. If it is dropped before [`Self::finish`], the node stores nothing.
@@ -62,6 +64,7 @@ impl ListImport {
             member: options.member.map(|member| member.to_string()).unwrap_or_default(),
             programmes: options.programmes,
             anyway: options.force,
+            has_only_official_columns: options.has_only_official_columns,
             request_id: node.request_id(),
             ..Default::default()
         };

@@ -27,7 +27,7 @@ type Sort<T> = fn(&Subject) -> &Vec<T>;
 enum Backing<'a> {
     /// A record has it, or it is the members' own.
     Stands,
-    /// These records had it, and their last texts lack it.
+    /// These records had it, their last texts lack it, and no live record states it as firmly as the entry.
     Withdrawn(Vec<&'a History>),
     /// Records have it, but they or the entry call it weak or forged.
     Disputed,
@@ -117,7 +117,10 @@ fn backing<'a, T: Compared>(sources: &EntrySources<'a>, sort: Sort<T>, detail: &
             && !has(sort, &history.last.designation.subject, &key)
     };
     let withdrawn_by: Vec<&History> = sources.histories.iter().filter(has_withdrawn).collect();
-    if !withdrawn_by.is_empty() {
+    let is_it = |stated: &T| T::covers(&stated.key(), &key) && (detail.is_doubted() || !stated.is_doubted());
+    let is_still_stated =
+        sources.histories.iter().filter_map(History::live).any(|it| sort(&it.subject).iter().any(is_it));
+    if !withdrawn_by.is_empty() && !is_still_stated {
         return Backing::Withdrawn(withdrawn_by);
     }
     // If an earlier text had it as the entry does, the change of that record has a gap.
@@ -179,10 +182,7 @@ fn withdrawal<T: Compared>(sources: &EntrySources<'_>, sort: Sort<T>, detail: &T
     let name = sources.part.subject.primary_name();
     let keeping = sources.histories.iter().filter(|it| has(sort, &it.last.designation.subject, &key));
     let mut obstacles: String = keeping.map(|history| format!("; {} still has it", history.record())).collect();
-    let is_known = |record: &SourceRecord| sources.histories.iter().any(|history| history.is_of(record));
-    let unknown = official(&sources.part.subject.source_records).into_iter().filter(|record| !is_known(record));
-    obstacles.extend(unknown.map(|record| format!("; this node lacks {record}")));
-    obstacles.push_str(&unread_lists(sources));
+    obstacles.push_str(&sources.unknown_in_words());
     if !has(sort, &sources.part.voted().subject, &key) {
         obstacles.push_str("; a merged entry supplies it, until one amendment adds it and another removes it");
     }
@@ -202,11 +202,6 @@ fn withdrawal<T: Compared>(sources: &EntrySources<'_>, sort: Sort<T>, detail: &T
         caused: by.iter().map(|history| history.since(|text| has(sort, &text.subject, &key)).imported).max(),
         ..Gap::of_entry(GapKind::WithdrawnDetail, id_of(entry, detail), entry, name, what)
     }
-}
-
-fn unread_lists(sources: &EntrySources<'_>) -> String {
-    let unread = sources.unread.iter().filter(|list| sources.histories.iter().any(|it| it.record().list == **list));
-    unread.map(|list| format!("; {list} was not read in full")).collect()
 }
 
 /// Without one of the entry's lists, any detail could come from there. Each new difference gives the gap a new id.
@@ -229,7 +224,7 @@ fn gap_of_differences(sources: &EntrySources<'_>, differences: &[(String, String
     let more = differences.len() - parts.len();
     parts.extend((more > 0).then(|| format!("and {more} more")));
     parts.extend(lacking.iter().map(|record| format!("this node lacks {record}")));
-    let what = format!("the entry differs from today's records: {}{}", parts.join("; "), unread_lists(sources));
+    let what = format!("the entry differs from today's records: {}{}", parts.join("; "), sources.unread_in_words());
     Some(Gap {
         members: sources.members_of(&records),
         records,

@@ -23,6 +23,10 @@ const FACTS_MAX: usize = 5;
 pub(super) struct Agreed<'a> {
     pub(super) facts: &'a Facts,
     pub(super) removed: &'a Removed,
+    /// What the other live records of the subject say.
+    pub(super) elsewhere: &'a [Facts],
+    /// The sentences that the entry quotes as this record's words.
+    pub(super) attributed: &'a [Fact],
     pub(super) tabled: Timestamp,
     /// A former entry cannot be amended, so it has no gaps of single details.
     pub(super) is_former: bool,
@@ -149,16 +153,22 @@ impl Agreed<'_> {
                 Field::Kind | Field::Gender | Field::Contact | Field::Craft | Field::Link | Field::Reference => {
                     self.facts.has(fact)
                 }
-                // The entry may rest on a sentence that it does not quote.
                 Field::Position | Field::Remark | Field::Reasons => {
-                    (self.facts.has(fact) || (was_tabled && !self.removed.has(fact)))
-                        && !is_read_into_fields(fact, &now.facts)
+                    self.rests_on(fact, was_tabled) && !is_read_into_fields(fact, &now.facts)
                 }
                 Field::Sanction | Field::LegalBasis | Field::ListedOn | Field::DelistedOn => {
                     // A measure keeps what its list no longer says.
                     was_tabled && !(has_field(now, fact.field) && self.is_compared_with_measure(fact, earlier))
                 }
             }
+    }
+
+    /// Whether the entry has a sentence from this record alone. It may also rest on one that it does not quote.
+    fn rests_on(&self, fact: &Fact, was_tabled: bool) -> bool {
+        if self.elsewhere.iter().any(|other| other.backs(fact)) {
+            return fact.field != Field::Position && self.attributed.iter().any(|quoted| quoted.is(fact));
+        }
+        self.facts.backs(fact) || (!self.removed.has(fact) && (was_tabled || self.facts.has(fact)))
     }
 
     /// Whether the record has gained a fact since the tabling, and nothing reflects that yet.

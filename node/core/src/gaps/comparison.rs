@@ -8,8 +8,10 @@ use crate::gaps::detail::missing_details;
 use crate::gaps::entry_sources::EntrySources;
 use crate::gaps::gap::{Gap, GapKind, Remedy};
 use crate::gaps::measure_gaps::{differing_measures, moved_programme, side_by_side};
+use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::record_changes::{changed_records, other_subject};
-use crate::gaps::remarks::new_at_source;
+use crate::gaps::remarks::News;
+use crate::gaps::weak_names::weak_names;
 use crate::subject::SourceRecord;
 
 /// The gaps that need the texts of records.
@@ -19,11 +21,13 @@ pub fn compare(sources: &EntrySources<'_>) -> Vec<Gap> {
     if !entry.is_listed() {
         return gaps;
     }
-    gaps.extend(missing_details(&entry.id, part, histories, whose, sources.removed));
+    let news = News::of(sources);
+    gaps.extend(missing_details(&entry.id, part, histories, whose, sources.removed, &news.of_grounds));
+    gaps.extend(weak_names(sources));
     gaps.extend(unbacked_details(sources));
+    gaps.extend(news.gaps);
     keep_corrections(&mut gaps);
     hold_back_details_of_others(sources, &mut gaps);
-    gaps.extend(new_at_source(sources));
     for basis in sources.bases {
         gaps.extend(moved_programme(sources, basis));
         if basis.members.contains(&sources.own) {
@@ -34,11 +38,11 @@ pub fn compare(sources: &EntrySources<'_>) -> Vec<Gap> {
     gaps
 }
 
-/// Routine must not make a brother's name an alias.
+/// If a list has reused an id, no filter drafts a detail or a post from that record.
 fn hold_back_details_of_others(sources: &EntrySources<'_>, gaps: &mut [Gap]) {
     let reused: Vec<_> = sources.histories.iter().filter(|it| other_subject(sources, it).is_some()).collect();
     let is_reused = |record: &SourceRecord| reused.iter().any(|history| history.record() == record);
-    for gap in gaps.iter_mut().filter(|gap| gap.kind == GapKind::MissingDetail) {
+    for gap in gaps.iter_mut().filter(|gap| gap.kind == GapKind::MissingDetail || !gap.revision.is_empty()) {
         if gap.records.iter().all(is_reused) {
             gap.remedy = Some(Remedy::Reconsider);
             gap.what.push_str(", from a record that may be about somebody else now");
@@ -48,13 +52,23 @@ fn hold_back_details_of_others(sources: &EntrySources<'_>, gaps: &mut [Gap]) {
 
 /// A record that brings a removed detail back may be an old copy. Then it also lacks the detail that corrected that one.
 fn keep_corrections(gaps: &mut [Gap]) {
-    let sort = |gap: &Gap| gap.detail.as_ref().map(|detail| detail.parts().0);
+    let sort = |detail: &Option<MissingDetail>| detail.as_ref().map(|detail| detail.parts().0);
     let returning = gaps.iter().filter(|gap| gap.remedy == Some(Remedy::Reconsider));
-    let returning = Vec::from_iter(returning.map(|gap| (sort(gap), gap.records.clone())));
+    let returning = Vec::from_iter(returning.map(|gap| (gap.detail.clone(), gap.records.clone())));
     for gap in gaps.iter_mut().filter(|gap| gap.remedy == Some(Remedy::Remove)) {
-        if returning.iter().any(|(of, records)| *of == sort(gap) && gap.records.iter().any(|it| records.contains(it))) {
+        if returning
+            .iter()
+            .any(|(of, records)| sort(of) == sort(&gap.detail) && gap.records.iter().any(|it| records.contains(it)))
+        {
             gap.remedy = Some(Remedy::Reconsider);
             gap.what.push_str(", which has brought back one that an amendment removed");
+        }
+    }
+    for gap in gaps.iter_mut().filter(|gap| gap.kind == GapKind::ChangedAtSource && gap.revision.has_routine()) {
+        let is_post = |detail: &Option<MissingDetail>| matches!(detail, Some(MissingDetail::Position { .. }));
+        if returning.iter().any(|(detail, records)| is_post(detail) && gap.records == *records) {
+            gap.remedy = Some(Remedy::Reconsider);
+            gap.what.push_str("; it has brought back a post that an amendment may have removed");
         }
     }
 }

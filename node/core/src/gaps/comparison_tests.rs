@@ -12,70 +12,84 @@ use crate::list::{AttachedMeasure, Measure};
 use crate::marking::{Marking, Tier};
 use crate::network::Network;
 use crate::proposal::PublicPart;
-use crate::subject::SourceRecord;
+use crate::subject::{Slug, SourceRecord};
 use crate::testing::member;
 use crate::timestamp::Timestamp;
 use crate::whole_text::WholeText;
 
-/// Each detail that a version can have: its field, and a text that a gap about it has.
-const DETAILS: [(&str, &str); 12] = [
-    ("names", "Abu Samir"),
-    ("names", "Doranek"),
-    ("birth_dates", "1961-03-14"),
-    ("birth_dates", "1958-11-22"),
-    ("birth_places", "Homs"),
-    ("birth_places", "Hama"),
-    ("nationalities", "SY"),
-    ("nationalities", "LB"),
-    ("identifiers", "N7104455"),
-    ("identifiers", "A5550011"),
-    ("addresses", "Tartus"),
-    ("addresses", "Latakia"),
-];
-
-/// How a version has a detail. Only names and numbers can be doubted.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Stated {
-    Not,
-    Firmly,
-    WithDoubt,
+/// A detail that a version of a record can have.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Detail {
+    field: &'static str,
+    /// A gap about it has this text. No two details of one list have a part of it in common.
+    text: String,
+    /// Only names and numbers can be doubted.
+    is_doubted: bool,
+    /// Only an address can have one.
+    remark: Option<&'static str>,
 }
 
-type Version = [Stated; DETAILS.len()];
+type Version = Vec<Detail>;
 
-fn version() -> impl Strategy<Value = Version> {
-    let stated = prop::sample::select(&[Stated::Not, Stated::Firmly, Stated::WithDoubt][..]);
-    prop::array::uniform12(stated).prop_map(|mut version| {
-        for (stated, (field, _)) in version.iter_mut().zip(DETAILS) {
-            if *stated == Stated::WithDoubt && !["names", "identifiers"].contains(&field) {
-                *stated = Stated::Firmly;
-            }
+const FIELDS: [&str; 7] =
+    ["names", "birth_dates", "birth_places", "nationalities", "identifiers", "addresses", "notes"];
+
+/// The fields and texts of the details that a list ever has.
+fn universe() -> impl Strategy<Value = Vec<(&'static str, String)>> {
+    let drawn = (prop::sample::select(&FIELDS[..]), "[a-z]{6}", 0..4_usize, 1..4_usize);
+    prop::collection::vec(drawn, 1..14).prop_map(|drawn| {
+        let detail = |(at, (field, word, form, years)): (usize, (&'static str, String, usize, usize))| {
+            let year = 1920 + 5 * at;
+            let text = match (field, form) {
+                ("birth_dates", 0) => format!("{year}-03-14"),
+                ("birth_dates", 1) => year.to_string(),
+                ("birth_dates", 2) => format!("{year}~"),
+                ("birth_dates", _) => format!("{year}/{}", year + years),
+                ("nationalities", _) => "SY LB IQ JO EG LY TN DZ MA YE OM QA KW BH".split(' ').nth(at).unwrap().into(),
+                ("identifiers", _) => format!("N71{at:02}455"),
+                _ => format!("Q{word}{}", char::from(b'a' + at as u8)),
+            };
+            (field, text)
+        };
+        drawn.into_iter().enumerate().map(detail).collect()
+    })
+}
+
+fn version(universe: Vec<(&'static str, String)>) -> impl Strategy<Value = Version> {
+    let remark = prop::sample::select(&[None, Some("Former residence"), Some("Office")][..]);
+    let stated = prop::option::weighted(0.6, (any::<bool>(), remark));
+    prop::collection::vec(stated, universe.len()).prop_map(move |stated| {
+        let mut version = Version::new();
+        for ((field, text), stated) in universe.iter().zip(stated) {
+            let Some((is_doubted, remark)) = stated else { continue };
+            let is_doubted = is_doubted && ["names", "identifiers"].contains(field);
+            let remark = remark.filter(|_| *field == "addresses");
+            version.push(Detail { field, text: text.clone(), is_doubted, remark });
         }
         version
     })
 }
 
-fn record(version: &Version) -> Designation {
+fn record(version: &[Detail]) -> Designation {
     let mut subject = json!({"kind": "person", "names": [{"full": "VERIK, Tolan", "kind": "primary"}]});
-    for (stated, (field, text)) in version.iter().zip(DETAILS).filter(|(stated, _)| **stated != Stated::Not) {
-        let is_doubted = *stated == Stated::WithDoubt;
-        let detail = match field {
-            "names" => json!({"full": text, "quality": if is_doubted { "weak" } else { "strong" }}),
+    for Detail { field, text, is_doubted, remark } in version {
+        let detail = match *field {
+            "names" => json!({"full": text, "quality": if *is_doubted { "weak" } else { "strong" }}),
             "identifiers" => json!({"kind": "passport", "value": text, "scheme": is_doubted.then_some("false")}),
-            "addresses" => json!({"city": text}),
+            "addresses" => json!({"city": text, "remark": remark}),
             _ => json!(text),
         };
-        let details = subject.as_object_mut().unwrap().entry(field).or_insert(json!([]));
+        let details = subject.as_object_mut().unwrap().entry(*field).or_insert(json!([]));
         details.as_array_mut().unwrap().push(detail);
     }
     Designation::new("us:7".parse().unwrap(), serde_json::from_value(subject).unwrap())
 }
 
-fn day(number: usize) -> Timestamp {
+pub(super) fn day(number: usize) -> Timestamp {
     format!("2026-01-{:02}T00:00:00Z", number + 1).parse().unwrap()
 }
 
-fn history(imported: &[(usize, Designation)], is_live: bool) -> History {
+pub(super) fn history(imported: &[(usize, Designation)], is_live: bool) -> History {
     let text = |(number, designation): &(usize, Designation)| RecordText {
         designation: designation.clone(),
         day: "2026".parse().unwrap(),
@@ -90,15 +104,20 @@ fn text_of(record: &Designation) -> PublicPart {
 
 /// An entry as the node of the United States sees it, which has the list `us`.
 #[derive(Default)]
-struct Scene {
-    histories: Vec<History>,
-    voted: Vec<VotedText>,
-    measures: Vec<Measure>,
-    tabled: usize,
+pub(super) struct Scene {
+    pub(super) histories: Vec<History>,
+    pub(super) voted: Vec<VotedText>,
+    pub(super) measures: Vec<Measure>,
+    pub(super) tabled: usize,
+    /// `None` if it is the present one.
+    pub(super) first_text: Option<PublicPart>,
+    pub(super) removed: Removed,
+    pub(super) unread: BTreeSet<Slug>,
+    pub(super) with_foreign_notes: BTreeSet<Slug>,
 }
 
 impl Scene {
-    fn gaps(&self, part: PublicPart) -> Vec<Gap> {
+    pub(super) fn gaps(&self, part: PublicPart) -> Vec<Gap> {
         let own = member("US");
         let mut entry = listed_entry(&"CW-2026-0001".parse().unwrap(), 1);
         let attached = |measure: &Measure| AttachedMeasure {
@@ -117,17 +136,19 @@ impl Scene {
         compare(&EntrySources {
             entry: &entry,
             cited: &part.subject.source_records.clone(),
-            first_statement: &part.statement_of_case.clone(),
+            first_text: Some(self.first_text.as_ref().unwrap_or(&part.clone())),
             part: &WholeText::unmerged(part),
             tabled: day(self.tabled),
             voted: &self.voted,
             histories: &self.histories,
             strangers: &[],
             bases: &bases,
-            removed: &Removed::default(),
+            removed: &self.removed,
             whose: &BTreeMap::from([("us".parse().unwrap(), own)]),
             whole: &BTreeMap::from([("us".parse().unwrap(), "2026".parse().unwrap())]),
-            unread: &BTreeSet::new(),
+            unread: &self.unread,
+            marking_weak: &BTreeSet::from(["us".parse().unwrap(), "un".parse().unwrap()]),
+            with_foreign_notes: &self.with_foreign_notes,
             network: &Network::default(),
             own,
             now: day(30),
@@ -140,21 +161,34 @@ proptest! {
 
     #[test]
     fn every_changed_detail_is_a_gap_whichever_versions_were_imported_before_the_last(
-        versions in prop::collection::vec((version(), any::<bool>()), 2..6),
+        versions in universe().prop_flat_map(|all| prop::collection::vec((version(all), any::<bool>()), 2..6)),
         drafted_from in any::<prop::sample::Index>(),
         tabled in 0..8_usize,
     ) {
-        let drafted = drafted_from.get(&versions).0;
-        let last = versions[versions.len() - 1].0;
+        let drafted = &drafted_from.get(&versions).0;
+        let last = &versions[versions.len() - 1].0;
         let imported = versions.iter().enumerate().filter(|(at, (_, is_imported))| *is_imported || at + 1 == versions.len());
         let imported: Vec<_> = imported.map(|(at, (version, _))| (at + 1, record(version))).collect();
         let scene = Scene { histories: vec![history(&imported, true)], tabled, ..Scene::default() };
-        let gaps = scene.gaps(text_of(&record(&drafted)));
-        for (at, (_, text)) in DETAILS.iter().enumerate().filter(|(at, _)| drafted[*at] != last[*at]) {
-            let gap = gaps.iter().find(|gap| gap.what.contains(text));
-            prop_assert!(gap.is_some_and(|gap| gap.concerns_proposer), "{text}, {:?}: {gaps:#?}", last[at]);
+        let gaps = scene.gaps(text_of(&record(drafted)));
+        let was_imported = |detail: &Detail, until: usize| {
+            imported.iter().any(|(at, record)| *at <= until && record.subject.notes.contains(&detail.text))
+        };
+        // A node that has never seen a remark cannot tell it from the members' words. One that the record had at the
+        // tabling was before the drafter.
+        let is_shown_gone = |it: &&Detail| it.field != "notes" || was_imported(it, usize::MAX);
+        let is_shown_new = |it: &&Detail| it.field != "notes" || !was_imported(it, tabled);
+        let gone = drafted.iter().filter(|detail| !last.contains(detail)).filter(is_shown_gone);
+        let new = last.iter().filter(|detail| !drafted.contains(detail)).filter(is_shown_new);
+        for detail in gone.chain(new) {
+            // A gap names only the last few of many withdrawn sentences.
+            let is_about_it = |gap: &&Gap| gap.what.contains(&detail.text) || (detail.field == "notes" && gap.what.contains(" more"));
+            let gap = gaps.iter().find(is_about_it);
+            prop_assert!(gap.is_some_and(|gap| gap.concerns_proposer), "{detail:?}: {gaps:#?}");
         }
-        prop_assert!(drafted != last || gaps.is_empty(), "{gaps:#?}");
+        // The entry may rest on a remark that the record had at the tabling.
+        let is_about_remarks = |gap: &Gap| gap.kind == GapKind::ChangedAtSource && gap.what.contains("changed: remark: ");
+        prop_assert!(drafted != last || gaps.iter().all(is_about_remarks), "{gaps:#?}");
         let removed = gaps.iter().filter(|gap| gap.remedy == Some(Remedy::Remove));
         for gap in removed {
             let (_, text) = gap.detail.as_ref().unwrap().parts();
@@ -165,15 +199,13 @@ proptest! {
 }
 
 fn with_passport() -> Version {
-    let mut version = [Stated::Not; DETAILS.len()];
-    version[8] = Stated::Firmly;
-    version
+    vec![Detail { field: "identifiers", text: "N7104455".into(), is_doubted: false, remark: None }]
 }
 
 #[test]
 fn only_the_version_from_which_this_node_drafted_shows_that_a_detail_is_the_members_own() {
     let part = text_of(&record(&with_passport()));
-    let plain = record(&[Stated::Not; DETAILS.len()]);
+    let plain = record(&[]);
     let text = |drafted: Option<usize>, before: Option<&PublicPart>| VotedText {
         subject: part.subject.clone(),
         before: before.map(|part| part.subject.clone()),
@@ -197,7 +229,7 @@ fn only_the_version_from_which_this_node_drafted_shows_that_a_detail_is_the_memb
 #[test]
 fn a_first_import_shows_another_remark_on_an_address() {
     let with = |remark: Option<&str>| {
-        let mut record = record(&[Stated::Not; DETAILS.len()]);
+        let mut record = record(&[]);
         record.subject.addresses = serde_json::from_value(json!([{"country": "LY", "remark": remark}])).unwrap();
         record
     };
@@ -213,7 +245,7 @@ fn a_first_import_shows_another_remark_on_an_address() {
 #[test]
 fn a_day_of_birth_stands_for_its_month_and_year_but_for_no_other_years() {
     let born = |dates: &[&str]| {
-        let mut record = record(&[Stated::Not; DETAILS.len()]);
+        let mut record = record(&[]);
         record.subject.birth_dates = dates.iter().map(|date| date.parse().unwrap()).collect();
         record
     };
@@ -236,7 +268,7 @@ fn a_day_of_birth_stands_for_its_month_and_year_but_for_no_other_years() {
 
 #[test]
 fn without_one_of_its_lists_an_entry_is_not_compared() {
-    let plain = record(&[Stated::Not; DETAILS.len()]);
+    let plain = record(&[]);
     let scene = Scene { histories: vec![history(&[(5, plain)], true)], ..Scene::default() };
     for (cited, count) in [("au:2", 0), ("us:9", 1)] {
         let mut part = text_of(&record(&with_passport()));
@@ -249,7 +281,7 @@ fn without_one_of_its_lists_an_entry_is_not_compared() {
 fn a_record_that_has_left_shows_what_it_withdrew_and_adds_nothing() {
     let mut first = record(&with_passport());
     first.reasons = vec!["He personally ordered the attack.".into()];
-    let mut last = record(&[Stated::Not; DETAILS.len()]);
+    let mut last = record(&[]);
     last.subject.nationalities.push("LB".parse().unwrap());
     last.subject.notes.push("Deceased.".into());
     let gaps = |is_live| {
@@ -260,13 +292,14 @@ fn a_record_that_has_left_shows_what_it_withdrew_and_adds_nothing() {
     let (withdrawn, added): (Vec<Gap>, Vec<Gap>) =
         gaps(true).into_iter().partition(|it| withdrawals.contains(&it.kind));
     assert_eq!([withdrawn.len(), added.len()], [2, 2]);
-    assert_eq!(gaps(false), withdrawn);
+    let said = |gaps: Vec<Gap>| Vec::from_iter(gaps.into_iter().map(|gap| (gap.id, gap.what)));
+    assert_eq!(said(gaps(false)), said(withdrawn));
 }
 
 /// A record of a list that states its measures, and a measure, from `REFERENCE PROGRAMME YEAR`.
 fn designation_and_measure(words: &str) -> (Designation, Measure) {
     let [reference, programme, year] = words.split(' ').collect::<Vec<_>>()[..] else { panic!("{words}") };
-    let mut listed = record(&[Stated::Not; DETAILS.len()]);
+    let mut listed = record(&[]);
     listed.record = SourceRecord { id: reference.to_owned(), ..listed.record };
     listed.subject.source_records = vec![listed.record.clone()];
     listed.subject.programmes = read(json!([{"authority": "A", "code": programme}]));
@@ -278,7 +311,7 @@ fn designation_and_measure(words: &str) -> (Designation, Measure) {
     (listed, read(measure))
 }
 
-fn read<T: serde::de::DeserializeOwned>(value: Value) -> T {
+pub(super) fn read<T: serde::de::DeserializeOwned>(value: Value) -> T {
     serde_json::from_value(value).unwrap()
 }
 
@@ -326,4 +359,34 @@ fn a_renamed_schedule_is_the_same_change_for_each_of_its_items() {
     };
     let expected = "us has changed: legal basis: was “Syria: Schedule Part 2”, is now “Syria: Schedule 2”";
     assert_eq!([change(5), change(210)], [Some(expected.to_owned()), Some(expected.to_owned())]);
+}
+
+#[test]
+fn a_record_that_imposes_nothing_needs_no_measure_beside_a_freeze() {
+    let (frozen, measure) = designation_and_measure("7 NPWMD 2020");
+    let mut exports = designation_and_measure("8 EL 2017").0;
+    exports.subject.programmes[0].authority = "US-BIS".into();
+    let scene = |exports: &Designation| Scene {
+        histories: [&frozen, exports].map(|record| history(&[(1, record.clone())], true)).into(),
+        measures: vec![measure.clone()],
+        ..Scene::default()
+    };
+    assert_eq!(scene(&exports).gaps(text_of(&frozen)), []);
+    exports.imposes = read(json!(["arms_embargo"]));
+    assert_eq!(scene(&exports).gaps(text_of(&frozen)).len(), 1);
+}
+
+#[test]
+fn a_detail_is_not_withdrawn_while_another_live_record_states_it_as_firmly() {
+    let first = record(&with_passport());
+    let forged = [Detail { is_doubted: true, ..with_passport().remove(0) }];
+    for (other, is_live, is_withdrawn) in
+        [(&with_passport()[..], true, false), (&with_passport()[..], false, true), (&forged[..], true, true)]
+    {
+        let other = Designation::new("un:3".parse().unwrap(), record(other).subject);
+        let histories = vec![history(&[(1, first.clone()), (2, record(&[]))], true), history(&[(1, other)], is_live)];
+        let gaps = Scene { histories, tabled: 1, ..Scene::default() }.gaps(text_of(&first));
+        assert_eq!(gaps.iter().any(|gap| gap.kind == GapKind::WithdrawnDetail), is_withdrawn, "{gaps:?}");
+        assert!(gaps.iter().all(|gap| gap.remedy.is_none()), "{gaps:?}");
+    }
 }

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::designation::Designation;
-use crate::gaps::fact::Facts;
+use crate::gaps::fact::{Fact, Facts};
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::history::History;
-use crate::gaps::quote::{Quote, quotes};
+use crate::gaps::quote::quotes;
 use crate::gaps::removed::Removed;
+use crate::gaps::revision::{Edit, Revision};
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
 use crate::member::MemberId;
@@ -16,22 +17,21 @@ use crate::subject::{Slug, SourceRecord};
 use crate::timestamp::Timestamp;
 
 /// The missing details of an entry: names, birth dates, nationalities, identifiers, addresses and reasons. Details that do not fit into
-/// the text are left out. `whose` is as in [`Survey`](crate::gaps::Survey).
+/// the text are left out, and so are reasons with an `unweighed` sentence, which has a gap of its own. `whose` is as in
+/// [`Survey`](crate::gaps::Survey).
 pub(super) fn missing_details(
     entry: &EntryId,
     part: &PublicPart,
     histories: &[History],
     whose: &BTreeMap<Slug, MemberId>,
     removed: &Removed,
+    unweighed: &[Fact],
 ) -> Vec<Gap> {
     let designations = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
     let details = unite(&mut part.subject.clone(), &designations, &|_| true);
     let reasons = quotes(&designations).into_iter().filter(|quote| quote.is_missing_in(&part.statement_of_case));
     let gap = |found: Found| {
-        let decided = match found.facts.iter().any(|fact| removed.has(fact)) {
-            true => Some("; an amendment has removed it"),
-            false => removed.is_incomplete.then_some("; an erased text may have had it"),
-        };
+        let decided = removed.objection_to(&found.facts);
         let id = id_of(entry, &found);
         let what = format!("{}{}", found.detail, decided.unwrap_or_default());
         Gap {
@@ -43,7 +43,15 @@ pub(super) fn missing_details(
             ..Gap::of_entry(GapKind::MissingDetail, id, entry, part.subject.primary_name(), what)
         }
     };
-    details.into_iter().chain(reasons.map(Quote::into_found)).map(gap).collect()
+    let mut gaps: Vec<Gap> = details.into_iter().map(gap).collect();
+    for quote in reasons {
+        let revision = Revision { routine: vec![Edit::Quote(quote.quotation())], of_grounds: Vec::new() };
+        let found = quote.into_found();
+        if !found.facts.iter().any(|fact| unweighed.iter().any(|new| new.is(fact))) {
+            gaps.push(Gap { revision, ..gap(found) });
+        }
+    }
+    gaps
 }
 
 /// Since which import some record has had a detail without a break.

@@ -7,7 +7,6 @@ use crate::edtf::PartialDate;
 use crate::gaps::detail::id_of;
 use crate::gaps::gap::GapId;
 use crate::gaps::normal::words;
-use crate::gaps::quote::quotes;
 use crate::gaps::statement::drafted;
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
@@ -27,7 +26,7 @@ pub fn draft(designations: &[Designation], marking: Marking, now: Timestamp) -> 
     Some(Proposal { title, ..Proposal::of_text(PublicPart::new(subject, statement), marking) })
 }
 
-/// Adds to an entry's text everything that official lists say and that it lacks, except for what people have dismissed.
+/// Adds to an entry's subject the details that official lists have and that it lacks, except for the dismissed ones.
 pub fn amend(
     entry: &EntryId,
     part: &PublicPart,
@@ -37,11 +36,6 @@ pub fn amend(
     let mut part = part.clone();
     let is_wanted = |found: &Found| !dismissed.contains(&id_of(entry, found));
     unite(&mut part.subject, designations, &is_wanted);
-    for quote in quotes(designations) {
-        if quote.is_missing_in(&part.statement_of_case) && is_wanted(&quote.clone().into_found()) {
-            quote.append_to(&mut part.statement_of_case);
-        }
-    }
     part
 }
 

@@ -3,13 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::PartialDate;
+use crate::gaps::fact::{Fact, Field};
 use crate::gaps::gap::Gap;
-use crate::gaps::history::History;
+use crate::gaps::history::{History, RecordText};
 use crate::gaps::pairing::Pairing;
 use crate::gaps::removed::Removed;
 use crate::list::{Entry, Measure};
 use crate::member::MemberId;
 use crate::network::Network;
+use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
 use crate::whole_text::WholeText;
@@ -21,8 +23,8 @@ pub struct EntrySources<'a> {
     pub part: &'a WholeText,
     /// When the text that listed it was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
-    /// The statement of case of that text. Empty if it is erased.
-    pub first_statement: &'a str,
+    /// That text. `None` if it is erased.
+    pub first_text: Option<&'a PublicPart>,
     /// The records that its text cites, and those of the entries that were merged into it.
     pub cited: &'a [SourceRecord],
     /// Its voted texts, and those of the same entries. It may be empty if this node has drafted none of them.
@@ -40,6 +42,10 @@ pub struct EntrySources<'a> {
     pub whole: &'a BTreeMap<Slug, PartialDate>,
     /// The lists whose last import could not read everything.
     pub unread: &'a BTreeSet<Slug>,
+    /// The lists that mark weak aliases.
+    pub marking_weak: &'a BTreeSet<Slug>,
+    /// The lists whose notes may have a column that is not the authority's.
+    pub with_foreign_notes: &'a BTreeSet<Slug>,
     pub network: &'a Network,
     /// The member whose node compares. Only it can tell whether it has worded a measure otherwise on purpose.
     pub own: MemberId,
@@ -67,6 +73,40 @@ impl<'a> EntrySources<'a> {
     /// What this node has seen of a record, whichever subject it is about.
     pub(super) fn history_of(&self, record: &SourceRecord) -> Option<&'a History> {
         self.histories.iter().chain(self.strangers).find(|history| history.is_of(record))
+    }
+
+    /// Whether the text that listed the entry cited a record. If that text is erased, the present one stands in.
+    pub(super) fn was_cited_at_tabling(&self, history: &History) -> bool {
+        self.first_text.unwrap_or(self.part).subject.source_records.iter().any(|record| history.is_of(record))
+    }
+
+    /// What the members had before them of a record when they listed the entry, if this node knows that.
+    pub(super) fn text_at_tabling<'h>(&self, history: &'h History) -> Option<&'h RecordText> {
+        Some(history.at(self.tabled)).filter(|text| text.imported <= self.tabled && self.was_cited_at_tabling(history))
+    }
+
+    /// Whether all notes of a record are its authority's words.
+    pub(super) fn has_official_notes(&self, history: &History) -> bool {
+        !self.with_foreign_notes.contains(&history.record().list)
+    }
+
+    /// Whether a note of the entry has this sentence.
+    pub(super) fn has_in_notes(&self, fact: &Fact) -> bool {
+        self.part.subject.notes.iter().flat_map(|note| Fact::of_prose(Field::Remark, note)).any(|own| own.is(fact))
+    }
+
+    /// The entry's records that this node lacks or has not read in full, each after a semicolon. Empty if there are none.
+    pub(super) fn unknown_in_words(&self) -> String {
+        let cited = self.part.subject.source_records.iter().filter(|record| record.entry().is_none());
+        let unknown = cited.filter(|record| !self.histories.iter().any(|history| history.is_of(record)));
+        let lacking: String = unknown.map(|record| format!("; this node lacks {record}")).collect();
+        lacking + &self.unread_in_words()
+    }
+
+    /// The same, for the lists that were not read in full alone.
+    pub(super) fn unread_in_words(&self) -> String {
+        let unread = self.unread.iter().filter(|list| self.histories.iter().any(|it| it.record().list == **list));
+        unread.map(|list| format!("; {list} was not read in full")).collect()
     }
 
     /// The members whose lists have these records.

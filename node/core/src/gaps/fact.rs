@@ -110,9 +110,14 @@ impl Fact {
         Self::new(Field::Contact, format!("{kind} {value}"), letters(value))
     }
 
-    /// The authority is always that of the list.
-    pub(super) fn of_programme(Programme { authority: _, code }: &Programme) -> Self {
-        Self::new(Field::Programme, code.clone(), code.to_lowercase())
+    /// Several authorities have a programme `SYRIA`.
+    pub(super) fn of_programme(Programme { authority, code }: &Programme) -> Self {
+        Self::new(Field::Programme, code.clone(), format!("{code}\n{authority}").to_lowercase())
+    }
+
+    /// That a name is strong.
+    pub(super) fn of_strength(name: &Name) -> Self {
+        Self::new(Field::Name, name.full.clone(), format!("{}\nstrong", name.key().join(" ")))
     }
 
     pub(super) fn of_link(Link { relation, name, record, from, until }: &Link) -> Self {
@@ -157,6 +162,11 @@ impl Fact {
     pub(super) fn identity(&self) -> String {
         let field = if self.field.is_prose() { Field::Remark } else { self.field };
         format!("{}\n{}", field.as_str(), self.key)
+    }
+
+    /// The same as in the digests that 0.7.0 and earlier versions have stored, where that differs.
+    pub(super) fn former_identity(&self) -> Option<String> {
+        (self.field == Field::Programme).then(|| format!("{}\n{}", self.field.as_str(), self.text.to_lowercase()))
     }
 }
 
@@ -243,11 +253,10 @@ impl Facts {
     pub(super) fn of_entry(part: &PublicPart, network: &Network) -> Self {
         let mut subject = part.subject.clone();
         network.number(&mut subject.links);
+        subject.notes.iter_mut().for_each(|note| *note = without_citation(note).to_owned());
         let mut all = of_subject(&subject);
         for paragraph in part.statements().flat_map(|text| text.split("\n\n")) {
-            // Before a quotation stands only who is quoted.
-            let said = paragraph.split_once("): “").or_else(|| paragraph.split_once(", remark: “"));
-            all.extend(Fact::of_prose(Field::Reasons, said.map_or(paragraph, |(_, quoted)| quoted)));
+            all.extend(Fact::of_prose(Field::Reasons, without_citation(paragraph)));
         }
         Self::new(all)
     }
@@ -268,6 +277,17 @@ impl Facts {
         let is_qualified = || self.all.iter().any(|own| own.qualifies(fact));
         self.like(fact).next().is_some() || (is_long_sentence && self.prose.contains(&fact.key) && !is_qualified())
     }
+
+    /// Whether it says the same as a fact of another text. A post in a longer sentence may be a former one.
+    pub(super) fn backs(&self, fact: &Fact) -> bool {
+        if fact.field == Field::Position { self.like(fact).next().is_some() } else { self.has(fact) }
+    }
+}
+
+/// Before a quotation stands only who is quoted.
+fn without_citation(paragraph: &str) -> &str {
+    let Some((before, quoted)) = paragraph.split_once(": “") else { return paragraph };
+    if [")", ", remark", ", position"].iter().any(|end| before.ends_with(end)) { quoted } else { paragraph }
 }
 
 fn of_subject(subject: &Subject) -> Vec<Fact> {

@@ -6,6 +6,7 @@ use std::str::FromStr;
 
 use crate::edtf::PartialDate;
 use crate::gaps::missing_detail::MissingDetail;
+use crate::gaps::revision::Revision;
 use crate::list::{EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::record::CROCKFORD;
@@ -25,8 +26,8 @@ pub struct Gap {
     pub records: Vec<SourceRecord>,
     /// The members whose lists or measures it is about.
     pub members: BTreeSet<MemberId>,
-    /// Only for a subject without an entry: the ids that the gap can have had, one for each of its records, including those that left
-    /// their lists.
+    /// The ids that the gap can have had. A subject without an entry has one for each of its records, including those
+    /// that left their lists.
     pub known_as: BTreeSet<GapId>,
     /// The same as long as the gap is about the same thing.
     pub id: GapId,
@@ -34,6 +35,8 @@ pub struct Gap {
     pub detail: Option<MissingDetail>,
     /// What closes it, where that differs within its kind. Without one, a person must look at it.
     pub remedy: Option<Remedy>,
+    /// How a drafted amendment closes it, or a part of it.
+    pub revision: Revision,
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
     pub since: Option<PartialDate>,
     /// When its cause was imported, if that is known. An earlier dismissal was about something else.
@@ -49,6 +52,10 @@ crate::words! {
     pub enum Remedy {
         /// A drafted amendment removes the detail.
         Remove = "remove",
+        /// A drafted amendment adds or drops posts.
+        Amend = "amend",
+        /// A drafted amendment changes remarks or reasons. Those can end the grounds, so only the gap's id drafts it.
+        ReadFirst = "read_first",
         /// The member ends its only measure.
         EndMeasures = "end_measures",
         /// Only a part of the list was imported, so the subject may still be on it.
@@ -76,6 +83,7 @@ impl Gap {
             id,
             detail: None,
             remedy: None,
+            revision: Revision::default(),
             since: None,
             caused: None,
             change: None,
@@ -124,7 +132,7 @@ crate::words! {
         DelistedBefore = "delisted_before",
         /// An entry has a detail that a source had, and has removed or corrected.
         WithdrawnDetail = "withdrawn_detail",
-        /// A source has a new remark or link about the subject of an entry.
+        /// A source has a new post, remark, reason or link about the subject of an entry.
         NewAtSource = "new_at_source",
         /// A member's measure is under a programme from which its list has moved the subject.
         MovedProgramme = "moved_programme",

@@ -103,10 +103,6 @@ impl History {
         self.earlier.iter().rev().take_while(|text| value(&text.designation) == now).last().unwrap_or(&self.last)
     }
 
-    pub fn has_changed(&self) -> bool {
-        !self.earlier.is_empty() || self.of_other_subject.is_some()
-    }
-
     pub fn record(&self) -> &SourceRecord {
         &self.last.designation.record
     }

@@ -13,6 +13,9 @@ crate::code::codes! {
         BirthPlace = "BIRTH_PLACE" { text: String },
         Remark = "REMARK" { text: String },
         Link = "LINK" { text: String },
+        Position = "POSITION" { text: String },
+        /// A name that the entry has only as a weak alias.
+        StrongName = "STRONG_NAME" { text: String },
         /// All measures of a member on the entry, beside all its records.
         Measures = "MEASURES" { text: String },
     }
@@ -31,6 +34,8 @@ impl MissingDetail {
             Self::BirthPlace { text } => ("birth place", text),
             Self::Remark { text } => ("remark", text),
             Self::Link { text } => ("link", text),
+            Self::Position { text } => ("position", text),
+            Self::StrongName { text } => ("strong name", text),
             Self::Measures { text } => ("measures", text),
         }
     }

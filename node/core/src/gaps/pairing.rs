@@ -76,9 +76,10 @@ impl<'a> Pairing<'a> {
         measures
     }
 
-    /// The unpaired records with which no measure agrees.
+    /// The unpaired records that call for a measure, and with which none agrees.
     pub fn differing_records(&self) -> Vec<&'a History> {
         let mut records = self.unpaired_records();
+        records.retain(|record| !record.stated().is_some_and(|it| it.imposes_nothing()));
         records.retain(|record| !self.measures.iter().any(|measure| self.agrees(measure, record)));
         records
     }

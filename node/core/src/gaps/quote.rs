@@ -1,20 +1,17 @@
 //! The authorities' statements of reasons that an entry should quote, and whether it does.
 
-use crate::citation::citation;
 use crate::designation::Designation;
 use crate::gaps::fact::{Fact, Field};
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::letters;
+use crate::gaps::passage::{QUOTE_MAX_CHARS, RECOGNISED_BY, SHORTENED, quotation_of};
+use crate::gaps::revision::Quotation;
 use crate::gaps::union::Found;
 use crate::proposal::Proposal;
 use crate::subject::SourceRecord;
 
-/// The longest quotation of one statement of reasons.
-pub(super) const QUOTE_MAX_CHARS: usize = 3_000;
 /// The greatest length of all quotations together. The case itself needs room, too.
 pub(super) const QUOTES_MAX_CHARS: usize = 10_000;
-/// If so many letters of a quotation are in a text, the text contains the quotation.
-pub(super) const RECOGNISED_BY: usize = 200;
 
 /// A quoted reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +32,7 @@ pub(super) fn quotes(designations: &[Designation]) -> Vec<Quote> {
     for (record, whole) in all {
         let mut text: String = whole.chars().take(QUOTE_MAX_CHARS).collect();
         if text.len() < whole.len() {
-            text.push_str(" […]");
+            text.push_str(SHORTENED);
         }
         let quote = Quote { record: record.clone(), beginning: beginning(&text), text };
         let length = quote.to_text().chars().count();
@@ -53,7 +50,7 @@ fn beginning(text: &str) -> String {
 
 impl Quote {
     fn to_text(&self) -> String {
-        format!("\n\n{}: “{}”", citation(&self.record), self.text)
+        format!("\n\n{}", self.quotation().paragraph)
     }
 
     /// Whether a text lacks the quotation and has room for it.
@@ -66,8 +63,8 @@ impl Quote {
         letters(text).contains(&self.beginning)
     }
 
-    pub(super) fn append_to(&self, text: &mut String) {
-        text.push_str(&self.to_text());
+    pub(super) fn quotation(&self) -> Quotation {
+        quotation_of(&self.record, Field::Reasons, &self.text)
     }
 
     pub(super) fn into_found(self) -> Found {

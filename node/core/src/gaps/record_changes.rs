@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 
 use crate::gaps::changed::{Agreed, Changes};
 use crate::gaps::entry_sources::EntrySources;
-use crate::gaps::fact::Facts;
+use crate::gaps::fact::{Fact, Facts};
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
+use crate::gaps::generated::quotations_of;
 use crate::gaps::history::History;
 use crate::gaps::measure_gaps::differing_measures;
+use crate::gaps::outdated::Outdated;
 use crate::list::Measure;
 use crate::subject::SourceRecord;
 
@@ -37,9 +39,15 @@ fn changes_of(sources: &EntrySources<'_>, history: &History, facts: &Facts) -> O
     let measures: Vec<&Measure> = bases.iter().flat_map(|basis| sources.pairing(basis).measures().to_vec()).collect();
     let is_compared =
         |basis: &&Gap| basis.members.contains(&sources.own) || differing_measures(sources, basis).is_empty();
+    let others = sources.histories.iter().filter(|other| other.record() != history.record());
+    let elsewhere: Vec<Facts> = others.filter_map(History::live).map(Facts::of_record).collect();
+    let quotations = quotations_of(sources, history);
+    let attributed: Vec<Fact> = quotations.iter().flat_map(|it| Fact::of_prose(it.field, it.text)).collect();
     let agreed = Agreed {
         facts,
         removed: sources.removed,
+        elsewhere: &elsewhere,
+        attributed: &attributed,
         tabled: sources.tabled,
         is_former: !sources.entry.is_listed(),
         measures: &measures,
@@ -48,11 +56,22 @@ fn changes_of(sources: &EntrySources<'_>, history: &History, facts: &Facts) -> O
     let changes = Changes::of(history, &agreed, sources.network);
     let caused = changes.imported()?;
     let words = changes.in_words();
+    let can_be_amended = history.is_live && sources.entry.is_listed();
+    let Outdated { revision, obstacles } =
+        if can_be_amended { Outdated::of(sources, history) } else { Outdated::default() };
+    let gap = changed(sources, history.record(), &format!("{words}{obstacles}"));
+    let remedy = match (revision.concerns_grounds(), revision.has_routine()) {
+        (true, _) => Some(Remedy::ReadFirst),
+        (false, true) => Some(Remedy::Amend),
+        (false, false) => gap.remedy,
+    };
     Some(Gap {
         caused: Some(caused),
-        change: Some(format!("{} has changed: {words}", history.record().list)),
+        change: Some(format!("{} has changed: {words}{obstacles}", history.record().list)),
         concerns_proposer: changes.concern_text(),
-        ..changed(sources, history.record(), &words)
+        remedy,
+        revision,
+        ..gap
     })
 }
 

@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
+use crate::gaps::compared::Compared;
 use crate::gaps::fact::{Fact, Facts, Field, parts_of_craft};
 use crate::network::Network;
 use crate::proposal::PublicPart;
+use crate::subject::Name;
 
 /// How many restored parts a warning names.
 const RESTORED_MAX: usize = 50;
@@ -34,31 +36,46 @@ impl RemovedDigests {
     /// `key` must be random if the result is stored.
     pub fn of(earlier: &PublicPart, later: &PublicPart, network: &Network, key: Hex32) -> Self {
         let kept = Facts::of_entry(later, network);
-        let removed = Facts::of_entry(earlier, network).all.into_iter().filter(|fact| !kept.has(fact));
-        Self { key, digests: removed.map(|fact| digest(key, &fact)).collect() }
+        let removed = Facts::of_entry(earlier, network).all.into_iter().filter(|fact| !kept.backs(fact));
+        let is_weak_later =
+            |name: &&Name| later.subject.names.iter().any(|it| it.is_doubted() && it.key() == name.key());
+        let weakened = earlier.subject.names.iter().filter(|name| !name.is_doubted()).filter(is_weak_later);
+        let facts = removed.chain(weakened.map(Fact::of_strength));
+        Self { key, digests: facts.map(|fact| digest(key, &fact.identity())).collect() }
     }
 }
 
-fn digest(key: Hex32, fact: &Fact) -> Hex32 {
-    Hex32(crate::sha256(&[key.0.as_slice(), fact.identity().as_bytes()].concat()))
+fn digest(key: Hex32, identity: &str) -> Hex32 {
+    Hex32(crate::sha256(&[key.0.as_slice(), identity.as_bytes()].concat()))
 }
 
 impl Removed {
     pub(super) fn has(&self, fact: &Fact) -> bool {
-        self.from_texts.iter().any(|removed| removed.digests.contains(&digest(removed.key, fact)))
+        let is_removed =
+            |identity: String| self.from_texts.iter().any(|it| it.digests.contains(&digest(it.key, &identity)));
+        is_removed(fact.identity()) || fact.former_identity().is_some_and(is_removed)
+    }
+
+    /// Why no filter may add these facts, as the end of a gap's description.
+    pub(super) fn objection_to(&self, facts: &[Fact]) -> Option<&'static str> {
+        if facts.iter().any(|fact| self.has(fact)) {
+            Some("; an amendment has removed it")
+        } else {
+            self.is_incomplete.then_some("; an erased text may have had it")
+        }
     }
 
     /// The first parts of a new text that an amendment has removed before, in words.
     pub fn restored_by(&self, new: &PublicPart, present: &PublicPart, network: &Network) -> Vec<String> {
         let present = Facts::of_entry(present, network);
-        let restored = Facts::of_entry(new, network).all.into_iter().filter(|it| self.has(it) && !present.has(it));
+        let restored = Facts::of_entry(new, network).all.into_iter().filter(|it| self.has(it) && !present.backs(it));
         restored.map(|fact| fact.text).take(RESTORED_MAX).collect()
     }
 
     /// Takes out of a drafted amendment what was removed before, and is added without a gap of its own.
     pub fn keep_out(&self, drafted: &mut PublicPart, present: &PublicPart, network: &Network) {
         let present = Facts::of_entry(present, network);
-        let may_stay = |fact: Fact| present.has(&fact) || !(self.is_incomplete || self.has(&fact));
+        let may_stay = |fact: Fact| present.backs(&fact) || !(self.is_incomplete || self.has(&fact));
         let subject = &mut drafted.subject;
         subject.birth_places.retain(|place| may_stay(Fact::of_text(Field::BirthPlace, place)));
         subject.positions.retain(|text| Fact::of_prose(Field::Position, text).all(may_stay));

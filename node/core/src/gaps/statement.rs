@@ -4,8 +4,8 @@ use crate::citation::citation;
 use crate::count::counted;
 use crate::designation::Designation;
 use crate::edtf::PartialDate;
-use crate::gaps::passage::{Passage, gives_reasons, passages};
-use crate::gaps::quote::{QUOTE_MAX_CHARS, QUOTES_MAX_CHARS};
+use crate::gaps::passage::{Passage, QUOTE_MAX_CHARS, gives_reasons, passages};
+use crate::gaps::quote::QUOTES_MAX_CHARS;
 use crate::proposal::Proposal;
 
 const COMMON: &str = "Common grounds:";

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::edtf::PartialDate;
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::listings::Listings;
+use crate::gaps::revision::Revision;
 use crate::gaps::wrong_matches;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
 use crate::member::MemberId;
@@ -119,6 +120,7 @@ impl Survey<'_> {
                 detail: None,
                 known_as: listings.records(|_| true).iter().map(GapId::of_subject).collect(),
                 remedy: None,
+                revision: Revision::default(),
                 since: None,
                 caused: None,
                 change: None,
@@ -358,6 +360,7 @@ impl Survey<'_> {
             detail: None,
             known_as: BTreeSet::new(),
             remedy: None,
+            revision: Revision::default(),
             since: None,
             caused: None,
             change: None,

@@ -79,7 +79,7 @@ impl World {
         let mut gaps = survey.gaps();
         for (entry, part) in &self.entries {
             let designations = self.of(&groups, &SourceRecord::of_entry(&entry.id));
-            gaps.extend(missing_details(&entry.id, part, &unchanged(&designations), &whose, &Removed::default()));
+            gaps.extend(missing_details(&entry.id, part, &unchanged(&designations), &whose, &Removed::default(), &[]));
         }
         Report::new(gaps, dismissed)
     }
@@ -326,7 +326,8 @@ fn a_dismissed_detail_is_not_drafted() {
     let report = world.report(&BTreeSet::new());
     let name = report.gaps.iter().find(|gap| gap.what.starts_with("name:")).unwrap();
     let dismissed = BTreeSet::from([name.id]);
-    let amended = amend(&entry, &world.entries[0].1, &world.designations, &dismissed);
+    let mut amended = amend(&entry, &world.entries[0].1, &world.designations, &dismissed);
+    revise(&mut amended, report.gaps.iter().map(|gap| &gap.revision));
     assert_eq!(amended.subject.names.len(), 1);
     assert!(amended.statement_of_case.contains("Australia (no. 2242): “Presidential adviser for strategic affairs.”"));
     world.entries[0].1 = amended;
@@ -440,10 +441,12 @@ proptest! {
         let known = &designations[..split.min(designations.len())];
         let part = completed(draft(known, Marking::originator_only(Tier::Official)).unwrap());
         let entry: EntryId = "CW-2026-0001".parse().unwrap();
-        let amended = amend(&entry, &part, &designations, &BTreeSet::new());
+        let missing = |part| missing_details(&entry, part, &unchanged(&designations), &whose(), &Removed::default(), &[]);
+        let mut amended = amend(&entry, &part, &designations, &BTreeSet::new());
+        revise(&mut amended, missing(&part).iter().map(|gap| &gap.revision));
         let amended = PublicPart::from_json(&canonical::to_vec(&amended)).unwrap();
         prop_assert!(amended.check_case().is_ok());
-        prop_assert_eq!(missing_details(&entry, &amended, &unchanged(&designations), &whose(), &Removed::default()), []);
+        prop_assert_eq!(missing(&amended), []);
         prop_assert_eq!(&amend(&entry, &amended, &designations, &BTreeSet::new()), &amended);
         // What was there is still there, and what was missing has been added. This computes it in the simplest way.
         prop_assert!(part.subject.names.iter().all(|name| amended.subject.names.contains(name)));

@@ -120,7 +120,8 @@ impl Import {
         if records == 0 {
             return Err(ImportError::Empty);
         }
-        let import = LastImport { at: new.at, unread: new.unread };
+        let import =
+            LastImport { at: new.at, unread: new.unread, has_only_official_columns: new.has_only_official_columns };
         // The member may have been wrong in the last import, and the date or the sources may have been missing.
         if let Some(last) = &self.last
             && (self.added, self.changed, removed) == (0, 0, 0)
@@ -282,9 +283,16 @@ async fn insert_snapshot(connection: &mut Connection, new: Snapshot, import: Las
 }
 
 async fn note_import(connection: &mut Connection, list: Slug, import: LastImport) -> Result<(), StoreError> {
-    let upsert = "INSERT INTO official_list (list, imported_at, unread) VALUES ($1, $2, $3)
-                  ON CONFLICT (list) DO UPDATE SET imported_at = excluded.imported_at, unread = excluded.unread";
-    let unread = import.unread.map(|unread| unread.to_string());
-    query(upsert).bind(list.as_str()).bind(import.at.as_micros()).bind(unread).execute(connection).await?;
+    query(
+        "INSERT INTO official_list (list, imported_at, unread, has_only_official_columns) VALUES ($1, $2, $3, $4)
+         ON CONFLICT (list) DO UPDATE SET imported_at = excluded.imported_at, unread = excluded.unread,
+             has_only_official_columns = excluded.has_only_official_columns",
+    )
+    .bind(list.as_str())
+    .bind(import.at.as_micros())
+    .bind(import.unread.map(|unread| unread.to_string()))
+    .bind(i64::from(import.has_only_official_columns))
+    .execute(connection)
+    .await?;
     Ok(())
 }

@@ -19,8 +19,12 @@ impl OfficialLists {
             let (retired, days): (Option<i64>, Option<i64>) = (row.get("is_retired")?, row.get("max_age_days")?);
             let max_age_days = days.and_then(|days| u32::try_from(days).ok());
             let settings = ListSettings { is_retired: retired.map(|flag| flag == 1), max_age_days };
-            let (at, unread) = (columns::instant(row, "imported_at")?, columns::parsed_if_any(row, "unread")?);
-            Ok((columns::parsed(row, "list")?, (LastImport { at, unread }, settings)))
+            let import = LastImport {
+                at: columns::instant(row, "imported_at")?,
+                unread: columns::parsed_if_any(row, "unread")?,
+                has_only_official_columns: row.get::<Option<i64>>("has_only_official_columns")? == Some(1),
+            };
+            Ok((columns::parsed(row, "list")?, (import, settings)))
         };
         query("SELECT * FROM official_list")
             .fetch_all(&mut self.database.read().await?)

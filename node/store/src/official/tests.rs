@@ -30,6 +30,7 @@ fn new(published: Option<&str>, second: i64) -> NewSnapshot {
         programmes: Vec::new(),
         sources: BTreeMap::new(),
         unread: None,
+        has_only_official_columns: true,
         author: person("operator", "desk-7"),
         at: at(second),
     }
@@ -167,7 +168,7 @@ async fn earlier_contents_need_a_newer_date_and_an_import_without_changes_counts
     assert!(matches!(imported(&second, None, 4).await, Ok(Imported::Unchanged(_))));
     assert_eq!(
         lists.settings().await.unwrap()[&list()],
-        (crate::official::LastImport { at: at(4), unread: None }, settings)
+        (crate::official::LastImport { at: at(4), unread: None, has_only_official_columns: true }, settings)
     );
     imported(&first, Some("2099-01-01"), 5).await.unwrap();
     assert!(matches!(imported(&second, Some("2099-01-01"), 6).await, Err(ImportError::Earlier { number: 2 })));

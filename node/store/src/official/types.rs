@@ -52,6 +52,8 @@ pub struct NewSnapshot {
     /// If the file combines several lists: their names, and how many rows each has.
     pub sources: BTreeMap<String, u64>,
     pub unread: Option<Unread>,
+    /// Whether the columns that the list's format does not have were left out.
+    pub has_only_official_columns: bool,
     pub author: SpiffeId,
     pub at: Timestamp,
 }
@@ -61,6 +63,8 @@ pub struct NewSnapshot {
 pub struct LastImport {
     pub at: Timestamp,
     pub unread: Option<Unread>,
+    /// Whether the columns that the list's format does not have were left out.
+    pub has_only_official_columns: bool,
 }
 
 /// What people have set for a list. `None` where they have set nothing.

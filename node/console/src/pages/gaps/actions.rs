@@ -36,6 +36,7 @@ pub(super) fn of_group(language: Language, kind: &str, step: GapStep, name: &str
         address(path, [(KIND, kind), (Search::NAME, name), ("tag", tag)].into_iter().filter(|it| !it.1.is_empty()))
     };
     let mut links = match (Batch::of(step), step) {
+        (Some(batch), GapStep::ReadAndAmend) => vec![Cell::link(batch.title(language), to(batch.path(), kind, &tag))],
         // Without the kind, one amendment has both the missing and the withdrawn details of its entry.
         (Some(batch), _) => vec![Cell::link(batch.title(language), to(batch.path(), "", ""))],
         (None, GapStep::DecideMatch) => vec![Cell::link(words.decide, address(PAIR_PATH, [(KIND, kind)]))],
@@ -78,7 +79,7 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
         GapStep::Rewrite if gap.kind == Some(GapKind::ChangedAtSource) => vec![amend(), form(words.delist, "delist")],
         GapStep::Rewrite => vec![amend()],
         GapStep::Merge => Vec::from_iter(gap.other_entry().map(|it| form(words.merge, &format!("merge?with={it}")))),
-        GapStep::Read if gap.entry.is_some() => vec![amend(), form(words.delist, "delist")],
+        GapStep::Read | GapStep::ReadAndAmend if gap.entry.is_some() => vec![amend(), form(words.delist, "delist")],
         _ => Vec::new(),
     });
     if let (Some(GapKind::IgnoredMatch | GapKind::MixedEntry), [a, b, ..]) = (gap.kind, gap.records.as_slice()) {

@@ -14,9 +14,11 @@ texts! { pub(super) struct Words {
     draft_intro: "Each subject gets a draft with the information on the official lists.",
         "Chaque personne ou entité fait l’objet d’un projet reprenant les informations des listes officielles.";
     amend: "Draft amendments", "Préparer des modifications";
-    amend_intro: "Each entry gets one draft, which adds the missing details and removes the withdrawn ones.",
+    amend_intro: "Each entry gets one draft, which adds what is missing and removes what was withdrawn. Read each \
+        remark or reason before you tick it: it can end the grounds of a listing.",
         "Chaque inscription fait l’objet d’un seul projet, qui ajoute les éléments manquants et supprime ceux qui \
-        ont été retirés.";
+        ont été retirés. Lisez chaque remarque ou motif avant de le cocher : il peut priver une inscription de son \
+        fondement.";
     draft_sentence: "the drafts are created in your ministry. No other state can see them until you share or table \
         them.",
         "les projets sont créés dans votre ministère. Aucun autre État n’y a accès avant leur partage ou leur dépôt.";
@@ -87,7 +89,7 @@ impl Batch {
     pub(super) fn of(step: GapStep) -> Option<Self> {
         match step {
             GapStep::Draft => Some(Self::Draft),
-            GapStep::Amend => Some(Self::Amend),
+            GapStep::Amend | GapStep::ReadAndAmend => Some(Self::Amend),
             GapStep::Attach => Some(Self::Attach),
             GapStep::Replace => Some(Self::Replace),
             GapStep::End => Some(Self::End),

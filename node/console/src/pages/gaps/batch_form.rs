@@ -10,7 +10,7 @@ use comity_core::list::Command;
 use comity_core::rpc::Rpc;
 
 use super::batch::{Batch, Words};
-use super::found::{self, GAP, LIKE, PROGRAMME};
+use super::found::{self, GAP, KIND, LIKE, PROGRAMME};
 use super::{describe, drafts};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
@@ -44,6 +44,10 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
     let [title, intro, ..] = batch.texts(visit.language);
     let mut gaps = batch.gaps(visit, &found::asked(visit)?).await?;
+    // Remarks and reasons are offered only to somebody who has asked for them, and not among the routine.
+    if batch == Batch::Amend && [KIND, GAP, LIKE].iter().all(|name| visit.asked(name).is_empty()) {
+        gaps.retain(|(_, step)| *step != GapStep::ReadAndAmend);
+    }
     if !visit.asked(LIKE).is_empty() {
         let has_it =
             |group: &Vec<&(Gap, GapStep)>| group.iter().any(|(gap, _)| gap.id.to_string() == visit.asked(LIKE));

@@ -54,6 +54,8 @@ texts! { pub(super) struct Words {
     missing_reasons: "reasons: {}", "motifs : {}";
     birth_place: "place of birth: {}", "lieu de naissance : {}";
     remark: "remark: {}", "remarque : {}";
+    position: "position: {}", "fonction : {}";
+    strong_name: "name that the entry has only as a weak alias: {}", "nom que l’inscription ne donne que comme alias de faible qualité : {}";
     link: "link: {}", "lien : {}";
     since: "as of {}", "à compter du {}";
     partial: "only part of the list was imported, so it may still be there",
@@ -62,6 +64,7 @@ texts! { pub(super) struct Words {
     draft: "Draft a proposal", "Proposition à rédiger";
     draft_again: "Check for new grounds", "Motifs nouveaux à vérifier";
     amend: "Draft an amendment", "Modification à préparer";
+    read_and_amend: "Read, then draft an amendment", "À lire, puis modification à préparer";
     rewrite: "Check the text", "Texte à vérifier";
     attach: "Add your measure", "Mesure à ajouter";
     replace: "Replace your measure", "Mesure à remplacer";
@@ -153,6 +156,7 @@ pub(super) fn step(language: Language, step: GapStep) -> Cell {
         GapStep::DraftAgain => words.draft_again,
         GapStep::Reconsider => words.reconsider,
         GapStep::Amend => words.amend,
+        GapStep::ReadAndAmend => words.read_and_amend,
         GapStep::Rewrite => words.rewrite,
         GapStep::Attach => words.attach,
         GapStep::Replace => words.replace,
@@ -176,7 +180,13 @@ pub(super) fn what(language: Language, gap: &Gap) -> Cell {
         // Only the node's sentence says what is against removing the detail.
         Some(GapKind::WithdrawnDetail) if gap.remedy != Some(Remedy::Remove) => language.in_english(&gap.what.english),
         Some(GapKind::DifferingMeasure | GapKind::ChangedAtSource) => language.in_english(&gap.what.english),
-        Some(GapKind::MissingDetail) if gap.remedy.is_some() => {
+        // Only the node's sentence says that the list must be imported again.
+        Some(GapKind::NewAtSource)
+            if gap.remedy.is_none() && matches!(gap.what.code, Some(MissingDetail::Remark { .. })) =>
+        {
+            language.in_english(&gap.what.english)
+        }
+        Some(GapKind::MissingDetail | GapKind::NewAtSource) if gap.remedy == Some(Remedy::Reconsider) => {
             format!("{} – {}", detail(language, gap), words.was_removed)
         }
         Some(GapKind::MissingMeasure) if gap.remedy.is_some() => {
@@ -209,6 +219,8 @@ fn detail(language: Language, gap: &Gap) -> String {
         Some(MissingDetail::BirthPlace { text }) => (words.birth_place, text.as_str()),
         Some(MissingDetail::Remark { text }) => (words.remark, text.as_str()),
         Some(MissingDetail::Link { text }) => (words.link, text.as_str()),
+        Some(MissingDetail::Position { text }) => (words.position, text.as_str()),
+        Some(MissingDetail::StrongName { text }) => (words.strong_name, text.as_str()),
         Some(MissingDetail::Measures { .. }) | None => return language.in_english(&gap.what.english),
     };
     fill(label, &[text])

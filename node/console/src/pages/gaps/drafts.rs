@@ -51,6 +51,8 @@ texts! { struct Words {
     the_kinds: "what is imposed", "la nature de la mesure";
     singly: "The lists alone do not settle it. Deal with it on its own page.",
         "Les listes ne suffisent pas à la combler. Traitez-la sur sa propre page.";
+    not_amended: "Nothing was drafted: the entry has an undecided amendment, or no room for more text.",
+        "Aucun projet n’a été créé : une modification de l’inscription est en cours, ou son texte est trop long.";
     ends_requested: "The end of the replaced measures awaits approval.",
         "La levée des mesures remplacées attend une approbation.";
 } }
@@ -67,6 +69,11 @@ pub(super) fn tier_field(visit: &Visit) -> Item {
     let tier = visit.typed(TIER).parse().unwrap_or(Tier::Restricted);
     field.choices.iter_mut().for_each(|choice| choice.is_chosen = choice.value == tier.as_str());
     field.into()
+}
+
+/// Why a gap that an amendment can close has got none.
+pub(super) fn not_drafted(language: Language) -> &'static str {
+    Words::of(language).not_amended
 }
 
 pub(super) fn typed_marking(visit: &Visit) -> Result<Marking, Problem> {
@@ -135,7 +142,8 @@ fn report(language: Language, batch: Batch, gaps: &[Gap], made: &GapDrafts) -> R
     };
     let rows = gaps.iter().filter(|gap| !is_drafted(gap)).map(|gap| {
         let incomplete = made.incomplete.iter().find(|it| Some(&it.entry) == gap.entry.as_ref());
-        let why = incomplete.map_or_else(|| words.singly.into(), |it| lacks(language, it));
+        let otherwise = if batch == Batch::Amend { words.not_amended } else { words.singly };
+        let why = incomplete.map_or_else(|| otherwise.into(), |it| lacks(language, it));
         vec![Cell::link(&gap.subject, gap_address(&gap.id)), why]
     });
     let table = Table::new(language, words.left_out, &[words.who, words.why], rows.collect());

@@ -9,7 +9,7 @@ use super::{actions, describe, drafts, found};
 use crate::case::source_record;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::list_work::gaps_link;
+use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::proposals::official;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
@@ -75,8 +75,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Fact::several(labels.next, [describe::step(language, step)]),
     ];
     let confirm = Confirm::new(language, words.sentence, words.begin);
-    let drafts_text = matches!(step, GapStep::Draft | GapStep::DraftAgain | GapStep::Amend | GapStep::Reconsider)
-        && gap.kind != Some(GapKind::MissingMeasure);
+    let drafts_text = matches!(
+        step,
+        GapStep::Draft | GapStep::DraftAgain | GapStep::Amend | GapStep::ReadAndAmend | GapStep::Reconsider
+    ) && gap.kind != Some(GapKind::MissingMeasure);
     let page = Show {
         words,
         about: about.into_iter().flatten().collect(),
@@ -101,7 +103,10 @@ pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {
             return Ok(Done::new(format!("/proposals/{id}/edit"), fill(message, &[&draft.subject])));
         }
     }
-    // Somebody else has created the draft already.
-    let drafted = gap_of(visit).await?.0.drafted.ok_or(Problem::Missing)?;
+    // Somebody else has created a draft already, for this gap or for another one of its entry.
+    let (gap, ..) = gap_of(visit).await?;
+    let Some(drafted) = gap.drafted else {
+        return Ok(Done::new(gap_address(&gap.id), drafts::not_drafted(visit.language)));
+    };
     Ok(Done::new(actions::drafted(visit.language, &drafted).to, words.drafted_already))
 }

@@ -1,0 +1,64 @@
+//! A correction at a source is two gaps: what is gone, and what has come. A draft for one of them closes both.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::code::Code as _;
+use comity_core::gaps::{Gap, GapKind, Remedy};
+
+/// The requested gaps, and the other halves of their corrections among the `open` ones. One can be there twice.
+pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
+    let mut gaps = requested.to_vec();
+    gaps.extend(of_details(open, requested));
+    // Every amendment adds the posts of the entry's records, so the ones that they replace must go.
+    let amended: BTreeSet<_> = requested.iter().filter_map(|gap| gap.entry.as_ref()).collect();
+    let has_new_posts = |gap: &&Gap| gap.kind == GapKind::NewAtSource && gap.remedy == Some(Remedy::Amend);
+    let is_amended = |gap: &&Gap| gap.entry.as_ref().is_some_and(|entry| amended.contains(entry));
+    gaps.extend(open.iter().filter(has_new_posts).filter(is_amended).cloned());
+    gaps.extend(of_sentences(open, &gaps));
+    gaps
+}
+
+/// A withdrawn detail takes along what its record has instead, and a new one the withdrawn one, if the record has
+/// withdrawn only one of that sort.
+fn of_details<'a>(open: &'a [Gap], requested: &'a [Gap]) -> Vec<Gap> {
+    let halves = |gap: &'a Gap| {
+        let is_removed = gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some();
+        // What would undo a decision comes only with another such gap.
+        let undoes = gap.remedy == Some(Remedy::Reconsider);
+        let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail);
+        gap.records
+            .iter()
+            .filter_map(move |record| Some(((gap.entry.as_ref()?, record, detail?.code(), undoes), is_removed)))
+    };
+    let mut all = BTreeMap::<_, Vec<&Gap>>::new();
+    for gap in open {
+        halves(gap).for_each(|half| all.entry(half).or_default().push(gap));
+    }
+    let others = BTreeSet::from_iter(requested.iter().flat_map(halves)).into_iter();
+    let others = others.filter_map(|(of, removed)| all.get(&(of, !removed)).filter(|it| removed || it.len() == 1));
+    others.flatten().copied().cloned().collect()
+}
+
+/// A record's new posts take along its old ones, and its new remarks and reasons the quotations of the old ones.
+fn of_sentences(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
+    let mut new = BTreeMap::<_, Vec<&Gap>>::new();
+    for gap in requested.iter().filter(|gap| gap.kind == GapKind::NewAtSource) {
+        new.entry((&gap.entry, &gap.records)).or_default().push(gap);
+    }
+    let mut halves = Vec::new();
+    for old in open.iter().filter(|gap| gap.kind == GapKind::ChangedAtSource) {
+        for new in new.get(&(&old.entry, &old.records)).into_iter().flatten() {
+            // What would undo a decision comes only with another such gap.
+            if old.remedy == Some(Remedy::Reconsider) && new.remedy != old.remedy {
+                continue;
+            }
+            let revision = if new.revision.concerns_grounds() {
+                old.revision.part_of_grounds()
+            } else {
+                old.revision.routine_part()
+            };
+            halves.extend((!revision.is_empty()).then(|| Gap { revision, ..old.clone() }));
+        }
+    }
+    halves
+}

@@ -1,0 +1,93 @@
+//! A filter drafts changed posts, and only ids draft remarks and reasons.
+
+use comity_core::designation::Designation;
+use comity_core::gaps::{GapKind, GivenParts, Remedy};
+
+use super::every_change_tests::{
+    carry_out, dismiss, drafted_by_ids, follow_routine, import, import_columns, listed_by, official, only_gap, tasks,
+    text_of, whole_record,
+};
+use super::following_tests::{drafted, gaps};
+use crate::official_lists::gap_drafts::Drafting;
+use crate::test_node::operator;
+
+/// It refers to no record that the node lacks.
+fn own_record() -> Designation {
+    let mut record = whole_record();
+    record.subject.source_records.truncate(1);
+    record
+}
+
+fn by_filter() -> Drafting {
+    Drafting::Together { marking: Some(official()), given: GivenParts::default() }
+}
+
+#[tokio::test]
+async fn new_reasons_stay_a_task_until_their_id_drafts_them_in_place_of_the_old_ones() {
+    let mut record = own_record();
+    let (node, entry) = listed_by("FR", &record).await;
+    record.subject.positions = vec!["Laid up".to_owned()];
+    record.reasons = vec!["He ran a filling plant. Reportedly deceased.".to_owned()];
+    import(&node, &record).await;
+    follow_routine(&node).await;
+    let text = text_of(&node, &entry).await;
+    assert_eq!(text.subject.positions, ["Laid up"]);
+    assert!(!text.statement_of_case.contains("deceased"));
+    assert!(text.statement_of_case.contains("ordered the attack"));
+
+    let open = tasks(&node).await;
+    assert_eq!(Vec::from_iter(open.iter().map(|gap| gap.remedy)), [Some(Remedy::ReadFirst); 2]);
+    let new = open.iter().find(|gap| gap.kind == GapKind::NewAtSource).unwrap();
+    carry_out(&node, drafted_by_ids(&node, &[new]).await).await;
+    let text = text_of(&node, &entry).await;
+    assert!(text.statement_of_case.contains(&record.reasons[0]));
+    assert!(!text.statement_of_case.contains("ordered the attack"));
+    assert_eq!(text.subject.notes, [format!("List us (no. 7): “{}”", record.reasons[0])]);
+    assert_eq!(gaps(&node).await, []);
+}
+
+#[tokio::test]
+async fn an_amendment_about_a_detail_replaces_a_post_unless_the_new_one_is_dismissed() {
+    for (is_dismissed, expected) in [(false, "Laid up"), (true, "Flagship of the fleet")] {
+        let mut record = own_record();
+        let (node, entry) = listed_by("FR", &record).await;
+        record.subject.positions = vec!["Laid up".to_owned()];
+        record.subject.nationalities.push("LB".parse().unwrap());
+        import(&node, &record).await;
+        if is_dismissed {
+            dismiss(&node, gaps(&node).await.iter().find(|gap| gap.kind == GapKind::NewAtSource).unwrap()).await;
+        }
+        carry_out(&node, drafted(&node, &[GapKind::MissingDetail], by_filter()).await).await;
+        assert_eq!(text_of(&node, &entry).await.subject.positions, [expected]);
+    }
+}
+
+#[tokio::test]
+async fn an_open_amendment_neither_hides_a_remark_nor_gets_a_rival() {
+    let mut record = whole_record();
+    let (node, _) = listed_by("FR", &record).await;
+    record.subject.nationalities.push("LB".parse().unwrap());
+    record.subject.notes.push("Deceased.".to_owned());
+    import(&node, &record).await;
+    assert_eq!(drafted(&node, &[], by_filter()).await.drafts.len(), 1);
+    let [remark] = &tasks(&node).await[..] else { panic!() };
+    assert_eq!(remark.what, "remark: Deceased.");
+    let made = drafted_by_ids(&node, &[remark]).await;
+    assert_eq!((made.drafts.len(), made.left), (0, 1));
+}
+
+#[tokio::test]
+async fn the_notes_of_a_table_count_once_it_is_imported_without_added_columns() {
+    let (node, _) = listed_by("FR", &whole_record()).await;
+    let mut joined = Designation::new("uk:3".parse().unwrap(), whole_record().subject);
+    joined.subject.notes = vec!["Makes sarin.".to_owned(), "Comments: our source says so".to_owned()];
+    import_columns(&node, "GB", std::slice::from_ref(&joined), false).await;
+    assert_eq!(tasks(&node).await, []);
+    let subjects = node.official_lists.survey(&operator()).await.unwrap().subjects;
+    let for_draft = node.official_lists.sources(&subjects, &[joined.record.clone()]).await.unwrap();
+    assert_eq!(for_draft[0].subject.notes, ["Makes sarin."]);
+
+    import_columns(&node, "GB", &[joined], true).await;
+    assert!(only_gap(&node).await.what.starts_with("remark: Makes sarin."));
+    assert_eq!(tasks(&node).await.len(), 1);
+}

@@ -1,0 +1,94 @@
+//! Makes the edits that bring a record's posts, remarks and reasons into an entry.
+
+use crate::designation::Designation;
+use crate::gaps::entry_sources::EntrySources;
+use crate::gaps::fact::{Fact, Field};
+use crate::gaps::generated::{quotations_of, texts_in};
+use crate::gaps::history::History;
+use crate::gaps::normal::letters;
+use crate::gaps::passage::{passages, quotation_of};
+use crate::gaps::revision::{Edit, Revision};
+use crate::subject::Subject;
+
+/// The edits that add the posts with new sentences.
+pub(super) fn with_posts(sources: &EntrySources<'_>, history: &History, new: &[Fact]) -> Revision {
+    let is_new = |fact: &Fact| new.iter().any(|it| it.is(fact));
+    let mut routine = Vec::new();
+    for post in texts_in(&history.last.designation, Field::Position) {
+        let facts: Vec<Fact> = Fact::of_prose(Field::Position, post).collect();
+        if facts.iter().any(|fact| !is_new(fact) && sources.removed.has(fact)) {
+            routine.extend(facts.into_iter().filter(is_new).map(|fact| Edit::AddPost(fact.text)));
+        } else if facts.iter().any(is_new) {
+            routine.push(Edit::AddPost(post.to_owned()));
+        }
+    }
+    Revision { routine, of_grounds: Vec::new() }
+}
+
+/// The texts with new sentences go into the notes, and into the statement if a new draft would quote them.
+pub(super) fn with_remarks(sources: &EntrySources<'_>, history: &History, new: &[Fact]) -> Revision {
+    let mut now = history.last.designation.clone();
+    if !sources.has_official_notes(history) {
+        now.subject.notes.clear();
+    }
+    let is_new = |fact: &Fact| new.iter().any(|it| it.is(fact));
+    let is_removed = |fact: &Fact| !is_new(fact) && sources.removed.has(fact);
+    let has_news =
+        |field: Field, text: &str| field != Field::Position && Fact::of_prose(field, text).any(|it| is_new(&it));
+    let mut edits = notes_with(&now, &is_new, &is_removed);
+    edits.extend(quotation_in_statement(sources, history, &has_news, &is_removed));
+    // A text that has grown replaces the quotation of its shorter form.
+    let mut superseded = Vec::new();
+    for old in quotations_of(sources, history).iter().filter(|old| old.field != Field::Position && !old.is_shared) {
+        let includes_it = |edit: &Edit| match (edit, old.is_note) {
+            (Edit::AddNote(new), true) | (Edit::Quote(new), false) => {
+                new.text != old.text && letters(&new.text).contains(&letters(old.text))
+            }
+            _ => false,
+        };
+        superseded.extend(edits.iter().any(includes_it).then(|| old.removal()));
+    }
+    edits.extend(superseded);
+    Revision { routine: Vec::new(), of_grounds: edits }
+}
+
+/// A note for each remark or reason with a wanted sentence. If it also has a barred one, or is too long for a note,
+/// each wanted sentence is quoted alone.
+pub(super) fn notes_with(
+    record: &Designation,
+    is_wanted: &dyn Fn(&Fact) -> bool,
+    is_barred: &dyn Fn(&Fact) -> bool,
+) -> Vec<Edit> {
+    let mut notes = Vec::new();
+    for field in [Field::Remark, Field::Reasons] {
+        for text in texts_in(record, field) {
+            let facts: Vec<Fact> = Fact::of_prose(field, text).collect();
+            let whole = quotation_of(&record.record, field, text);
+            if facts.iter().any(is_barred) || whole.paragraph.chars().count() > Subject::NOTE_MAX_CHARS {
+                let wanted = facts.iter().filter(|fact| is_wanted(fact));
+                notes.extend(wanted.map(|fact| quotation_of(&record.record, field, &fact.text)));
+            } else if facts.iter().any(is_wanted) {
+                notes.push(whole);
+            }
+        }
+    }
+    notes.into_iter().map(Edit::AddNote).collect()
+}
+
+/// The wanted passages of a record, as a new draft would quote them. Those with a barred sentence are left out.
+pub(super) fn quotation_in_statement(
+    sources: &EntrySources<'_>,
+    history: &History,
+    is_wanted: &dyn Fn(Field, &str) -> bool,
+    is_barred: &dyn Fn(&Fact) -> bool,
+) -> Vec<Edit> {
+    let mut edits = Vec::new();
+    for passage in passages(std::slice::from_ref(&history.last.designation)) {
+        let Some((field, text, quotation)) = passage.quotation() else { continue };
+        let is_usable = field != Field::Remark || sources.has_official_notes(history);
+        if is_usable && is_wanted(field, text) && !Fact::of_prose(field, text).any(|fact| is_barred(&fact)) {
+            edits.push(if field == Field::Position { Edit::QuotePost(quotation) } else { Edit::Quote(quotation) });
+        }
+    }
+    edits
+}
