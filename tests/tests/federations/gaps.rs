@@ -309,6 +309,8 @@ async fn the_official_lists_show_what_the_present_list_misses() {
     let fr = setup.context("FR", Operator);
     let attached = |gaps: &Value| lines(gaps, "missing_measure").is_empty();
     let left = setup.runner.until("the members' measures", &fr, &["gaps"], attached).await;
-    assert_eq!(left["gaps"].as_array().unwrap().len(), 0, "{left}");
+    // No filter drafts the first remarks of the centre's British and Australian records.
+    let kinds: Vec<&Value> = left["gaps"].as_array().unwrap().iter().map(|gap| &gap["kind"]).collect();
+    assert_eq!(kinds, ["new_at_source"; 2], "{left}");
     assert!(left["dismissed"].as_u64().unwrap() > 0, "{left}");
 }
