@@ -251,14 +251,19 @@ impl Facts {
 
     /// Links are compared by the entries that they lead to.
     pub(super) fn of_entry(part: &PublicPart, network: &Network) -> Self {
-        let mut subject = part.subject.clone();
-        network.number(&mut subject.links);
-        subject.notes.iter_mut().for_each(|note| *note = without_citation(note).to_owned());
-        let mut all = of_subject(&subject);
+        let mut all = Self::of_entrys_subject(part, network).all;
         for paragraph in part.statements().flat_map(|text| text.split("\n\n")) {
             all.extend(Fact::of_prose(Field::Reasons, without_citation(paragraph)));
         }
         Self::new(all)
+    }
+
+    /// Without the statement, which may quote a post or a remark that the subject no longer has.
+    pub(super) fn of_entrys_subject(part: &PublicPart, network: &Network) -> Self {
+        let mut subject = part.subject.clone();
+        network.number(&mut subject.links);
+        subject.notes.iter_mut().for_each(|note| *note = without_citation(note).to_owned());
+        Self::new(of_subject(&subject))
     }
 
     fn new(all: Vec<Fact>) -> Self {

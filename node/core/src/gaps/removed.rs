@@ -35,14 +35,21 @@ pub struct Removed {
 impl RemovedDigests {
     /// `key` must be random if the result is stored.
     pub fn of(earlier: &PublicPart, later: &PublicPart, network: &Network, key: Hex32) -> Self {
-        let kept = Facts::of_entry(later, network);
-        let removed = Facts::of_entry(earlier, network).all.into_iter().filter(|fact| !kept.backs(fact));
+        let removed = only_in(earlier, later, network).into_iter();
         let is_weak_later =
             |name: &&Name| later.subject.names.iter().any(|it| it.is_doubted() && it.key() == name.key());
         let weakened = earlier.subject.names.iter().filter(|name| !name.is_doubted()).filter(is_weak_later);
         let facts = removed.chain(weakened.map(Fact::of_strength));
         Self { key, digests: facts.map(|fact| digest(key, &fact.identity())).collect() }
     }
+}
+
+/// What one text has and the other lacks. A quotation in the statement does not stand for a post or a note.
+fn only_in(text: &PublicPart, other: &PublicPart, network: &Network) -> Vec<Fact> {
+    let whole = Facts::of_entry(other, network);
+    let subject = Facts::of_entrys_subject(other, network);
+    let is_backed = |fact: &Fact| if fact.field == Field::Reasons { whole.backs(fact) } else { subject.backs(fact) };
+    Facts::of_entry(text, network).all.into_iter().filter(|fact| !is_backed(fact)).collect()
 }
 
 fn digest(key: Hex32, identity: &str) -> Hex32 {
@@ -67,14 +74,13 @@ impl Removed {
 
     /// The first parts of a new text that an amendment has removed before, in words.
     pub fn restored_by(&self, new: &PublicPart, present: &PublicPart, network: &Network) -> Vec<String> {
-        let present = Facts::of_entry(present, network);
-        let restored = Facts::of_entry(new, network).all.into_iter().filter(|it| self.has(it) && !present.backs(it));
+        let restored = only_in(new, present, network).into_iter().filter(|fact| self.has(fact));
         restored.map(|fact| fact.text).take(RESTORED_MAX).collect()
     }
 
     /// Takes out of a drafted amendment what was removed before, and is added without a gap of its own.
     pub fn keep_out(&self, drafted: &mut PublicPart, present: &PublicPart, network: &Network) {
-        let present = Facts::of_entry(present, network);
+        let present = Facts::of_entrys_subject(present, network);
         let may_stay = |fact: Fact| present.backs(&fact) || !(self.is_incomplete || self.has(&fact));
         let subject = &mut drafted.subject;
         subject.birth_places.retain(|place| may_stay(Fact::of_text(Field::BirthPlace, place)));

@@ -198,6 +198,22 @@ fn a_new_sentence_does_not_bring_back_a_removed_one_beside_it() {
 }
 
 #[test]
+fn a_post_or_note_counts_as_removed_although_the_statement_still_quotes_it() {
+    let mut desk = Desk::listing(&[record("us:7", &["Colonel"], &[], &[])]);
+    desk.import(record("us:7", &["Brigadier"], &["He has retired."], &[]));
+    desk.draft_by_ids();
+    assert_eq!(desk.text().subject.positions, ["Brigadier"]);
+    desk.amend(|part| {
+        part.subject.positions.clear();
+        part.subject.notes.clear();
+    });
+    assert!(desk.text().statement_of_case.contains("Brigadier"));
+    assert_eq!(Vec::from_iter(desk.gaps().iter().map(|gap| gap.remedy)), [Some(Remedy::Reconsider); 2]);
+    desk.draft_by_filter();
+    assert_eq!(desk.text().subject.positions, [""; 0]);
+}
+
+#[test]
 fn the_first_remarks_of_a_record_are_compared_with_the_entry_alone() {
     let remarked = |id| record(id, &[], &["Makes sarin.", "passport 12: expired", "DOB 1961-01-01"], &[]);
     let expected = [("remark: Makes sarin.".to_owned(), Some(Remedy::ReadFirst))];
