@@ -155,7 +155,8 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         record: record.map(str::to_owned),
         problem,
     };
-    let columns = Columns::of(&header, &COLUMNS, source.hints);
+    let columns =
+        Columns::of(&header, &COLUMNS, source.hints).map_err(|problem| malformed(header.number, None, problem))?;
     if MEASURES.iter().any(|(measure, _)| columns.has(measure)) {
         sink.clear_default_measure();
     }

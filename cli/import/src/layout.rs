@@ -98,6 +98,12 @@ impl Layout {
         let columns: Vec<String> = header.iter().map(named).collect();
         let is_known = |name: &str| known.iter().any(|(_, known)| *known == name);
         let left_out = left_out_among(columns.iter().map(String::as_str).enumerate(), is_known, hints);
+        let left_out = left_out.map_err(|problem| ImportError::Malformed {
+            file: input.path().to_owned(),
+            line: rows_above as u64 + 1,
+            record: None,
+            problem,
+        })?;
         // A missing column has no cell in any row.
         let place = |name: &&str| columns.iter().position(|column| column == name).unwrap_or(usize::MAX);
         let wanted: Vec<usize> = wanted.iter().map(place).collect();
@@ -184,15 +190,26 @@ impl Layout {
     }
 }
 
-/// The positions of the columns that are not to be read. A second column with a known name is not the authority's.
+/// The positions of the columns that are not to be read.
+///
+/// # Errors
+/// The problem in words, if two columns have one known name. Nothing shows which of them is the authority's.
 pub(crate) fn left_out_among<'a>(
     columns: impl Iterator<Item = (usize, &'a str)>,
     is_known: impl Fn(&str) -> bool,
     hints: &Hints,
-) -> BTreeSet<usize> {
-    let mut seen = BTreeSet::new();
-    let foreign = columns.filter(|(_, name)| !is_known(name) || !seen.insert(*name));
-    foreign.map(|(at, _)| at).filter(|_| hints.only_official_columns).collect()
+) -> Result<BTreeSet<usize>, String> {
+    let mut known = HashMap::new();
+    let mut left_out = BTreeSet::new();
+    for (at, name) in columns.filter(|_| hints.only_official_columns) {
+        if !is_known(name) {
+            left_out.insert(at);
+        } else if let Some(first) = known.insert(name, at) {
+            let both = format!("columns {} and {} are both named `{name}`", first + 1, at + 1);
+            return Err(format!("{both}: rename or delete the one that is not the authority's"));
+        }
+    }
+    Ok(left_out)
 }
 
 /// The name of a column for people. `at` counts from 0.

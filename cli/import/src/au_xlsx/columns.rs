@@ -16,17 +16,17 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    pub(super) fn of(header: &Row, known: &[&str], hints: &Hints) -> Self {
+    pub(super) fn of(header: &Row, known: &[&str], hints: &Hints) -> Result<Self, String> {
         let name = |cell: &Cell| {
             let text = cell.text();
             known.iter().copied().find(|known| layout::is_column(known, text)).unwrap_or(text).to_owned()
         };
         let names: BTreeMap<usize, String> = header.cells.iter().map(|(at, cell)| (*at, name(cell))).collect();
         let all = names.iter().map(|(at, name)| (*at, name.as_str()));
-        let left_out = layout::left_out_among(all, |name| known.contains(&name), hints);
+        let left_out = layout::left_out_among(all, |name| known.contains(&name), hints)?;
         // A column without a header is not among the names.
         let official = names.keys().copied().filter(|at| !left_out.contains(at));
-        Self { official: hints.only_official_columns.then(|| official.collect()), names }
+        Ok(Self { official: hints.only_official_columns.then(|| official.collect()), names })
     }
 
     pub(super) fn has(&self, name: &str) -> bool {

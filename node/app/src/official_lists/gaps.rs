@@ -300,7 +300,7 @@ impl OfficialLists {
 
 /// Whether a note can be a cell after the name of its column, as earlier versions stored an unknown one.
 fn may_be_column(note: &str) -> bool {
-    note.split_once(": ").is_some_and(|(label, _)| !label.contains(". "))
+    note.contains(": ")
 }
 
 /// Completes the dismissals by erasures, which store no name, from today's gaps. Those without a gap are removed.

@@ -80,7 +80,7 @@ async fn an_open_amendment_neither_hides_a_remark_nor_gets_a_rival() {
 async fn the_notes_of_a_table_count_once_it_is_imported_without_added_columns() {
     let (node, _) = listed_by("FR", &whole_record()).await;
     let mut joined = Designation::new("uk:3".parse().unwrap(), whole_record().subject);
-    joined.subject.notes = vec!["Makes sarin.".to_owned(), "Comments: our source says so".to_owned()];
+    joined.subject.notes = vec!["Makes sarin.".to_owned(), "Int. notes: our source says so".to_owned()];
     import_columns(&node, "GB", std::slice::from_ref(&joined), false).await;
     assert_eq!(tasks(&node).await, []);
     let subjects = node.official_lists.survey(&operator()).await.unwrap().subjects;
