@@ -43,7 +43,7 @@ use crate::{tabled_page, typed};
 /// The verbs of `comity approve`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum ApproveCommand {
-    /// List the actions that wait for approval, sorted by expiry; with --all, newest first
+    /// List the actions that wait for approval, sorted by deadline; with --all, newest first
     List {
         /// Also list those that were decided
         #[arg(long)]
@@ -134,6 +134,7 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
                 None => Approval::get_whole(&node, &id).await,
             };
             let approval = approval.map_err(|error| about(&id).refused(error))?;
+            let approval = approval.with_review_reasons(&node).await.map_err(|error| about(&id).refused(error))?;
             if approval.set.is_some() {
                 let node = session.node_for_long().await?;
                 return set_page::show(session, &node, &approval, pages).await;
@@ -250,6 +251,7 @@ async fn show(
             page.heading("Cannot be approved any more");
             page.prose(over);
         }
+        status::show_review_reasons(&mut page, &view);
         if let Some((request, name)) = refused {
             page.heading("The request that it refuses");
             page.field("to delist", format!("{name} ({})", request.entry));

@@ -25,7 +25,7 @@ pub(crate) fn show(page: &mut Page, ballot: &Ballot) {
             BallotAnswer::Object => "object".to_owned(),
             BallotAnswer::Withdraw => "withdraw".to_owned(),
         };
-        page.field(&label, in_words(&consequences.without_adoption()));
+        page.field(&label, in_words(&consequences.beside(&Consequences::default())));
     }
 }
 

@@ -4,6 +4,7 @@ use clap::ValueEnum;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
 use comity_core::subject::SubjectKind;
 use comity_names::NameSearch;
+use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::summary;
@@ -70,24 +71,26 @@ pub(super) async fn run(session: &mut Session<'_>, wanted: &Filter, limit: usize
     let all = wanted.is_all();
     let node = session.node().await?;
     let asked = Asked::about("approvals", "comity node status");
-    // Pending approvals are sorted by expiry, so fetch all of them before applying the limit.
+    // Pending approvals are sorted by deadline, so fetch all of them before applying the limit.
     let is_filtered = wanted.name.is_some() || wanted.status.is_some();
     let fetch_max = if all && !is_filtered { limit } else { WAITING_MAX };
     let filter = ApprovalFilter { decided: all, about: None };
     let (mut approvals, mut more) = Approval::list(&node, &filter, fetch_max).await.map_err(|s| asked.refused(s))?;
     approvals.retain(|approval| wanted.fits(approval));
+    let zone = TimeZone::system();
     if !all {
-        approvals.sort_by_key(|approval| approval.expire_time);
+        approvals.sort_by_key(|approval| approval.deadline(&zone));
     }
     more |= approvals.len() > limit;
     approvals.truncate(limit);
     let view = ApprovalsView { approvals };
     session.output.show(&view, |style| {
         let rows = view.approvals.iter().map(|a| {
-            let (author, expires) = (wire::short_id(&a.author.to_string()), when::local(a.expire_time));
-            vec![a.id.to_string(), a.state.to_string(), a.kind_name.clone(), author, expires, summary::of(a)]
+            let author = wire::short_id(&a.author.to_string());
+            let due = a.due_day.map_or_else(|| when::local(a.deadline(&zone)), |day| day.to_string());
+            vec![a.id.to_string(), a.state.to_string(), a.kind_name.clone(), author, due, summary::of(a)]
         });
-        table(style, &["ID", "STATUS", "KIND", "AUTHOR", "EXPIRES", "WHAT"], rows.collect())
+        table(style, &["ID", "STATUS", "KIND", "AUTHOR", "DUE", "WHAT"], rows.collect())
     })?;
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));

@@ -109,6 +109,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         | Outcome::MeasureEnded { .. }
         | Outcome::MeasureEndsLater { .. }
         | Outcome::Reviewed { .. }
+        | Outcome::ReasonsErased { .. }
         | Outcome::KeysChanged { .. }
         | Outcome::CopyRetained { .. }
         | Outcome::CopyNoLongerRetained { .. }

@@ -129,6 +129,7 @@ fn summary(style: &Style, approval: &Approval, items: &[SetItem]) -> String {
         (None, Some(unknown)) => change::show_unknown(&mut page, unknown),
         (None, None) => {}
     }
+    status::show_review_reasons(&mut page, approval);
     if rows.is_empty() {
         page.finish()
     } else {

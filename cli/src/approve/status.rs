@@ -1,7 +1,7 @@
 //! The status of an approval: who requested it, who has signed, and what it waits for.
 
 use comity_client::answer::Approval;
-use comity_core::approval::ApprovalId;
+use comity_core::approval::{ApprovalId, ApprovalKind};
 use serde::Serialize;
 
 use super::{outcome, summary};
@@ -25,12 +25,32 @@ pub(super) fn show(page: &mut Page, view: &Approval) {
     page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
     page.field("decided", when::local(view.decide_time));
     page.field("ballot due", when::local(view.ballot_due_time));
+    page.field("request due", view.due_day.map(|day| day.to_string()).unwrap_or_default());
     page.field("expires", when::local(view.expire_time));
     page.field("outcome", outcome::in_words(view));
     page.field("if approved", consequences::in_words(&view.consequences));
     if view.signatures_needed > 0 {
         let who = if view.signed_by.is_empty() { "nobody yet".to_owned() } else { view.signed_by.join(", ") };
         page.field("signatures", format!("{} of {}: {who}", view.signed_by.len(), view.signatures_needed));
+    }
+}
+
+/// Says nothing for an approval that is no review.
+pub(super) fn show_review_reasons(page: &mut Page, view: &Approval) {
+    if view.kind != Some(ApprovalKind::Review) {
+        return;
+    }
+    page.heading("Why it stays, never published");
+    let Some(reasons) = &view.review_reasons else {
+        return page.prose("No reasons that you may read are stored with this review.");
+    };
+    page.field("marking", &reasons.banner);
+    page.prose(&reasons.text);
+    for examined in &reasons.entries {
+        let since = if examined.is_text_replaced { ", which has been replaced since" } else { "" };
+        let evidence: Vec<String> = examined.evidence.iter().map(ToString::to_string).collect();
+        let evidence = if evidence.is_empty() { "none".to_owned() } else { evidence.join(", ") };
+        page.field(&examined.entry.to_string(), format!("text {}{since}; evidence: {evidence}", examined.text_digest));
     }
 }
 

@@ -1,9 +1,11 @@
 //! `comity list review`: one entry, or many under one approval.
 
 use clap::{ArgGroup, Args};
-use comity_client::Node;
-use comity_client::answer::{Entry, EntryFilter, RequestedSet, Tasks};
+use comity_client::answer::{Entry, EntryFilter, NewReviewReasons, RequestedSet, Tasks};
+use comity_client::{CallError, Node, StatusCode};
+use comity_core::Tier;
 use comity_core::list::{Command, EntryId};
+use comity_core::marking::Compartment;
 
 use super::chosen::ChosenEntries;
 use crate::approve;
@@ -24,13 +26,41 @@ pub(crate) struct ReviewOptions {
     /// All listed entries that this member proposed, or the members after --from, whenever they are due
     #[arg(long, group = "which")]
     all: bool,
+    /// Why the entries stay; it is kept on your node and never published
+    #[arg(long, value_name = "TEXT", requires = "tier")]
+    reason: Option<String>,
+    /// How secret the reason is: at least as secret as the evidence on the entries
+    #[arg(long, value_name = "TIER", requires = "reason")]
+    tier: Option<Tier>,
+    /// A compartment for the reason, beside those of that evidence; may be repeated
+    #[arg(long, value_name = "NAME", value_delimiter = ',', requires = "tier")]
+    compartment: Vec<Compartment>,
+}
+
+impl ReviewOptions {
+    fn reasons(&self) -> Option<NewReviewReasons> {
+        Some(NewReviewReasons { text: self.reason.clone()?, tier: self.tier?, compartments: self.compartment.clone() })
+    }
+
+    /// The failure for a node that would drop the reasons, or else the `usual` one.
+    fn refused(&self, error: CallError, usual: impl FnOnce(CallError) -> Failure) -> Failure {
+        if self.reason.is_none() || error.code() != Some(StatusCode::Unimplemented) {
+            return usual(error);
+        }
+        Failure::error("this node is too old to store the reasons of a review, so nothing was requested")
+            .next("have it upgraded, or keep the reasons elsewhere and leave out --reason")
+    }
 }
 
 pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> Result<(), Failure> {
+    if options.reason.is_none() {
+        session.output.note("warning: without --reason, your state cannot show a court why the entry stays");
+    }
     if let Some(entry) = options.chosen.only_one() {
         let node = session.node().await?;
         let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
-        let approval = Entry::review(&node, entry).await.map_err(|error| asked.refused(error))?;
+        let approval = Entry::review(&node, entry, options.reasons()).await;
+        let approval = approval.map_err(|error| options.refused(error, |error| asked.refused(error)))?;
         let is_asked = |c: &Command| matches!(c, Command::Review(review) if review.entry == *entry);
         return approve::deferred(session, &node, approval, is_asked).await;
     }
@@ -41,7 +71,8 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
     } else {
         options.chosen.named()?
     };
-    let requested = RequestedSet::review(&node, &entries).await.map_err(|error| set_refused("reviews", error))?;
+    let requested = RequestedSet::review(&node, &entries, options.reasons()).await;
+    let requested = requested.map_err(|error| options.refused(error, |error| set_refused("reviews", error)))?;
     let is_asked = |c: &Command| matches!(c, Command::Review(review) if entries.contains(&review.entry));
     approve::deferred_set(session, &node, requested, is_asked).await
 }

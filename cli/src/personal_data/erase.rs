@@ -1,8 +1,11 @@
 //! `comity personal-data erase`.
 
+use std::str::FromStr;
+
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{ErasurePreview, ErasuresPreview, PlannedErasure};
+use comity_client::answer::{ErasurePreview, ErasuresPreview, PlannedErasure, ReviewReasons};
+use comity_core::approval::ApprovalId;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, counted};
@@ -15,12 +18,13 @@ use crate::records::asked;
 use crate::refusal::Asked;
 use crate::remains;
 use crate::session::Session;
+use crate::typed;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EraseOptions {
-    /// The record, or up to 100
+    /// The record, or up to 100; or the approval of one review, to erase its reasons
     #[arg(required = true, value_name = "RECORD")]
-    records: Vec<RecordId>,
+    targets: Vec<Target>,
     /// The reason, which stays in the approval; do not name the person in it
     #[arg(long, value_name = "TEXT", required_unless_present = "dry_run")]
     reason: Option<String>,
@@ -35,15 +39,44 @@ pub(crate) struct EraseOptions {
     yes: bool,
 }
 
-pub(super) async fn run(mut options: EraseOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+#[derive(Debug, Clone)]
+enum Target {
+    Record(RecordId),
+    Review(ApprovalId),
+}
+
+impl FromStr for Target {
+    type Err = <RecordId as FromStr>::Err;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        match typed::approval_id(text).and_then(|id| id.parse().ok()) {
+            Some(review) => Ok(Self::Review(review)),
+            None => text.parse().map(Self::Record),
+        }
+    }
+}
+
+pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    if let Some(record) = options.records.iter().find(|record| record.originator() != node.member()) {
+    let mut records = Vec::new();
+    for target in &options.targets {
+        match target {
+            Target::Record(record) => records.push(*record),
+            Target::Review(id) if options.targets.len() == 1 => {
+                return erase_reasons(id, &options, &node, session).await;
+            }
+            Target::Review(id) => {
+                return Err(Failure::usage(format!("erase the reasons of {id} in a command of its own")));
+            }
+        }
+    }
+    if let Some(record) = records.iter().find(|record| record.originator() != node.member()) {
         let message = format!("{record} belongs to {}: ask that partner to recall it", record.originator());
         return Err(Failure::usage(message));
     }
-    options.records.sort();
-    options.records.dedup();
-    let [record] = options.records[..] else { return erase_many(options, &node, session).await };
+    records.sort();
+    records.dedup();
+    let [record] = records[..] else { return erase_many(&records, options, &node, session).await };
     let mut preview = ErasurePreview::get(&node, record).await.map_err(|error| asked(record).refused(error))?;
     let overruled = preview.overrule(|party| options.overrule.contains(party));
     let Some(reason) = options.reason.filter(|_| !options.dry_run && !preview.is_erased) else {
@@ -64,14 +97,40 @@ pub(super) async fn run(mut options: EraseOptions, session: &mut Session<'_>) ->
     approve::deferred(session, &node, approval.map_err(|error| asked(record).refused(error))?, |_| false).await
 }
 
-async fn erase_many(options: EraseOptions, node: &Node, session: &mut Session<'_>) -> Result<(), Failure> {
+async fn erase_reasons(
+    review: &ApprovalId,
+    options: &EraseOptions,
+    node: &Node,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    let refused = |error| Asked::about(format!("review {review}"), "comity approve list --all").refused(error);
+    let Some(reasons) = ReviewReasons::of_approval(node, review).await.map_err(refused)? else {
+        let message = format!("{review} is no review with reasons that you may read; other approvals cannot be erased");
+        return Err(Failure::new(Exit::NotFound, message).next(format!("comity approve show {review}")));
+    };
+    let entries = counted(reasons.entries.len(), "entry");
+    let what = format!("the reasons of {review}, for {entries}");
+    let Some(reason) = options.reason.clone().filter(|_| !options.dry_run) else {
+        return session.output.show(&reasons, |_| format!("{what}, can be erased. The review itself stays"));
+    };
+    session.confirm(&format!("{what}, will be erased, which cannot be undone"), review.as_str(), options.yes)?;
+    let approval = ReviewReasons::erase(node, review, reason).await.map_err(refused)?;
+    approve::deferred(session, node, approval, |_| false).await
+}
+
+async fn erase_many(
+    records: &[RecordId],
+    options: EraseOptions,
+    node: &Node,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
     if !options.overrule.is_empty() {
         return Err(Failure::usage(
             "--overrule is for one record: a partner that stays silent gives you a task for it",
         ));
     }
     let refused = |error| Asked::about("one of the records", "comity personal-data search NAME").refused(error);
-    let preview = ErasuresPreview::get(node, &options.records).await.map_err(refused)?;
+    let preview = ErasuresPreview::get(node, records).await.map_err(refused)?;
     if preview.records.is_empty() {
         return Err(Failure::usage("the node erases one record at a time: name one, or have it upgraded to 0.8.0"));
     }
@@ -94,9 +153,9 @@ async fn erase_many(options: EraseOptions, node: &Node, session: &mut Session<'_
     for remainder in preview.remains.iter().filter_map(remains::coded_line) {
         session.output.note(&format!("will remain: {}", one_line(&remainder)));
     }
-    let records = counted(preview.records.len(), "record");
-    session.confirm(&format!("{records} will be erased, which cannot be undone"), "erase", options.yes)?;
-    let approval = ErasuresPreview::request(node, &options.records, reason).await.map_err(refused)?;
+    let count = counted(preview.records.len(), "record");
+    session.confirm(&format!("{count} will be erased, which cannot be undone"), "erase", options.yes)?;
+    let approval = ErasuresPreview::request(node, records, reason).await.map_err(refused)?;
     approve::deferred(session, node, approval, |_| false).await
 }
 

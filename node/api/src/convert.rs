@@ -11,14 +11,15 @@ mod matches;
 mod members;
 mod policies;
 mod records;
+mod reviews;
 pub(crate) mod screening;
 mod sets;
 
 pub(crate) use self::ballots::{ballot, ballot_state, consequences, from_choice, with_consequences};
 pub(crate) use self::codes::{cautions, code, raw_code};
 pub(crate) use self::fields::{
-    access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,
-    signature, time,
+    access_record, approval, deadline, from_time, limit, page_size, parse, parse_optional, policy, policy_version,
+    segment, signature, time,
 };
 pub(crate) use self::gaps::{
     compared_measure, drafting, gap, gap_drafts, gap_filter, gap_judgement, scope_preview, scope_version,
@@ -33,4 +34,5 @@ pub(crate) use self::records::{
     delisting_request, held_record, kind, lost_record, onward_release, reached, recall, received_recall, record,
     record_because, retained_copy, standing, withheld_share,
 };
+pub(crate) use self::reviews::{from_review_reasons, review_reasons};
 pub(crate) use self::sets::{approval_item, item_signatures, left_out, set_decision, with_attention};

@@ -5,6 +5,8 @@
 use comity_core::action::Action;
 use comity_core::{SpiffeId, VersionId};
 
+use crate::review_note::ReviewReasons;
+
 /// A requested action. [`crate::Approvals::ask`] stores it until a second person decides.
 #[derive(Debug, Clone)]
 pub struct Asked {
@@ -14,6 +16,8 @@ pub struct Asked {
     pub summary: String,
     /// The version of the record that the author looked at, where it is about one.
     pub version: Option<VersionId>,
+    /// Those of a review. They are stored beside its approval.
+    pub(crate) reasons: Option<Box<ReviewReasons>>,
 }
 
 impl Asked {
@@ -23,6 +27,6 @@ impl Asked {
         summary: String,
         version: Option<VersionId>,
     ) -> Self {
-        Self { author: author.clone(), action: action.into(), summary, version }
+        Self { author: author.clone(), action: action.into(), summary, version, reasons: None }
     }
 }

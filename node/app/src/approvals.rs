@@ -5,6 +5,7 @@ mod after_annulment;
 pub(crate) mod annulled;
 mod change;
 mod conditions;
+mod deadline;
 pub(crate) mod details;
 mod futility;
 mod lost_versions;
@@ -14,6 +15,7 @@ mod reaches;
 mod reading;
 mod repeated;
 mod restored_policies;
+pub(crate) mod review_reasons;
 mod set_decision;
 pub(crate) mod set_items;
 mod set_signing;
@@ -44,6 +46,7 @@ use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
 use crate::cursor::Tokens;
+use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -85,6 +88,7 @@ pub struct Rooms {
     pub(crate) pins: PinnedKeys,
     pub(crate) agreed_list: AgreedList,
     pub(crate) records: Records,
+    pub(crate) delistings: Delistings,
     pub(crate) inquiries: Inquiries,
     pub(crate) onward: OnwardReleases,
     pub(crate) dossiers: Dossiers,
@@ -117,7 +121,7 @@ impl Approvals {
 
     #[boxed]
     async fn ask_as(&self, asked: Asked, request: Option<RequestId>) -> Result<ApprovalView, AppError> {
-        let Asked { author, action, summary, version } = asked;
+        let Asked { author, action, summary, version, reasons } = asked;
         if let Action::Command(command) = &action {
             self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
         }
@@ -136,7 +140,8 @@ impl Approvals {
             created: now,
             expires: Timestamp::from_micros(expires).unwrap_or(now),
         };
-        let approval = self.store.approvals().create_for(new, request).await?;
+        let notes = reasons.map(|reasons| reasons.to_notes(&new.id, &new.author)).unwrap_or_default();
+        let approval = self.store.approvals().create_for(new, request, notes).await?;
         self.view_after_change(&approval.author.clone(), approval, Depth::Whole).await
     }
 

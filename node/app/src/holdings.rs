@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use comity_core::document::LinkTarget;
 use comity_core::holdings::{Ended, Place, Searched, inventory};
-use comity_core::list::{BallotState, CaseId, EntryId, EntryStatus, Motion};
+use comity_core::list::{BallotState, CaseId, EntryId, EntryStatus};
 use comity_core::mentioned_ids::mentioned_ids;
 use comity_core::{SpiffeId, canonical};
 use comity_names::{Fit, NameSearch};
@@ -139,8 +139,7 @@ fn ballot_alone(view: &BallotView) -> Candidate {
     let motion = &view.ballot.motion;
     let mut candidate = Candidate::new(Holding::new(Place::Ballot, view.ballot.id.to_string(), &view.subject));
     candidate.target = motion.proposal().map(LinkTarget::Record);
-    let into = if let Motion::Merge { into, .. } = motion { Some(into) } else { None };
-    for entry in motion.entry().into_iter().chain(into) {
+    for entry in motion.entries() {
         candidate.add("statement", entry.to_string(), None);
     }
     add_texts(&mut candidate, view, None);

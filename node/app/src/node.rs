@@ -209,6 +209,7 @@ impl Node {
                 pins: pins.clone(),
                 agreed_list: agreed_list.clone(),
                 records: records.clone(),
+                delistings: delistings.clone(),
                 inquiries: inquiries.clone(),
                 onward: onward.clone(),
                 dossiers: dossiers.clone(),

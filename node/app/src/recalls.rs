@@ -299,6 +299,7 @@ impl Recalls {
             RecallAction::RecallLost { record: None, .. }
             | RecallAction::HoldCopy { because: None, .. }
             | RecallAction::TakeBack(_)
+            | RecallAction::EraseReasons { .. }
             | RecallAction::CannotComply { .. } => Ok(()),
         }
     }
@@ -333,6 +334,7 @@ impl Recalls {
             RecallAction::TakeBack(take_back) => self.take_back(take_back).await,
             RecallAction::Erase(erasure) => self.erase(erasure).await,
             RecallAction::EraseMany(erasures) => self.begin_erasures(author, erasures).await,
+            RecallAction::EraseReasons { review, .. } => self.erase_reasons(review).await,
             RecallAction::CannotComply { recall, because } => self.cannot_comply(*recall, because.clone()).await,
         }
     }

@@ -30,6 +30,7 @@ mod own;
 pub(crate) mod plans;
 pub(crate) mod questions;
 pub(crate) mod reading;
+mod references;
 pub(crate) mod related;
 mod replaced_terms;
 mod sets;

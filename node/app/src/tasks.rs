@@ -13,6 +13,7 @@ mod dossiers;
 mod entries;
 mod erasures;
 pub(crate) mod item;
+mod of_case;
 mod paused;
 mod policies;
 mod records;
@@ -26,11 +27,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::gaps::GapKind;
+use comity_core::list::CaseId;
 use comity_core::task::{Incomplete, TaskSource, Tick};
 use comity_core::{KnownSync, Role, SpiffeId};
 use comity_store::markings::HiddenMarkings;
 use futures::future::{BoxFuture, join_all};
 
+use self::approvals::Whose;
 use self::item::Item;
 pub(crate) use self::rooms::Rooms;
 use self::rooms::{Asking, Pending};
@@ -57,6 +60,8 @@ pub struct TaskFilter {
     pub kind: Option<String>,
     /// Only those about one of these ids. Empty for all.
     pub about: BTreeSet<String>,
+    /// Only those, and those that concern this case, each item as a task of its own.
+    pub case: Option<CaseId>,
     /// Whether those that were ticked off are wanted, each on its own, instead of the open ones.
     pub ticked: bool,
     /// Whether to wait for the comparison with official lists.
@@ -71,6 +76,8 @@ pub struct TaskFilter {
 #[derive(Debug, Clone)]
 pub struct TaskPage {
     pub tasks: Vec<TaskView>,
+    /// On the first page for a case: what is open on it, and waits for the person's colleagues.
+    pub others: Vec<TaskView>,
     /// Where the next page begins.
     pub next: Option<Place>,
     pub incomplete: Vec<Incomplete>,
@@ -82,6 +89,8 @@ pub(crate) struct Found {
     pub(crate) items: Vec<Item>,
     /// The source of each item.
     pub(crate) sources: Vec<TaskSource>,
+    /// For a case, the items of the person's colleagues.
+    others: Vec<Item>,
     pub(crate) incomplete: Vec<Incomplete>,
 }
 
@@ -122,16 +131,29 @@ impl Tasks {
         let needs_quorum = !filter.is_stale_ok && sources.iter().copied().any(reads_list);
         let is_stale = needs_quorum && self.agreed_list.read_barrier().await.is_err();
         let patience = if filter.waits { COMPARISON_WAIT } else { Duration::ZERO };
-        let is_grouped = filter.kind.is_none() && !filter.ticked;
-        let asking = Asking { patience, with_ticked: filter.ticked, is_grouped, ..self.asking(person, &filter.about) };
-        let Found { mut items, mut incomplete, .. } = self.find(asking, &sources).await;
+        let is_grouped = filter.kind.is_none() && filter.case.is_none() && !filter.ticked;
+        let case = match &filter.case {
+            Some(id) => Some(self.ids_of_case(person, id).await?),
+            None => None,
+        };
+        let mut about = filter.about.clone();
+        // Without any id all tasks would be wanted, also for a case of which the person may know nothing.
+        about.extend(filter.case.iter().map(CaseId::to_string).chain(case.iter().flatten().cloned()));
+        let asking = self.asking(person, &about);
+        let asking = Asking { patience, case: case.as_ref(), with_ticked: filter.ticked, is_grouped, ..asking };
+        let Found { mut items, mut others, mut incomplete, .. } = self.find(asking, &sources).await;
+        if filter.is_held || after.is_some() {
+            others.clear();
+        }
         incomplete.extend((!held.is_empty()).then_some(Incomplete::NotServing));
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
         let (tasks, next) = shown::page(items, is_grouped, after, size);
         let tasks = self.views(person, tasks).await?;
+        let (others, _) = shown::page(others, false, None, size);
+        let others = self.views(person, others).await?;
         incomplete.extend(self.records.misses_damaged(person).await?.then_some(Incomplete::Damaged));
-        Ok(TaskPage { tasks, next, incomplete })
+        Ok(TaskPage { tasks, others, next, incomplete })
     }
 
     /// The items of which a person is notified. Drafts are the ministry's own work in progress, and are left out.
@@ -164,6 +186,7 @@ impl Tasks {
             pending: Pending::default(),
             patience: Duration::ZERO,
             about,
+            case: None,
             with_ticked: false,
             is_grouped: false,
         }
@@ -171,9 +194,10 @@ impl Tasks {
 
     /// The open items, or else those that were ticked off.
     async fn find(&self, asking: Asking<'_>, sources: &[TaskSource]) -> Found {
-        let Asking { person, now, about, with_ticked, .. } = asking;
+        let Asking { person, now, about, case, with_ticked, .. } = asking;
         let mut found = Found::default();
-        let is_wanted = |item: &Item| item.is_about_any(about) && item.ticked.is_some() == with_ticked;
+        let is_wanted =
+            |item: &Item| (case.is_some() || item.is_about_any(about)) && item.ticked.is_some() == with_ticked;
         let mut fail = |part: TaskSource, error: AppError| {
             tracing::error!(source = part.as_str(), %error, "some tasks cannot be worked out");
             found.incomplete.push(Incomplete::Failed { part });
@@ -188,6 +212,10 @@ impl Tasks {
         let asking = Asking { pending, ..asking };
         let mut is_comparing = false;
         for (source, read) in sources.iter().zip(join_all(sources.iter().map(|it| self.read(*it, &asking))).await) {
+            let read = match (read, case) {
+                (Ok(Some(items)), Some(case)) => self.concerning_case(&asking, case, items).await.map(Some),
+                (read, _) => read,
+            };
             match read {
                 Ok(Some(items)) => {
                     found.items.extend(items.into_iter().filter(is_wanted));
@@ -195,6 +223,12 @@ impl Tasks {
                 }
                 Ok(None) => is_comparing = true,
                 Err(error) => fail(*source, error),
+            }
+        }
+        if let Some(case) = case {
+            match self.open_for_others(&asking, case, &found.items).await {
+                Ok(others) => found.others = others,
+                Err(error) => fail(TaskSource::Approvals, error),
             }
         }
         let is_unconfirmed = sources.contains(&TaskSource::Questions)
@@ -211,7 +245,7 @@ impl Tasks {
     fn read<'a>(&'a self, source: TaskSource, of: &'a Asking) -> BoxFuture<'a, Result<Option<Vec<Item>>, AppError>> {
         Box::pin(async move {
             Ok(Some(match source {
-                TaskSource::Approvals => self.waiting_approvals(of),
+                TaskSource::Approvals => self.waiting_approvals(of, Whose::Own).await?,
                 TaskSource::Ballots => self.open_ballots(of),
                 TaskSource::Entries => self.own_entries(of).await?,
                 TaskSource::Annulments => [self.annulled_records(of).await?, self.annulled_names().await?].concat(),
@@ -270,5 +304,7 @@ fn can_have(source: TaskSource, word: &str) -> bool {
     }
 }
 
+#[cfg(test)]
+mod case_tests;
 #[cfg(test)]
 mod tests;

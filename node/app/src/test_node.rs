@@ -174,9 +174,10 @@ impl TestNode {
 }
 
 fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>) -> Change {
-    // A request for assistance has the id of an opinion.
-    let document = Document::from_json(RecordKind::Inquiry, json.as_bytes());
-    let document = document.or_else(|_| Document::from_json(record.kind(), json.as_bytes())).unwrap();
+    // Requests for assistance and for a delisting have the id of an opinion.
+    let read = |kind| Document::from_json(kind, json.as_bytes());
+    let request = read(RecordKind::Inquiry).or_else(|_| read(RecordKind::DelistingRequest));
+    let document = request.or_else(|_| read(record.kind())).unwrap();
     let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
     Change::Upsert(views.up_to(View::Read, document.marking(), terms, document.links().to_vec()))
 }

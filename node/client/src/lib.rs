@@ -18,6 +18,7 @@ mod coded;
 mod connection;
 mod contexts;
 pub mod continuity;
+mod day;
 pub mod dossier;
 mod ending;
 mod file;

@@ -80,6 +80,7 @@ texts! { struct Words {
     refuse_delisting: "Refuse a delisting request, and send this answer {}",
         "Rejeter une demande de radiation et envoyer cette réponse {}";
     erase: "Erase {} for good", "Effacer définitivement {}";
+    erase_reasons: "Erase the reasons of a review for good", "Effacer définitivement les motifs d’un réexamen";
     erase_many: "Erase several records for good", "Effacer définitivement plusieurs documents";
     share_named: "Share {} records with {}, including “{}”", "Partager {} documents avec {}, dont « {} »";
 } }
@@ -254,6 +255,7 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::Keys => words.keys.to_owned(),
         ActKind::Recall => fill(words.recall, &[name]),
         ActKind::Erase => fill(words.erase, &[name]),
+        ActKind::EraseReasons => words.erase_reasons.to_owned(),
         ActKind::EraseMany => words.erase_many.to_owned(),
         ActKind::TakeBack { is_all: true } => fill(words.take_back_all, &[&language.away_from(codes())]),
         ActKind::TakeBack { is_all: false } => {

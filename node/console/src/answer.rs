@@ -2,6 +2,7 @@
 //! cannot be carried out, the form is shown again with everything that was typed.
 
 use std::collections::HashMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
 use axum::http::header;
@@ -9,8 +10,11 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_client::Node;
 use comity_client::answer::DisplayNames;
 
+use crate::cookies::with_language;
+use crate::fields::Fields;
 use crate::frame::Frame;
 use crate::guard::CheckedRequest;
+use crate::language::Language;
 use crate::page::{File, Page, PageContent};
 use crate::person::Person;
 use crate::problem::Problem;
@@ -19,6 +23,9 @@ use crate::shared::Shared;
 use crate::sign_in::Session;
 use crate::visit::{REQUEST_ID, Visit};
 
+/// The field with which a form is sent only to be shown again in another language.
+const SWITCH_LANGUAGE: &str = "switch_language";
+
 /// Answers one request for a page, with or without a form.
 pub(crate) async fn answer(
     page: &'static Page,
@@ -26,13 +33,31 @@ pub(crate) async fn answer(
     asked: CheckedRequest,
     ids: HashMap<String, String>,
 ) -> Response {
+    let Some(typed) = asked.form.as_ref().filter(|form| form.raw(SWITCH_LANGUAGE).is_some()) else {
+        let is_sent = asked.form.is_some();
+        return Box::pin(send_and_show(page, shared, asked, ids, is_sent)).await;
+    };
+    // INVARIANT: a switch of the language carries nothing out, and what was typed goes into no address or cookie.
+    let language = Language::of_code(typed.get(SWITCH_LANGUAGE)).unwrap_or(asked.language);
+    let kept = typed.iter().filter(|(name, _)| *name != SWITCH_LANGUAGE);
+    let form = Some(Fields::of(kept.map(|(name, value)| (name.to_owned(), value.to_owned()))));
+    let asked = CheckedRequest { language, form, ..asked };
+    with_language(Box::pin(send_and_show(page, Arc::clone(&shared), asked, ids, false)).await, &shared, language)
+}
+
+async fn send_and_show(
+    page: &'static Page,
+    shared: Arc<Shared>,
+    asked: CheckedRequest,
+    ids: HashMap<String, String>,
+    is_sent: bool,
+) -> Response {
     let Some((session, person)) = who(&shared, &asked) else { return Redirect::to("/people").into_response() };
     let frame = Frame::of(&shared, &asked, Some(&person));
     let node = match connection(&shared, &asked, &person).await {
         Ok(node) => node,
         Err(problem) => return frame.problem(&problem, asked.form.as_ref()),
     };
-    let is_sent = asked.form.is_some();
     let mut visit = visit(shared, asked, session, person, node, ids);
     // A released node has none.
     visit.display_names = Box::pin(DisplayNames::get(visit.node())).await.unwrap_or_default();
@@ -108,6 +133,7 @@ fn visit(
         display_names: DisplayNames::default(),
         problem: None,
         labels: Mutex::default(),
+        has_form: AtomicBool::default(),
     }
 }
 

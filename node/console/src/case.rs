@@ -1,7 +1,9 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
 use comity_core::network::{Period, Relation};
-use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent};
+use comity_core::proposal::{
+    IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent, Translation,
+};
 use comity_core::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
@@ -44,6 +46,8 @@ texts! { pub(crate) struct Words {
     record: "{}, no. {}", "{}, nº {}";
     language: "Language of the statement", "Langue de l’exposé des motifs";
     translation: "Translation ({}), not authentic", "Traduction ({}), ne faisant pas foi";
+    outdated_translation: "Translation ({}) of an earlier statement, out of date",
+        "Traduction ({}) d’un exposé antérieur, périmée";
     events: "Proceedings and other events", "Procédures et autres événements";
     from_merged: "From a merged entry", "Repris d’une inscription fusionnée";
     role: "Role: {}", "Rôle : {}";
@@ -65,6 +69,8 @@ pub(crate) struct Case {
     pub(crate) subject: Vec<Fact>,
     /// Those in `subject`, for `name_links`.
     pub(crate) links: Vec<Link>,
+    /// The text, if it has translations, for `mark_outdated`.
+    pub(crate) translated: Option<Box<PublicPart>>,
     pub(crate) statement: Vec<Run>,
     pub(crate) reasons: Vec<Fact>,
     /// The assessment, which is not published. Empty if the reader only has the public part.
@@ -82,12 +88,8 @@ impl Case {
         };
         let involvement =
             Vec::from_iter(part.involvement.iter().map(|kind| language.term("involvement", kind.as_str())));
-        let translations = part.translations.iter().map(|it| {
-            Fact::new(
-                fill(words.translation, &[&language.term("language", it.language.as_str())]),
-                &it.statement_of_case,
-            )
-        });
+        let translations =
+            part.translations.iter().map(|it| Fact::new(translation_label(language, it, false), &it.statement_of_case));
         let original = part.language.iter().map(|it| Fact::new(words.language, language.term("language", it.as_str())));
         let reasons = [
             Fact::several(words.involvement, &involvement),
@@ -106,6 +108,7 @@ impl Case {
             involvement: involvement.join(", "),
             subject: subject_facts(language, &part.subject),
             links: part.subject.links.clone(),
+            translated: (!part.translations.is_empty()).then(|| Box::new(part.clone())),
             statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
             reasons: original.chain(translations).chain(reasons.into_iter().flatten()).collect(),
             assessment: Vec::new(),
@@ -307,6 +310,12 @@ fn identifier(language: Language, number: &Identifier) -> Cell {
     let country = number.country.map(|country| language.member(country.as_str()).to_owned());
     let label = format!("{kind}{scheme}");
     Cell::from(fill(Words::of(language).labelled, &[&label, &number.value])).note(country.unwrap_or_default())
+}
+
+pub(crate) fn translation_label(language: Language, translation: &Translation, is_outdated: bool) -> String {
+    let words = Words::of(language);
+    let text = if is_outdated { words.outdated_translation } else { words.translation };
+    fill(text, &[&language.term("language", translation.language.as_str())])
 }
 
 #[cfg(test)]

@@ -6,12 +6,18 @@ use comity_client::answer::{Entry, EntryFilter};
 use comity_core::list::EntryId;
 use comity_core::network::{End, EndStatus};
 use comity_core::reason::Reason;
+use comity_core::subject::Subject;
+use futures::future::try_join_all;
 
 use crate::problem::Problem;
 use crate::visit::Visit;
 
 /// How many results of a search a form offers.
 pub(crate) const CHOICES_MAX: usize = 20;
+/// How many entries are offered as being like a subject.
+const LIKE_MAX: usize = 10;
+/// How many of its names are used for finding them, and how many of its numbers.
+const NAMES_MAX: usize = 5;
 
 /// The entries with a name, or the entry with a number.
 pub(crate) async fn page(
@@ -31,6 +37,33 @@ pub(crate) async fn page(
     }
     let filter = EntryFilter { all, name: name.to_owned(), status: None };
     Ok(Entry::page(visit.node(), &filter, size, token).await?)
+}
+
+/// Entries that may be about a subject, with their texts: `first`, those that have the name that was `typed`, and
+/// those with the subject's numbers or names.
+pub(crate) async fn like(
+    visit: &Visit,
+    subject: &Subject,
+    typed: &str,
+    first: Option<&EntryId>,
+) -> Result<Vec<Entry>, Problem> {
+    let names = subject.names.iter().map(|name| name.full.as_str()).take(NAMES_MAX);
+    // The list finds entries by the numbers of documents, too.
+    let numbers = subject.identifiers.iter().map(|number| number.value.as_str()).take(NAMES_MAX);
+    let names = Some(typed).filter(|name| !name.is_empty()).into_iter().chain(numbers).chain(names);
+    let find = |name: &str| {
+        let filter = EntryFilter { name: name.to_owned(), ..EntryFilter::default() };
+        async move { Entry::list(visit.node(), &filter, LIKE_MAX).await }
+    };
+    let mut found: Vec<EntryId> = first.into_iter().cloned().collect();
+    for (entries, _) in try_join_all(names.map(find)).await? {
+        for entry in entries {
+            if !found.contains(&entry.id) && found.len() < LIKE_MAX {
+                found.push(entry.id);
+            }
+        }
+    }
+    Ok(try_join_all(found.iter().map(|id| Entry::get(visit.node(), id))).await?)
 }
 
 /// The first entries that a link to this name or number may mean. A merged entry stands for its survivor, and an

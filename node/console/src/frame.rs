@@ -146,6 +146,8 @@ struct Page<'a> {
     other_roles: Vec<(Role, &'static str)>,
     navigation: Vec<Link>,
     languages: Vec<(Language, Link)>,
+    /// The page's address, if it has a form that a switch of the language must keep.
+    switch_at: Option<&'a str>,
     done: Option<String>,
     wrong: Option<Wrong>,
     /// Whether the node has left out something that is damaged.
@@ -225,6 +227,7 @@ impl Frame {
         }
         let shown = PageContent { title: words.wrong.to_owned(), ..PageContent::default() };
         let kept = typed.map(|typed| (self.path.as_str(), typed));
+        let switch_at = typed.map(|_| self.address.as_str());
         // This page has no form, so the fields have no labels.
         let fields = problem.fields(self.language).into_iter().map(|(field, description)| WrongField {
             id: String::new(),
@@ -232,7 +235,7 @@ impl Frame {
             description,
         });
         let wrong = Some(Wrong { what, next, fields: fields.collect() });
-        self.render(problem.status(), Page { wrong, kept, ..self.empty(&shown) })
+        self.render(problem.status(), Page { wrong, kept, switch_at, ..self.empty(&shown) })
     }
 
     fn wrong(&self, problem: &Problem, visit: &Visit) -> Wrong {
@@ -275,7 +278,7 @@ impl Frame {
         let request_id = self.shared.secrets.fresh();
         let session = self.session.as_deref().unwrap_or_default();
         let token = self.shared.secrets.token(&FormOf { session, person, action, request_id: &request_id });
-        Form { action: action.to_owned(), token, request_id }
+        Form { action: action.to_owned(), token, request_id, is_main: false }
     }
 
     fn is_at_or_below(&self, path: &str) -> bool {
@@ -347,6 +350,7 @@ impl Frame {
             has_tour: self.shared.tour.get().is_some(),
             navigation: navigation.collect(),
             languages: languages.collect(),
+            switch_at: shown.content.contains(Form::MAIN).then_some(&self.address),
             done: done.map(|(message, _)| message),
             wrong: None,
             misses_damaged: false,

@@ -31,6 +31,7 @@ mod record_page;
 mod related;
 mod releases;
 mod requests;
+mod review_reasons;
 mod scope;
 mod screening;
 pub(crate) mod search;
@@ -49,7 +50,7 @@ pub fn all() -> impl Iterator<Item = &'static Page> {
     start::PAGES
         .iter()
         .chain(SUBJECTS.iter().copied().flatten())
-        .chain([more::PAGES, search::PAGES, help::PAGES].into_iter().flatten())
+        .chain([more::PAGES, search::PAGES, help::PAGES, review_reasons::PAGES].into_iter().flatten())
 }
 
 /// Whether the header has a link to this page of the navigation.

@@ -4,16 +4,17 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use axum::extract::{Extension, Path, State};
-use axum::http::header::{self, HeaderValue};
+use axum::http::header;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{any, get, post};
 use axum::{Router, http::StatusCode};
 use comity_core::Role;
 
 use crate::answer::{answer, missing};
+use crate::cookies::{COOKIE, with_cookie, with_language};
 use crate::fields::is_own;
 use crate::frame::{Frame, SIGN_OUT, TOUR};
-use crate::guard::{CheckedRequest, LANGUAGE, ROLE};
+use crate::guard::{CheckedRequest, ROLE};
 use crate::language::Language;
 use crate::notices::Notice;
 use crate::problem::Problem;
@@ -22,9 +23,6 @@ use crate::shared::Shared;
 use crate::tour_stops::Tour;
 use crate::visit::{REQUEST_ID, TOKEN};
 use crate::{branding, pages, people, tour};
-
-/// How long a browser remembers the language, in seconds.
-const LANGUAGE_S: u32 = 365 * 86_400;
 
 /// For a console on loopback, where a link signs people in.
 pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
@@ -88,16 +86,6 @@ async fn enter(State(shared): State<Arc<Shared>>, Extension(asked): Extension<Ch
     with_cookie(Notice::Entered.answer(asked.language), &format!("{}={session}; {COOKIE}", shared.cookie_name()))
 }
 
-/// The attributes of every cookie: only for the pages of this console, and not for scripts.
-const COOKIE: &str = "Path=/; HttpOnly; SameSite=Strict";
-
-fn with_cookie(mut response: Response, cookie: &str) -> Response {
-    if let Ok(cookie) = HeaderValue::from_str(cookie) {
-        response.headers_mut().append(header::SET_COOKIE, cookie);
-    }
-    response
-}
-
 /// Opens a new link in the person's own browser. Another browser that asks for it sees nothing of the link.
 async fn invite(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     match write_link(shared).await {
@@ -135,7 +123,5 @@ fn back(asked: &CheckedRequest) -> Response {
 /// `/language?code=fr&from=/approvals`
 async fn choose_language(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     let language = Language::of_code(asked.query.get("code")).unwrap_or(asked.language);
-    let secure = if shared.is_served_by_node() { "; Secure" } else { "" };
-    let cookie = format!("{LANGUAGE}={}; Max-Age={LANGUAGE_S}; {COOKIE}{secure}", language.code());
-    with_cookie(back(&asked), &cookie)
+    with_language(back(&asked), &shared, language)
 }

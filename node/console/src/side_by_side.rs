@@ -9,7 +9,7 @@ use comity_core::list::Motion;
 use comity_core::subject::SourceRecord;
 use comity_core::word_runs::between_spaces;
 
-use crate::case::{self, source_record, subject_facts};
+use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::{Language, plain};
 use crate::parts::{Cell, Fact, Run, Tone};
 use crate::problem::Problem;
@@ -57,7 +57,11 @@ pub(crate) struct Row {
 impl SideBySide {
     /// Reads and compares two records, each of an official list or of the agreed one.
     pub(crate) async fn read(visit: &Visit, [a, b]: [&SourceRecord; 2]) -> Result<Self, Problem> {
-        Ok(Self::new(visit.language, &[Box::pin(read(visit, a)).await?, Box::pin(read(visit, b)).await?]))
+        let (first, more_of_first) = Box::pin(read(visit, a)).await?;
+        let (second, more_of_second) = Box::pin(read(visit, b)).await?;
+        let mut compared = Self::new(visit.language, &[first, second]);
+        compared.rows.extend(rows_of([more_of_first, more_of_second]));
+        Ok(compared)
     }
 
     /// The entry that goes and the one that stays. `None` for any other motion, and if a text is missing.
@@ -109,12 +113,16 @@ impl SideBySide {
     }
 }
 
-async fn read(visit: &Visit, record: &SourceRecord) -> Result<Designation, Problem> {
+/// A record, and what only an entry has: its involvement, attacks and proceedings.
+async fn read(visit: &Visit, record: &SourceRecord) -> Result<(Designation, Vec<Fact>), Problem> {
     let Some(entry) = record.entry() else {
-        return ImportedRecord::get(visit.node(), record).await?.unchecked().map_err(|_| Problem::NotMade);
+        let imported = ImportedRecord::get(visit.node(), record).await?.unchecked().map_err(|_| Problem::NotMade)?;
+        return Ok((imported, Vec::new()));
     };
-    let text = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
-    Ok(Designation { reasons: vec![text.statement_of_case], ..Designation::new(record.clone(), text.subject) })
+    let mut text = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
+    text.translations.clear();
+    let more = Case::new(visit.language, &text).reasons;
+    Ok((Designation { reasons: vec![text.statement_of_case], ..Designation::new(record.clone(), text.subject) }, more))
 }
 
 /// The fields of a record of an official list that have a value.
@@ -149,11 +157,15 @@ pub(crate) fn changes(language: Language, texts: &[Designation; 2]) -> Vec<Strin
 }
 
 /// The fields that either record has, in their usual order.
-fn rows(language: Language, [first, second]: &[Designation; 2]) -> Vec<Row> {
+fn rows(language: Language, records: &[Designation; 2]) -> Vec<Row> {
+    rows_of(records.each_ref().map(|record| designation_facts(language, record)))
+}
+
+fn rows_of([first, second]: [Vec<Fact>; 2]) -> Vec<Row> {
     let row = |label, values| Row { label, verdict: None, values };
-    let first = designation_facts(language, first).into_iter();
-    let (mut rows, mut next) = (Vec::from_iter(first.map(|fact| row(fact.label, [fact.values, Vec::new()]))), 0);
-    for fact in designation_facts(language, second) {
+    let mut rows: Vec<Row> = first.into_iter().map(|fact| row(fact.label, [fact.values, Vec::new()])).collect();
+    let mut next = 0;
+    for fact in second {
         match rows.iter_mut().enumerate().find(|(_, row)| row.label == fact.label) {
             Some((at, row)) => (next, row.values[1]) = (at, fact.values),
             None => rows.insert(next, row(fact.label, [Vec::new(), fact.values])),

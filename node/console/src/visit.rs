@@ -1,6 +1,7 @@
 //! A request for a page: the person, the language, the address and the form.
 
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_client::Node;
@@ -41,6 +42,8 @@ pub(crate) struct Visit {
     pub(crate) problem: Option<Problem>,
     /// The names and labels of the fields on the page, so that error messages can link to them.
     pub(crate) labels: Mutex<Vec<(String, String)>>,
+    /// Whether a form was made for the page.
+    pub(crate) has_form: AtomicBool,
 }
 
 impl Visit {
@@ -104,6 +107,7 @@ impl Visit {
             action: action.to_owned(),
             token: self.shared.secrets.token(&self.form_of(action, &request_id)),
             request_id,
+            is_main: !self.has_form.swap(true, Ordering::Relaxed),
         }
     }
 

@@ -335,6 +335,10 @@ mod tests {
                 let json = format!(r#"{{"erase_many":{{"records":{records},"reason":"r","seed":"{hex}"}}}}"#);
                 (ApprovalKind::Erase, "records", json)
             }
+            ActionName::EraseReasons => {
+                let json = format!(r#"{{"erase_reasons":{{"review":"A-7K3M9QXT","marking":{marking},"reason":"r"}}}}"#);
+                (ApprovalKind::Erase, "A-7K3M9QXT", json)
+            }
             ActionName::TakeBack => {
                 let json = format!(r#"{{"take_back":{{"party":"DE","records":["{id}"],"is_all":true}}}}"#);
                 (ApprovalKind::Recall, "member/DE", json)

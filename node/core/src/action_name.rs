@@ -26,6 +26,7 @@ crate::words! {
         CannotComply = "cannot_comply",
         Erase = "erase",
         EraseMany = "erase_many",
+        EraseReasons = "erase_reasons",
         TakeBack = "take_back",
         Policy = "policy",
         Policies = "policies",

@@ -239,6 +239,22 @@ impl ReadBody {
     pub fn about(&self) -> Option<RecordId> {
         self.named().about()
     }
+
+    /// The records and entries that its text refers to. The links of evidence are a view of their own.
+    pub fn references(self) -> Vec<LinkTarget> {
+        use LinkTarget::{Entry, Record};
+        match self.upgraded() {
+            Self::Proposal(_) | Self::Incident(_) | Self::Evidence(_) => Vec::new(),
+            Self::Opinion(opinion) => vec![Record(opinion.about)],
+            Self::Request(request) => vec![Record(request.about)],
+            Self::Grant(grant) => vec![Record(grant.about)],
+            Self::Recall(recall) => vec![Record(recall.about)],
+            Self::DelistingRequest(request) => vec![Entry(request.entry)],
+            Self::DelistingRefusal(refusal) => vec![Record(refusal.request)],
+            Self::Inquiry(inquiry) => inquiry.entries.into_iter().map(Entry).collect(),
+            Self::InquiryReply(reply) => vec![Record(reply.about)],
+        }
+    }
 }
 
 /// The marking of an answer to a partner's record: as strict as that record's, and only for its originator.

@@ -79,7 +79,7 @@ impl ErasedRecord {
             // These have no text, or are about no own record.
             Action::Record(RecordAction::Share { .. } | RecordAction::Reply(_))
             | Action::Recall(RecallAction::HoldCopy { .. } | RecallAction::CannotComply { .. })
-            | Action::Recall(RecallAction::TakeBack(_))
+            | Action::Recall(RecallAction::TakeBack(_) | RecallAction::EraseReasons { .. })
             | Action::Policy(_)
             | Action::Pins(_)
             | Action::Log(_) => {}

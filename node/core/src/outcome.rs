@@ -108,6 +108,8 @@ crate::code::codes! {
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
         CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
         Erased = "ERASED" { record: RecordId, remains: Vec<Remainder> },
+        /// `review` is the id of its approval.
+        ReasonsErased = "REASONS_ERASED" { review: String, remains: Vec<Remainder> },
         /// The node erases those that are `waiting` by itself. Each that is `stopped` is a task. No dossier is named.
         ErasuresBegun = "ERASURES_BEGUN" {
             erased: Vec<RecordId>,

@@ -89,6 +89,8 @@ pub const RPCS: &[Rpc] = &[
         ["asked to erase it", "demande d’effacement"]).repeatable(),
     Rpc::for_people("PersonalDataService/EraseRecords", OPERATORS,
         ["asked to erase it with others", "demande d’effacement groupé"]).repeatable(),
+    Rpc::for_people("PersonalDataService/EraseReviewReasons", OPERATORS,
+        ["asked to erase the reasons of a review", "demande d’effacement des motifs d’un réexamen"]).repeatable(),
     Rpc::for_people("PersonalDataService/ExportRecord", OPERATORS,
         ["exported all its versions for an applicant", "exportation de toutes ses versions pour un demandeur"]),
 
@@ -190,6 +192,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ListService/AttachMeasure", OPERATORS, ["requested a measure", "demande de mesure"]).needs_list().repeatable(),
     Rpc::for_people("ListService/EndMeasure", OPERATORS, ["asked to end a measure", "demande de levée d’une mesure"]).needs_list().repeatable(),
     Rpc::for_people("ListService/ReviewEntry", OPERATORS, ["asked to record a review", "demande de consignation d’un réexamen"]).needs_list().repeatable(),
+    Rpc::for_people("ListService/ListReviewReasons", READERS,
+        ["read the reasons of a review", "lecture des motifs d’un réexamen"]).needs_list(),
 
     Rpc::for_people("InquiryService/ListInquiries", READERS, ["viewed requests for assistance", "consultation des demandes d’assistance"]),
     Rpc::for_people("InquiryService/ListFittingRecords", READERS, ["listed records that may fit a request for assistance", "recherche de documents pour une demande d’assistance"]),

@@ -1,5 +1,7 @@
 //! Tasks: what waits for a person. The node derives them from its state, and its clients choose the words.
 
+mod references;
+
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 

@@ -24,6 +24,7 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::judgements::{self, Judgement};
 use crate::page::Page;
 use crate::records::rows;
 use crate::request_id::{self, RequestId, RequestKind};
@@ -55,30 +56,30 @@ impl Approvals {
     /// The id is taken, the author has [`PENDING_MAX_PER_AUTHOR`] actions waiting, or the database failed.
     #[boxed]
     pub async fn create(&self, new: NewApproval) -> Result<Approval, ApprovalError> {
-        self.create_for(new, None).await
+        self.create_for(new, None, Vec::new()).await
     }
 
-    /// As [`Self::create`]. The same transaction also notes which request of the author created it.
+    /// As [`Self::create`]. The same transaction stores its notes, and which request of the author created it.
     ///
     /// # Errors
     /// As [`Self::create`], or the request created something before. Then nothing is stored.
     #[boxed]
-    pub async fn create_for(&self, new: NewApproval, request: Option<RequestId>) -> Result<Approval, ApprovalError> {
+    pub async fn create_for(
+        &self,
+        new: NewApproval,
+        request: Option<RequestId>,
+        notes: Vec<Judgement>,
+    ) -> Result<Approval, ApprovalError> {
         let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
                     let made = create(connection, &sealer, new).await?;
+                    judgements::append(connection, &sealer, notes).await?;
                     if let Some(request) = request {
-                        request_id::keep_created(
-                            connection,
-                            &sealer,
-                            &made.author,
-                            RequestKind::Approval,
-                            &request,
-                            made.id.to_string(),
-                        )
-                        .await?;
+                        let kind = RequestKind::Approval;
+                        request_id::keep_created(connection, &sealer, &made.author, kind, &request, made.id.clone())
+                            .await?;
                     }
                     Ok(made)
                 })

@@ -158,10 +158,10 @@ async fn an_approval_and_the_request_that_made_it_are_kept_together() {
     let test = TestStore::new().await;
     let approvals = test.store.approvals();
     let request = |digest| RequestId { text: "one".to_owned(), digest: Hex32([digest; 32]) };
-    let made = approvals.create_for(waiting(1), Some(request(1))).await.unwrap();
+    let made = approvals.create_for(waiting(1), Some(request(1)), Vec::new()).await.unwrap();
     let kept = test.store.answered_calls().find(&made.author, RequestKind::Approval, "one").await.unwrap().unwrap();
     assert_eq!((kept.digest, kept.answer), (Hex32([1; 32]), made.id.to_string().into_bytes()));
-    assert!(approvals.create_for(waiting(2), Some(request(2))).await.is_err());
+    assert!(approvals.create_for(waiting(2), Some(request(2)), Vec::new()).await.is_err());
     assert_eq!(approvals.get(&waiting(2).id).await.unwrap(), None, "neither is kept");
 }
 

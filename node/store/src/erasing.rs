@@ -16,7 +16,8 @@ use crate::columns;
 use crate::database::{Connection, Database, Dialect};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, AMENDS, ERASED_DRAFT, GAP_DRAFT, Judgement};
+use crate::judgements::{self, AMENDS, ERASED_DRAFT, GAP_DRAFT, Judgement, REVIEW_REASONS};
+use crate::open_error::OpenError;
 use crate::outbox::queue;
 use crate::records::{RecordError, Revision, rows};
 use crate::request_id::{self, ANSWER, NEVER_DELETED};
@@ -60,8 +61,32 @@ impl Eraser {
         written.await.inspect(|()| self.database.notify_queued())
     }
 
-    /// Erases those of these records that the database has again, because it comes from a backup.
-    pub(crate) async fn erase_again(&self, all: Vec<ErasedRecord>, at: Timestamp) -> Result<(), StoreError> {
+    /// Erases the reasons of the review with this approval. Repeating the call changes nothing.
+    #[boxed]
+    pub async fn erase_reasons(&self, review: &str) -> Result<(), StoreError> {
+        let review = review.to_owned();
+        let erasures = self.erasures.clone();
+        let written = self.database.write(move |connection| {
+            Box::pin(async move {
+                if delete_reasons(connection, std::slice::from_ref(&review)).await? {
+                    erasures.add_erased_reasons(&review).await?;
+                }
+                Ok(())
+            })
+        });
+        written.await
+    }
+
+    /// Erases what the file of erasures names and the database has again, because it comes from a backup.
+    pub(crate) async fn erase_again(&self, at: Timestamp) -> Result<(), OpenError> {
+        let reviews = self.erasures.erased_reasons()?;
+        if !reviews.is_empty() {
+            self.database.write(move |c| Box::pin(async move { delete_reasons(c, &reviews).await })).await?;
+        }
+        Ok(self.erase_records_again(self.erasures.erased()?, at).await?)
+    }
+
+    async fn erase_records_again(&self, all: Vec<ErasedRecord>, at: Timestamp) -> Result<(), StoreError> {
         let keys = Vec::from_iter(all.iter().map(|it| it.record.to_string()));
         let select = "SELECT id FROM record WHERE LENGTH(seal_key) > 0 AND id IN ";
         let rows = select_in(&mut self.database.writer().await?, select, None, &keys, "").await?;
@@ -109,6 +134,17 @@ impl Eraser {
     pub async fn empty_log(&self) -> Result<bool, StoreError> {
         self.database.forget_deleted_patiently().await
     }
+}
+
+/// Returns whether any of these reviews had reasons.
+async fn delete_reasons(connection: &mut Connection, reviews: &[String]) -> Result<bool, StoreError> {
+    let delete = "DELETE FROM judgement WHERE matter IN ";
+    let kind = Some(REVIEW_REASONS.into());
+    let deleted = select_in(connection, delete, kind, reviews, " AND kind = $1 RETURNING id").await?;
+    if !deleted.is_empty() {
+        connection.note_erasure();
+    }
+    Ok(!deleted.is_empty())
 }
 
 async fn erase(

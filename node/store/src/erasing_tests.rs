@@ -9,6 +9,7 @@ use super::*;
 use crate::NationalStore;
 use crate::answered::AnsweredCall;
 use crate::approvals::{ApprovalError, ItemResult, NewApproval};
+use crate::judgements::{Judgement, REVIEW_REASONS};
 use crate::records::{NewRecord, NewShare, StoredShare};
 use crate::request_id::{RequestId, RequestKind};
 use crate::test_store::{
@@ -197,5 +198,28 @@ async fn after_a_crash_or_a_restore_the_record_is_whole_or_erased_on_sqlite() {
         assert_eq!(count(&store, CANARY).await, if lost_bytes <= 1 { 0 } else { whole }, "{lost_bytes}");
         store.close().await;
         assert_eq!(crate::first_damage(&path, Some(&test.key_file())).await.unwrap(), None);
+    }
+}
+
+#[tokio::test]
+async fn the_erased_reasons_of_a_review_do_not_return_with_a_backup_on_sqlite() {
+    let test = TestStore::with_drafts(1).await;
+    let [erased, kept] = ["A-7K3M9QXT", "A-8K3M9QXT"];
+    let note = |review: &str| Judgement {
+        position: 0,
+        kind: REVIEW_REASONS,
+        matter: review.to_owned(),
+        document: b"{}".to_vec(),
+        author: draft(1).author,
+        at: at(1),
+    };
+    test.store.judgements().add(vec![note(erased), note(kept)], None).await.unwrap();
+    let (backup, _) = test.crash_copy();
+    test.store.eraser().erase_reasons(erased).await.unwrap();
+    std::fs::copy(test.erasures(), backup.path().join("erasures")).unwrap();
+    let restored = open_copy(&backup, member("FR"), FEDERATION).await.unwrap();
+    for store in [&test.store, &restored] {
+        let left = store.judgements().in_force(REVIEW_REASONS).await.unwrap();
+        assert_eq!(Vec::from_iter(left.iter().map(|note| &note.matter)), [kept]);
     }
 }

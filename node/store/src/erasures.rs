@@ -19,6 +19,7 @@ use crate::open_error::OpenError;
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
 /// An erased own record is followed by its ballots, its annulled entries and [`ERASED`]. An own record that was taken
 /// back from one party is followed by that party and a [`ShareChange`], and so is a later share with that party.
+/// The approval of a review whose reasons were erased is followed by [`REASONS_ERASED`].
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
@@ -32,6 +33,7 @@ pub(crate) type TakenBack = (RecordId, Option<VersionId>);
 const ALL_VERSIONS: &str = "all";
 /// The last word of its line, so that a line which a crash has cut does not count.
 const ERASED: &str = " erased";
+const REASONS_ERASED: &str = " reasons erased";
 
 /// What a line says of a record and one party. The last line about them counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -117,6 +119,15 @@ impl Erasures {
         Ok(self.text()?.lines().filter_map(parse_erased).collect())
     }
 
+    /// Appends the approval of a review whose reasons are being erased, and syncs the file.
+    pub(crate) async fn add_erased_reasons(&self, review: &str) -> Result<(), StoreError> {
+        self.append(format!("{review}{REASONS_ERASED}")).await.map(drop)
+    }
+
+    pub(crate) fn erased_reasons(&self) -> Result<Vec<String>, OpenError> {
+        Ok(self.text()?.lines().filter_map(|line| line.strip_suffix(REASONS_ERASED)).map(str::to_owned).collect())
+    }
+
     pub(crate) fn has_taken_back(&self, taken_back: &TakenBack) -> bool {
         self.known().contains(taken_back)
     }
@@ -188,10 +199,13 @@ fn parse_erased(line: &str) -> Option<ErasedRecord> {
     (ballots.len() + entries.len() == ids.count()).then_some(ErasedRecord { record, ballots, entries })
 }
 
-/// The record that a line of the file names. `None` for an incomplete line.
-pub(crate) fn record_in(line: &str) -> Option<RecordId> {
-    let whole = line.parse().ok().or_else(|| Some(parse_taken_back(line)?.0));
-    whole.or_else(|| Some(parse_erased(line)?.record)).or_else(|| Some(parse_share(line)?.0))
+/// False for a line that a crash has cut.
+pub(crate) fn is_whole(line: &str) -> bool {
+    line.parse::<RecordId>().is_ok()
+        || parse_taken_back(line).is_some()
+        || parse_erased(line).is_some()
+        || parse_share(line).is_some()
+        || line.ends_with(REASONS_ERASED)
 }
 
 fn append(path: &Path, line: &str) -> io::Result<u64> {

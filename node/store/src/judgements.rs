@@ -25,6 +25,9 @@ pub const ERASED_DRAFT: &str = "erased_draft";
 /// The kind of the note on the entry that a draft is meant to amend. Its document has only that entry's number.
 pub const AMENDS: &str = "amends";
 
+/// The kind of the note with the reasons of a review. Its matter is the id of the review's approval.
+pub const REVIEW_REASONS: &str = "review_reasons";
+
 const DOCUMENT: &str = "document";
 
 /// Notes, by kind and matter. The store does not read their content.

@@ -10,7 +10,7 @@ use crate::access_log::AccessLogError;
 use crate::boxed::boxed;
 use crate::database::Connection;
 use crate::erasing::Eraser;
-use crate::erasures::{ShareChange, parse_share, record_in};
+use crate::erasures::{ShareChange, is_whole, parse_share};
 use crate::error::StoreError;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
@@ -84,7 +84,7 @@ impl NationalStore {
             })
         });
         result.shares_to_decide = applied.await?;
-        self.eraser().erase_again(erasures.erased()?, comity_system::now()).await?;
+        self.eraser().erase_again(comity_system::now()).await?;
         Ok(result)
     }
 
@@ -110,7 +110,7 @@ impl NationalStore {
 /// The lines that do not depend on their order.
 fn new_lines_about_records<'a>(own: &'a str, late: &'a str) -> Vec<&'a str> {
     let mut known = BTreeSet::from_iter(own.lines());
-    let about_records = late.lines().filter(|line| record_in(line).is_some() && parse_share(line).is_none());
+    let about_records = late.lines().filter(|line| is_whole(line) && parse_share(line).is_none());
     about_records.filter(|line| known.insert(line)).collect()
 }
 

@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
-use crate::erasures::record_in;
+use crate::erasures::is_whole;
 
 /// Whether a text can be a file of erasures. A crash can leave incomplete lines, but only with characters of ids, or zeros.
 pub fn is_erasures(text: &str) -> bool {
     let mut lines = text.lines().map(|line| line.trim_matches('\0')).filter(|line| !line.is_empty()).peekable();
     let is_of_ids = |byte: u8| byte.is_ascii_alphanumeric() || b"- \n\r\0".contains(&byte);
-    text.bytes().all(is_of_ids) && (lines.peek().is_none() || lines.any(|line| record_in(line).is_some()))
+    text.bytes().all(is_of_ids) && (lines.peek().is_none() || lines.any(is_whole))
 }
 
 /// Appends to the backup's own file what the others have beyond it.
@@ -26,7 +26,7 @@ pub fn merge_erasures(of_backup: String, mut others: Vec<String>) -> String {
         }
         let pairs = other.split_inclusive('\n').zip(merged.split_inclusive('\n'));
         let same = pairs.take_while(|(theirs, ours)| theirs == ours).count();
-        for line in other.lines().skip(same).filter(|line| record_in(line).is_some()) {
+        for line in other.lines().skip(same).filter(|line| is_whole(line)) {
             merged.extend(["\n", line, "\n"]);
         }
     }

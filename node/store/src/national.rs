@@ -374,7 +374,7 @@ async fn prepare(
     reasons::seal_earlier(database, &sealer).await?;
     // INVARIANT: an erased record is erased again before anybody reads, whichever backup the database comes from.
     let eraser = Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() };
-    eraser.erase_again(erasures.erased()?, comity_system::now()).await?;
+    eraser.erase_again(comity_system::now()).await?;
     Ok((access_log, sealer))
 }
 

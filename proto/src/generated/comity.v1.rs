@@ -133,6 +133,12 @@ pub struct Approval {
     /// While it waits: the `supplies` of the entry that it is about. Only from GetApproval.
     #[prost(bytes = "vec", tag = "33")]
     pub supplies: ::prost::alloc::vec::Vec<u8>,
+    /// While it waits: the earliest of `expire_time`, `ballot_due_time` and the requests that it sends or answers.
+    #[prost(message, optional, tag = "34")]
+    pub due_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The last day, such as 2027-03-01, if that deadline is a day. `due_time` is then its end in UTC.
+    #[prost(string, tag = "35")]
+    pub due_day: ::prost::alloc::string::String,
 }
 /// One step of what the rules would do. The steps come in order.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -6555,6 +6561,77 @@ pub struct ReviewEntryRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub reasons: ::core::option::Option<NewReviewReasons>,
+}
+/// Why an entry stays. It is kept beside the approval, and never leaves this node. A node that does not have
+/// ListReviewReasons ignores it, so call that first.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NewReviewReasons {
+    /// At most 20,000 characters.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// At least that of the case's evidence that the caller may see.
+    #[prost(string, tag = "2")]
+    pub tier: ::prost::alloc::string::String,
+    /// The compartments and caveats of that evidence are added.
+    #[prost(string, repeated, tag = "3")]
+    pub compartments: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Without either field, the answer is empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListReviewReasonsRequest {
+    /// The recorded reviews of this entry, and of those that mergers have joined with it.
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// Or the review that this approval requests, whatever has become of it.
+    #[prost(string, tag = "2")]
+    pub approval: ::prost::alloc::string::String,
+    /// At most 1000, which is the default.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+    #[prost(string, tag = "4")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListReviewReasonsResponse {
+    /// The oldest first.
+    #[prost(message, repeated, tag = "1")]
+    pub reviews: ::prost::alloc::vec::Vec<ReviewReasons>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReviewReasons {
+    #[prost(string, tag = "1")]
+    pub approval: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub author: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub write_time: ::core::option::Option<::prost_types::Timestamp>,
+    #[prost(string, tag = "4")]
+    pub text: ::prost::alloc::string::String,
+    /// Their marking, in one line.
+    #[prost(string, tag = "5")]
+    pub banner: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "6")]
+    pub entries: ::prost::alloc::vec::Vec<ExaminedEntry>,
+}
+/// What the author of a review had before them.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExaminedEntry {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// The digest of its text, as in the members' log.
+    #[prost(string, tag = "2")]
+    pub text_digest: ::prost::alloc::string::String,
+    /// Whether the entry has another text by now.
+    #[prost(bool, tag = "3")]
+    pub is_text_replaced: bool,
+    /// The evidence that the author could see, as far as the caller may know of it.
+    #[prost(string, repeated, tag = "4")]
+    pub evidence: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Generated client implementations.
 pub mod list_service_client {
@@ -6881,6 +6958,31 @@ pub mod list_service_client {
                 .insert(GrpcMethod::new("comity.v1.ListService", "ReviewEntry"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Why this member's reviews have kept an entry, within the caller's clearance. Since 0.8.0.
+        pub async fn list_review_reasons(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListReviewReasonsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListReviewReasonsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/ListReviewReasons",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "ListReviewReasons"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -6965,6 +7067,14 @@ pub mod list_service_server {
             &self,
             request: tonic::Request<super::ReviewEntryRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Why this member's reviews have kept an entry, within the caller's clearance. Since 0.8.0.
+        async fn list_review_reasons(
+            &self,
+            request: tonic::Request<super::ListReviewReasonsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListReviewReasonsResponse>,
+            tonic::Status,
+        >;
     }
     /// The agreed list. Operator port.
     #[derive(Debug)]
@@ -7480,6 +7590,52 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReviewEntrySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/ListReviewReasons" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListReviewReasonsSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::ListReviewReasonsRequest>
+                    for ListReviewReasonsSvc<T> {
+                        type Response = super::ListReviewReasonsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListReviewReasonsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::list_review_reasons(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListReviewReasonsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -18489,7 +18645,7 @@ pub struct Holding {
     /// withdrawn, recalled, delisted, merged, or empty.
     #[prost(string, tag = "7")]
     pub ended: ::prost::alloc::string::String,
-    /// The fields of its document that have the name, or earlier_version, conditions, petitioner, answers, retained_copy, filed_under, statement, votes, request or outcome.
+    /// The fields of its document that have the name, or earlier_version, conditions, petitioner, answers, retained_copy, filed_under, statement, votes, request, outcome or review_reasons.
     #[prost(string, repeated, tag = "8")]
     pub fields: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Only some words of the name were found. With `names_only`: it has no subject, and was found by its title.
@@ -18561,6 +18717,18 @@ pub struct EraseRecordsRequest {
     #[prost(string, repeated, tag = "1")]
     pub records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// As for one record.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EraseReviewReasonsRequest {
+    /// The approval of the review.
+    #[prost(string, tag = "1")]
+    pub approval: ::prost::alloc::string::String,
+    /// As for a record.
     #[prost(string, tag = "2")]
     pub reason: ::prost::alloc::string::String,
     /// The same request with the same id makes one approval. At most 64 characters.
@@ -18819,6 +18987,33 @@ pub mod personal_data_service_client {
                 );
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Asks to erase the reasons of a review. Waits for another person. Since 0.8.0.
+        pub async fn erase_review_reasons(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EraseReviewReasonsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PersonalDataService/EraseReviewReasons",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new(
+                        "comity.v1.PersonalDataService",
+                        "EraseReviewReasons",
+                    ),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance. Since 0.8.0.
         pub async fn export_record(
             &mut self,
@@ -18888,6 +19083,11 @@ pub mod personal_data_service_server {
         async fn erase_records(
             &self,
             request: tonic::Request<super::EraseRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Asks to erase the reasons of a review. Waits for another person. Since 0.8.0.
+        async fn erase_review_reasons(
+            &self,
+            request: tonic::Request<super::EraseReviewReasonsRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
         /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance. Since 0.8.0.
         async fn export_record(
@@ -19144,6 +19344,55 @@ pub mod personal_data_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EraseRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PersonalDataService/EraseReviewReasons" => {
+                    #[allow(non_camel_case_types)]
+                    struct EraseReviewReasonsSvc<T: PersonalDataService>(pub Arc<T>);
+                    impl<
+                        T: PersonalDataService,
+                    > tonic::server::UnaryService<super::EraseReviewReasonsRequest>
+                    for EraseReviewReasonsSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::EraseReviewReasonsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PersonalDataService>::erase_review_reasons(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EraseReviewReasonsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -23614,6 +23863,9 @@ pub struct ReviewEntriesRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
+    /// One text for all of them.
+    #[prost(message, optional, tag = "3")]
+    pub reasons: ::core::option::Option<NewReviewReasons>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TableDelistingsRequest {
@@ -24661,6 +24913,10 @@ pub struct ListTasksRequest {
     /// The tasks that were ticked off and whose cause remains, each on its own, instead of the open ones.
     #[prost(bool, tag = "6")]
     pub ticked: bool,
+    /// The id of an entry, a proposal or a ballot. Only the tasks that concern its case, and those of `about`, each item
+    /// as a task of its own. Nodes before 0.8.0 ignore it, and send no `colleagues`.
+    #[prost(string, tag = "7")]
+    pub case: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListTasksResponse {
@@ -24671,6 +24927,16 @@ pub struct ListTasksResponse {
     /// Why tasks may be missing. An answer without tasks means that nothing waits only if this is empty.
     #[prost(message, repeated, tag = "3")]
     pub incomplete: ::prost::alloc::vec::Vec<TasksIncomplete>,
+    /// Only for a `case`.
+    #[prost(message, optional, tag = "4")]
+    pub colleagues: ::core::option::Option<TasksOfColleagues>,
+}
+/// What else is open on a case, as far as the caller may see it: approvals, drafted amendments and partners' questions.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TasksOfColleagues {
+    /// Only on the first page.
+    #[prost(message, repeated, tag = "1")]
+    pub tasks: ::prost::alloc::vec::Vec<Task>,
 }
 /// One thing to do, or several like ones.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -9,6 +9,7 @@ use comity_core::approval::SetCounts;
 use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
+use comity_core::task::Deadline;
 use comity_core::{FieldProblem, MemberId, Timestamp, canonical};
 use comity_proto::v1;
 use comity_store::approvals::ApprovalState;
@@ -56,6 +57,12 @@ pub(crate) fn time(at: Timestamp) -> Option<prost_types::Timestamp> {
     Some(prost_types::Timestamp { seconds: at.as_seconds(), nanos })
 }
 
+/// Its instant, and its last day if it is a day.
+pub(crate) fn deadline(due: Option<Deadline>) -> (Option<prost_types::Timestamp>, String) {
+    let day = if let Some(Deadline::Day(day)) = due { day.to_string() } else { String::new() };
+    (due.and_then(|due| time(due.instant())), day)
+}
+
 pub(crate) fn from_time(field: &str, at: Option<prost_types::Timestamp>) -> Result<Option<Timestamp>, Status> {
     let Some(at) = at else { return Ok(None) };
     let micros = at.seconds.checked_mul(1_000_000).and_then(|s| s.checked_add(i64::from(at.nanos) / 1_000));
@@ -96,6 +103,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
     };
     let expired = (state == v1::ApprovalState::Expired).then(|| Outcome::Expired.to_raw());
     let (outcome, outcome_code) = a.outcome.map_or((String::new(), expired), |stored| (stored.english, stored.code));
+    let (due_time, due_day) = deadline(view.due);
     v1::Approval {
         etag: String::new(),
         id: a.id,
@@ -107,6 +115,8 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
         create_time: time(a.created),
         expire_time: time(a.expires),
         ballot_due_time: view.ballot_due.and_then(time),
+        due_time,
+        due_day,
         decided_by: a.decided_by.map(|id| id.to_string()).unwrap_or_default(),
         decide_time: a.decided.and_then(time),
         outcome,

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_app::{EntriesAmong, EntryView, ListWatch};
+use comity_app::{EntriesAmong, EntryView, ListWatch, ReviewReasonsView};
 use comity_core::access::Touched;
+use comity_core::approval::ApprovalId;
 use comity_core::attack::Attack;
 use comity_core::list::EntryId;
 use comity_core::network::Tie;
@@ -17,7 +18,7 @@ use tonic::{Request, Response, Status};
 use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert;
-use crate::paging::wanted;
+use crate::paging::{limited, page, wanted};
 use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
@@ -259,8 +260,36 @@ impl v1::list_service_server::ListService for Lists {
     async fn review_entry(&self, request: Request<v1::ReviewEntryRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let entry = entry_id("entry", &request.into_inner().entry, &scope)?;
-        let asked = call.ask_once(self.node.ballots.ask_review(&caller.peer.id, entry)).await.map_err(status::of)?;
-        Ok(pending(asked, &scope))
+        let v1::ReviewEntryRequest { entry, reasons, .. } = request.into_inner();
+        let entry = entry_id("entry", &entry, &scope)?;
+        let reasons = convert::from_review_reasons(reasons)?;
+        let ask = async {
+            let asked = self.node.ballots.ask_review(&caller.peer.id, entry).await?;
+            self.node.approvals.with_reasons(asked, reasons).await
+        };
+        Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))
+    }
+
+    async fn list_review_reasons(
+        &self,
+        request: Request<v1::ListReviewReasonsRequest>,
+    ) -> Result<Response<v1::ListReviewReasonsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ListReviewReasonsRequest { entry, approval, page_size, page_token } = request.into_inner();
+        let person = &caller.peer.id;
+        let found = if !approval.is_empty() {
+            let id: ApprovalId = convert::parse("approval", &approval)?;
+            self.node.approvals.reasons_of_review(person, id.as_str()).await.map(Vec::from_iter)
+        } else if !entry.is_empty() {
+            self.node.approvals.reasons_of_entry(person, &convert::parse("entry", &entry)?).await
+        } else {
+            Ok(Vec::new())
+        };
+        let asked = (limited(page_size), page_token.as_str());
+        let place = |review: &ReviewReasonsView| (review.written, review.approval.clone());
+        let (found, next_page_token) = page(found.map_err(status::of)?, asked, place)?;
+        scope.touch_all(found.iter().map(|review| Touched::resource(&review.approval).by("review_reasons")));
+        let reviews = found.into_iter().map(convert::review_reasons).collect();
+        Ok(Response::new(v1::ListReviewReasonsResponse { reviews, next_page_token }))
     }
 }

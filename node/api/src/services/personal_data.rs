@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use comity_app::{ErasuresPreview, ExportedVersion, Holding};
 use comity_core::access::Touched;
 use comity_core::action::Erasures;
+use comity_core::approval::ApprovalId;
 use comity_core::holdings::{Ended, NotSearched, inventory};
 use comity_core::release::Action as View;
 use comity_core::{FieldProblem, RecordId, canonical};
@@ -102,6 +103,18 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let ask = self.node.recalls.ask_erasures(&caller.peer.id, &records, reason);
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
+    }
+
+    async fn erase_review_reasons(
+        &self,
+        request: Request<v1::EraseReviewReasonsRequest>,
+    ) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::EraseReviewReasonsRequest { approval, reason, .. } = request.into_inner();
+        let review: ApprovalId = parse("approval", &approval)?;
+        let ask = self.node.approvals.ask_erase_reasons(&caller.peer.id, review.as_str(), reason);
+        Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))
     }
 
     async fn export_record(

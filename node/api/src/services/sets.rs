@@ -141,8 +141,13 @@ impl v1::set_service_server::SetService for Sets {
     ) -> Result<Response<v1::RequestedSet>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let set = self.node.ballots.ask_reviews(&caller.peer.id, entry_ids(&request.get_ref().entries)?);
-        self.requested(call, set.await.map_err(status::of)?, &scope).await
+        let v1::ReviewEntriesRequest { entries, reasons, .. } = request.into_inner();
+        let reasons = crate::convert::from_review_reasons(reasons)?;
+        let mut set = self.node.ballots.ask_reviews(&caller.peer.id, entry_ids(&entries)?).await.map_err(status::of)?;
+        if let Some(asked) = set.asked {
+            set.asked = Some(self.node.approvals.with_reasons(asked, reasons).await.map_err(status::of)?);
+        }
+        self.requested(call, set, &scope).await
     }
 
     async fn table_delistings(

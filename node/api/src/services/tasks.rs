@@ -7,7 +7,7 @@ use comity_app::{Node, ServingState, TaskFilter, TaskView};
 use comity_core::access::Touched;
 use comity_core::approval::ApprovalId;
 use comity_core::list::EntryId;
-use comity_core::task::{Deadline, TaskKind, Tick};
+use comity_core::task::{TaskKind, Tick};
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, canonical};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
@@ -33,7 +33,7 @@ impl v1::task_service_server::TaskService for Tasks {
     ) -> Result<Response<v1::ListTasksResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let is_stale_ok = reading::asked(request.metadata().as_ref())? == Reading::Stale;
-        let v1::ListTasksRequest { page_size, page_token, kind, about, wait, ticked } = request.into_inner();
+        let v1::ListTasksRequest { page_size, page_token, kind, about, wait, ticked, case } = request.into_inner();
         let size = convert::limit("page_size", page_size, PAGE_MAX, PAGE_MAX)?;
         let after = (!page_token.is_empty()).then(|| canonical::from_slice(page_token.as_bytes()));
         let after = after.transpose().map_err(|_| unknown_token())?;
@@ -46,9 +46,13 @@ impl v1::task_service_server::TaskService for Tasks {
             return Err(status::field("about", FieldProblem::TooMany { max: IDS_MAX }));
         }
         let is_held = self.node.confirmation.serving_state() != ServingState::Serving;
-        let filter = TaskFilter { kind, about: about.into_iter().collect(), ticked, waits: wait, is_stale_ok, is_held };
+        let case = if case.is_empty() { None } else { Some(convert::parse("case", &case)?) };
+        let about = about.into_iter().collect();
+        let filter = TaskFilter { kind, about, case, ticked, waits: wait, is_stale_ok, is_held };
         let mut page = self.node.tasks.list(&caller.peer.id, &filter, after, size).await.map_err(status::of)?;
-        scope.touch_all(page.tasks.iter_mut().flat_map(|task| std::mem::take(&mut task.touched)));
+        let shown = page.tasks.iter_mut().chain(&mut page.others);
+        scope.touch_all(shown.flat_map(|task| std::mem::take(&mut task.touched)));
+        let others = page.others.into_iter().map(|view| task(view, &scope)).collect();
         let next = page.next.map(|place| String::from_utf8_lossy(&canonical::to_vec(&place)).into_owned());
         let incomplete = page
             .incomplete
@@ -58,6 +62,7 @@ impl v1::task_service_server::TaskService for Tasks {
             tasks: page.tasks.into_iter().map(|view| task(view, &scope)).collect(),
             next_page_token: next.unwrap_or_default(),
             incomplete: incomplete.collect(),
+            colleagues: filter.case.map(|_| v1::TasksOfColleagues { tasks: others }),
         }))
     }
 
@@ -101,6 +106,7 @@ impl v1::task_service_server::TaskService for Tasks {
 }
 
 fn task(view: TaskView, scope: &AccessScope) -> v1::Task {
+    let (due_time, due_day) = convert::deadline(view.due);
     v1::Task {
         kind: Some(convert::code(&view.kind)),
         word: view.kind.word(),
@@ -108,8 +114,8 @@ fn task(view: TaskView, scope: &AccessScope) -> v1::Task {
         about: view.about,
         count: u32::try_from(view.count).unwrap_or(u32::MAX),
         names: view.names,
-        due_time: view.due.and_then(|due| convert::time(due.instant())),
-        due_day: if let Some(Deadline::Day(day)) = view.due { day.to_string() } else { String::new() },
+        due_time,
+        due_day,
         banner: view.marking.map(|marking| marking.to_string()).unwrap_or_default(),
         ticked_by: view.ticked.as_ref().map(|ticked| ticked.by.to_string()).unwrap_or_default(),
         tick_time: view.ticked.and_then(|ticked| convert::time(ticked.at)),

@@ -6,8 +6,9 @@ use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
+use crate::approvals::deadline::ballot_due;
 use crate::approvals::shown::Shown;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided, ballot_due};
+use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::ballots::entry_attention::GapsOfEntries;
 use crate::ballots::listed_already::ListedAlready;
@@ -101,7 +102,21 @@ impl Approvals {
         let named_ballots = self.ballots_named_in(&approval.summary);
         let ballot_due = self.agreed_list.consensus().read(|list| ballot_due(list, &action));
         let ballot_due = ballot_due.filter(|_| approval.state == ApprovalState::Pending);
-        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis, futility, named_ballots, ballot_due })
+        let waits = approval.state == ApprovalState::Pending && basis.closed.is_none();
+        let due = if waits { self.deadline(person, &approval, &action).await? } else { None };
+        Ok(ApprovalView {
+            approval,
+            action,
+            act,
+            signing,
+            warnings,
+            set,
+            basis,
+            futility,
+            named_ballots,
+            ballot_due,
+            due,
+        })
     }
 
     /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry

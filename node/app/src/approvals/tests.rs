@@ -1,3 +1,4 @@
+mod cases;
 mod events;
 mod rows;
 mod table;

@@ -1,6 +1,7 @@
 //! The texts of approvals, for a search by name and for the preview of an erasure.
 
-use comity_core::action::Action;
+use comity_core::action::{Action, RecallAction};
+use comity_core::approval::ApprovalKind;
 use comity_core::erasure::Remainder;
 use comity_core::holdings::{Place, Searched};
 use comity_core::{RecordId, SpiffeId, canonical};
@@ -66,9 +67,19 @@ impl Approvals {
     ) -> Result<Option<Candidate>, AppError> {
         let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { return Ok(None) };
         let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
-        let marking = basis.marking().into_iter().chain(of_dossiers).reduce(|all, next| all.combine(&next));
+        let is_review = approval.kind == ApprovalKind::Review;
+        let reasons = if is_review { self.readable_reasons(person, &approval).await? } else { None };
+        let of_reasons = match &action {
+            Action::Recall(RecallAction::EraseReasons { marking, .. }) => Some(marking.clone()),
+            _ => reasons.as_ref().map(|reasons| reasons.marking.clone()),
+        };
+        let markings = basis.marking().into_iter().chain(of_dossiers).chain(of_reasons);
+        let marking = markings.reduce(|all, next| all.combine(&next));
         let mut candidate =
             Candidate::new(Holding { marking, ..Holding::new(Place::Approval, approval.id.clone(), "") });
+        if let Some(reasons) = reasons {
+            candidate.add("review_reasons", reasons.text, None);
+        }
         let without_name = self.summary_without_name(&action, &approval.summary).await?;
         if let Some(correction) = action.correction()
             && let Some(waiting) = self.records.show_waiting(person, &approval, correction).await?

@@ -8,7 +8,8 @@ use comity_core::access::Touched;
 use comity_core::action::{Act, Action, RecallAction, RecordAction};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{BallotId, EntryId, ListState, Motion};
+use comity_core::list::{BallotId, EntryId, Motion};
+use comity_core::task::Deadline;
 use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
 
@@ -35,11 +36,8 @@ pub struct ApprovalView {
     pub(crate) named_ballots: Vec<BallotId>,
     /// While it waits, the next deadline of the ballots that it answers.
     pub ballot_due: Option<Timestamp>,
-}
-
-/// An answer to a ballot is due by the ballot's next deadline, which may come long before its approval expires.
-pub(crate) fn ballot_due(list: &ListState, action: &Action) -> Option<Timestamp> {
-    action.commands().iter().filter_map(|command| list.ballot(&command.about().ballot?)?.due()).min()
+    /// While it waits, the earliest of that, of its expiry, and of the requests that it sends or answers.
+    pub due: Option<Deadline>,
 }
 
 impl ApprovalView {
@@ -75,8 +73,7 @@ impl ApprovalView {
         let mut named = self.titled_versions();
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
-        let entry = self.act.entry.as_ref().or_else(|| self.act.motion.as_ref()?.entry());
-        let entry = entry.filter(|_| !self.act.subject.is_empty());
+        let entry = self.act.any_entry().filter(|_| !self.act.subject.is_empty());
         named.extend(entry.map(|entry| Touched::resource(entry.to_string()).by("name")));
         named.extend(self.named_ballots());
         named.extend(self.future_record());

@@ -104,4 +104,9 @@ impl Policies {
         matches!(person.role(), Role::Operator | Role::Approver)
             && self.clearance(person).lacks(tier, marking).is_none()
     }
+
+    /// The tier that a marking counts as today, with its originator's national wording.
+    pub(crate) fn tier_here(&self, originator: MemberId, marking: &Marking) -> Tier {
+        self.equivalences.tier(originator, marking, comity_system::now())
+    }
 }

@@ -10,6 +10,7 @@ use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
 use comity_core::same_subject::Mention;
+use comity_core::subject::Subject;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations};
 use comity_store::recalls::PartyAnswer;
 use comity_store::records::StoredRecord;
@@ -168,6 +169,21 @@ impl Recalls {
         Ok(Outcome::Erased { record, remains })
     }
 
+    pub(super) async fn erase_reasons(&self, review: &str) -> Result<Outcome, AppError> {
+        let eraser = self.store.eraser();
+        eraser.erase_reasons(review).await.map_err(InternalError::Store)?;
+        let mut remains = self.remains_in_storage();
+        remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
+        Ok(Outcome::ReasonsErased { review: review.to_owned(), remains })
+    }
+
+    /// What every erasure leaves for a time.
+    fn remains_in_storage(&self) -> Vec<Remainder> {
+        let backups = (self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days });
+        let rows = self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer);
+        backups.into_iter().chain(rows).collect()
+    }
+
     pub(super) async fn obstacles(
         &self,
         row: &StoredRecord,
@@ -212,8 +228,7 @@ impl Recalls {
         remains.extend((days > 0).then_some(Remainder::PartnersBackups { days }));
         remains.extend(self.entries_with_text(id).into_iter().map(|entry| Remainder::Entry { entry }));
         remains.extend((!self.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
-        remains.extend((self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days }));
-        remains.extend(self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer));
+        remains.extend(self.remains_in_storage());
         if id.kind() == RecordKind::Proposal
             && self.store.eraser().may_dismiss(id).await.map_err(InternalError::Store)?
         {
@@ -249,12 +264,25 @@ impl Recalls {
     }
 }
 
-/// The reason outlasts the record.
-pub(super) fn ensure_fit_reason(reason: &str, row: &StoredRecord) -> Result<(), AppError> {
+pub(crate) fn ensure_has_reason(reason: &str) -> Result<(), AppError> {
     if reason.trim().is_empty() || reason.chars().count() > REASON_MAX_CHARS {
         return Err(Violations::one("reason", FieldProblem::empty_or_too_long(reason, REASON_MAX_CHARS)).into());
     }
-    if matches!(&row.document, Document::Proposal(it) if Mention::is_named(&it.subject, reason)) {
+    Ok(())
+}
+
+/// The reason outlasts the record.
+pub(super) fn ensure_fit_reason(reason: &str, row: &StoredRecord) -> Result<(), AppError> {
+    ensure_has_reason(reason)?;
+    match &row.document {
+        Document::Proposal(proposal) => ensure_not_named(reason, &proposal.subject),
+        _ => Ok(()),
+    }
+}
+
+/// The reason of an erasure outlasts it.
+pub(crate) fn ensure_not_named(reason: &str, subject: &Subject) -> Result<(), AppError> {
+    if Mention::is_named(subject, reason) {
         let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");
         return Err(Violations::one("reason", problem).into());
     }

@@ -116,6 +116,9 @@ impl Records {
         let basis = self.basis_of(approval, action).await?;
         let is_cleared = match action {
             Action::Recall(RecallAction::RecallLost { .. }) => self.may_see_lost(person),
+            Action::Recall(RecallAction::EraseReasons { marking, .. }) => {
+                self.policies.is_cleared(person, self.members.member(), marking, approval.created)
+            }
             // INVARIANT: "all" exists only for those who may know one of its records.
             Action::Recall(RecallAction::TakeBack(take_back)) if take_back.records.is_empty() => false,
             _ => self.hidden_in(person, &basis).next().is_none(),

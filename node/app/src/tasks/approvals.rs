@@ -1,39 +1,68 @@
 //! The tasks that approvals give: to decide them, or to withdraw those that were overtaken.
 
 use comity_core::Role;
-use comity_core::action::Action;
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::action::{Action, CommandAction, RecallAction};
+use comity_core::list::EntryId;
+use comity_core::task::TaskKind;
 use comity_store::approvals::ApprovalState;
 
-use crate::approvals::view::{Undecided, ballot_due};
+use crate::approvals::view::Undecided;
+use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
+/// Whose tasks are wanted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Whose {
+    Own,
+    /// Those of the person's colleagues.
+    Others,
+}
+
 impl Rooms {
-    pub(super) fn waiting_approvals(&self, of: &Asking) -> Vec<Item> {
-        let to_decide = of.pending.approvals.iter().filter(|it| is_to_decide(it, of));
-        let to_withdraw = of.pending.dead.iter().filter(|it| is_requested_by(it, of));
-        let to_withdraw = to_withdraw.map(|it| item(TaskKind::WithdrawRequest, it).notified("overtaken"));
-        to_decide.map(|undecided| self.item_to_decide(undecided)).chain(to_withdraw).collect()
+    pub(super) async fn waiting_approvals(&self, of: &Asking<'_>, whose: Whose) -> Result<Vec<Item>, AppError> {
+        let is_own = whose == Whose::Own;
+        let mut items = Vec::new();
+        for undecided in &of.pending.approvals {
+            if undecided.approval.state == ApprovalState::Pending && may_decide(undecided, of) == is_own {
+                items.push(self.item_to_decide(undecided, of).await?);
+            }
+        }
+        for undecided in of.pending.dead.iter().filter(|undecided| is_requested_by(undecided, of) == is_own) {
+            items.push(self.item_of(TaskKind::WithdrawRequest, undecided, of).await?.notified("overtaken"));
+        }
+        Ok(items)
     }
 
-    fn item_to_decide(&self, undecided: &Undecided) -> Item {
+    async fn item_to_decide(&self, undecided: &Undecided, of: &Asking<'_>) -> Result<Item, AppError> {
         let Undecided { approval, action, .. } = undecided;
-        let due = self.agreed_list.consensus().read(|list| ballot_due(list, action));
         let is_interrupted = matches!(action, Action::Set(_)) && approval.outcome.is_some();
-        let (kind, key, expires) = match is_interrupted {
-            true => (TaskKind::ContinueSet, "interrupted", None),
-            false => (TaskKind::Approve, "approval", Some(approval.expires)),
+        let (kind, key) = match is_interrupted {
+            true => (TaskKind::ContinueSet, "interrupted"),
+            false => (TaskKind::Approve, "approval"),
         };
-        item(kind, undecided).notified(key).due(due.into_iter().chain(expires).min().map(Deadline::At))
+        let item = self.item_of(kind, undecided, of).await?;
+        Ok(item.notified(key).due(self.approvals.deadline(of.person, approval, action).await?))
+    }
+
+    /// Two actions name their case only through something else that is stored, which is read only for a case.
+    async fn item_of(&self, kind: TaskKind, undecided: &Undecided, of: &Asking<'_>) -> Result<Item, AppError> {
+        let item = item(kind, undecided);
+        match &undecided.action {
+            _ if of.case.is_none() => Ok(item),
+            Action::Recall(RecallAction::CannotComply { .. }) => Ok(item.also_about(undecided.basis.newest.keys())),
+            Action::Recall(RecallAction::EraseReasons { review, .. }) => {
+                let found = self.approvals.reasons_of_review(of.person, review).await?;
+                Ok(item.also_about(found.iter().flat_map(|found| found.reasons.entries.keys())))
+            }
+            _ => Ok(item),
+        }
     }
 }
 
 /// Nobody approves their own requests.
-fn is_to_decide(Undecided { approval, .. }: &Undecided, of: &Asking) -> bool {
-    of.person.role() == Role::Approver
-        && approval.state == ApprovalState::Pending
-        && !approval.author.is_same_person(of.person)
+fn may_decide(Undecided { approval, .. }: &Undecided, of: &Asking) -> bool {
+    of.person.role() == Role::Approver && !approval.author.is_same_person(of.person)
 }
 
 /// Only the role that has made a request can make it again.
@@ -43,10 +72,17 @@ fn is_requested_by(Undecided { approval, .. }: &Undecided, of: &Asking) -> bool 
 
 fn item(kind: TaskKind, undecided: &Undecided) -> Item {
     let Undecided { approval, action, basis, .. } = undecided;
-    let commands: Vec<_> = action.commands().iter().map(|command| command.about()).collect();
+    let commands = action.commands();
     let item = Item::new(kind, &approval.id)
         .also_about(action.records())
-        .also_about(commands.iter().filter_map(|about| about.ballot))
-        .also_about(commands.iter().filter_map(|about| about.entry.as_ref()).chain(&action.about().entry));
+        .also_about(commands.iter().filter_map(|command| command.about().ballot))
+        .also_about(commands.iter().flat_map(entries_of).chain(action.about().entry));
     Item { marking: basis.marking(), ..item.named(Name::Approval(Box::new(undecided.clone()))) }
+}
+
+fn entries_of(command: &CommandAction) -> Vec<EntryId> {
+    match command {
+        CommandAction::Motion { motion, .. } => motion.entries().cloned().collect(),
+        other => other.about().entry.into_iter().collect(),
+    }
 }

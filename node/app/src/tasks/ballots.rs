@@ -17,10 +17,8 @@ impl Rooms {
             let mut items = Vec::new();
             for (group, ballots) in tabled_together(list.open_ballots(), tabling).into_iter().enumerate() {
                 for ballot in ballots {
-                    items.extend(items_of(ballot, of).into_iter().map(|item| {
-                        let item = item.named(name_of(list, ballot)).grouped(group, 1).notified_with_group();
-                        item.also_about(ballot.proposal()).also_about(ballot.motion.entry())
-                    }));
+                    let named = items_of(ballot, of).into_iter().map(|item| item.named(name_of(list, ballot)));
+                    items.extend(named.map(|item| item.grouped(group, 1).notified_with_group()));
                 }
             }
             items

@@ -25,9 +25,9 @@ impl Rooms {
             for ChangeView { task, change, evidence, told } in changes {
                 let Addressee { authority, case } = selection.to.clone();
                 let (approval, change) = (approval.clone(), Box::new(change));
-                let ids = [approval.clone(), selection.entry.to_string()];
+                let group = approval.clone();
                 let item = Item::new(TaskKind::TellAuthority { approval, authority, case, change }, task);
-                let item = item.notified("dossier").grouped(&ids[0], CHANGES_SEPARATE_MAX).also_about(ids);
+                let item = item.notified("dossier").grouped(group, CHANGES_SEPARATE_MAX).also_about([&selection.entry]);
                 let item = marking.iter().chain(evidence.as_ref().map(|it| &it.marking)).fold(item, Item::marked);
                 let name = evidence.map_or_else(|| name.clone(), |it| Name::Title(it.id, it.title));
                 items.push(Item { ticked: told, ..item.named(name) });

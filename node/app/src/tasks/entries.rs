@@ -76,8 +76,8 @@ impl Rooms {
     pub(super) async fn own_gaps(&self, of: &Asking<'_>) -> Result<Option<Vec<Item>>, AppError> {
         let item = |Gap { kind, entry, subject, id, records, .. }: Gap| {
             let lists = records.into_iter().map(|record| record.list).collect();
-            let item = Item::new(TaskKind::CloseGap { kind, entry: entry.clone(), lists }, id);
-            item.notified("gap").named(Name::Public(subject)).also_about(entry).grouped("", 1)
+            let item = Item::new(TaskKind::CloseGap { kind, entry, lists }, id);
+            item.notified("gap").named(Name::Public(subject)).grouped("", 1)
         };
         let Some(tasks) = self.official_lists.own_tasks(of.person, of.patience).await? else { return Ok(None) };
         let mut items: Vec<Item> = tasks.gaps.into_iter().map(item).collect();

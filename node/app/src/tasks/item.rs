@@ -70,9 +70,9 @@ pub(crate) struct Group {
 impl Item {
     pub(super) fn new(kind: TaskKind, about: impl Display) -> Self {
         Self {
+            also_about: kind.references(),
             kind,
             about: about.to_string(),
-            also_about: Vec::new(),
             count: 1,
             due: None,
             name: Name::None,
@@ -122,6 +122,11 @@ impl Item {
 
     pub(super) fn notified_with_group(self) -> Self {
         Self { group: self.group.map(|group| Group { is_notified_once: true, ..group }), ..self }
+    }
+
+    /// The records among the ids that it is about.
+    pub(super) fn records(&self) -> impl Iterator<Item = RecordId> {
+        std::iter::once(&self.about).chain(&self.also_about).filter_map(|id| id.parse().ok())
     }
 
     /// True if there are no ids.

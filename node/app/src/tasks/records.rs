@@ -41,7 +41,7 @@ impl Rooms {
         let items = self.agreed_list.consensus().read(|list| {
             let items = views.iter().filter_map(|view| {
                 let item = delisting_item(view, of)?.marked(&view.marking);
-                Some(item.named(Name::of_entry(list, &view.entry)).also_about([&view.entry]))
+                Some(item.named(Name::of_entry(list, &view.entry)))
             });
             items.collect()
         });
@@ -134,7 +134,7 @@ impl Rooms {
         let items = self.recalls.received_among(of.person, &is_wanted).await?.into_iter().map(|it| {
             let item = Item::new(TaskKind::DestroyPrintouts { recall: it.recall, record: it.record }, it.recall);
             let item = Item { ticked: ticked.get(&item.about).cloned(), ..item };
-            item.notified("record").also_about([it.record]).grouped(it.origin, RECALLS_SEPARATE_MAX)
+            item.notified("record").grouped(it.origin, RECALLS_SEPARATE_MAX)
         });
         Ok(items.collect())
     }
@@ -170,7 +170,7 @@ impl Rooms {
                 };
                 let (entry_id, has_other_cases) = (entry.clone(), links.iter().any(is_other_case));
                 let kind = TaskKind::RecallAnnulled { record, entry: entry_id, recipients, members, has_other_cases };
-                let item = Item::new(kind, record).notified("recall").due(Deadline::At(*at)).also_about([entry]);
+                let item = Item::new(kind, record).notified("recall").due(Deadline::At(*at));
                 items.push(item.named(Name::Title(record, row.document.title())).marked(row.document.marking()));
             }
         }

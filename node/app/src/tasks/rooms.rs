@@ -76,8 +76,10 @@ pub(super) struct Asking<'a> {
     pub(super) pending: Pending,
     /// How long to wait for the comparison with official lists.
     pub(super) patience: Duration,
-    /// The ids of the case that is asked for, if one is. A source may leave out what is about none of them.
+    /// The ids that are asked for, if any are. A source may leave out what can concern none of them.
     pub(super) about: &'a BTreeSet<String>,
+    /// Those of them that are ids of a case. Records that refer to them are wanted, too.
+    pub(super) case: Option<&'a BTreeSet<String>>,
     /// Whether items that were ticked off are wanted. Otherwise a source may leave them out.
     pub(super) with_ticked: bool,
     /// Whether like items are joined to one task. A source may then let one item count for many.

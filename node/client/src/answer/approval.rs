@@ -17,14 +17,18 @@ use comity_core::whole_text::Supplies;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 pub use self::counts::ApprovalSet;
 use crate::answer::consequences::Consequences;
 use crate::answer::omitted_record::OmittedRecord;
+use crate::answer::review_reasons::ReviewReasons;
 use crate::coded::Coded;
 use crate::connection::Node;
+use crate::day::end_of;
 use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign};
 use crate::tabled::Tabled;
@@ -65,6 +69,12 @@ pub struct Approval {
     /// The next deadline of the ballots that it answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ballot_due_time: Option<Timestamp>,
+    /// While it waits, the earliest of those two and of the requests that it sends or answers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub due_time: Option<Timestamp>,
+    /// The last day, if that deadline is a day.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub due_day: Option<Date>,
     #[serde(serialize_with = "or_empty")]
     pub decided_by: Option<SpiffeId>,
     pub decide_time: Option<Timestamp>,
@@ -95,6 +105,9 @@ pub struct Approval {
     /// The version of what an approver sees. Empty from older nodes.
     #[serde(skip)]
     pub etag: String,
+    /// Only after [`Self::with_review_reasons`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub review_reasons: Option<Box<ReviewReasons>>,
     /// Entries and open ballots that seem to be about the same subject.
     #[serde(skip)]
     pub listed_already: Vec<ListedAlready>,
@@ -120,6 +133,20 @@ pub struct Approval {
 }
 
 impl Approval {
+    /// By when it must be decided, for a reader in this time zone. Nodes before 0.8.0 know no requests' deadlines.
+    pub fn deadline(&self, zone: &TimeZone) -> Option<Timestamp> {
+        let due = end_of(self.due_day, zone).or(self.due_time);
+        [due, self.ballot_due_time, self.expire_time].into_iter().flatten().min()
+    }
+
+    /// Adds the reasons of its review, as far as the caller may read them.
+    pub async fn with_review_reasons(mut self, node: &Node) -> Result<Self, CallError> {
+        if self.kind == Some(ApprovalKind::Review) {
+            self.review_reasons = ReviewReasons::of_approval(node, &self.id).await?.map(Box::new);
+        }
+        Ok(self)
+    }
+
     /// Whether it waits, and the node has said that approving it would carry nothing out.
     pub fn is_futile(&self) -> bool {
         let is_overtaken = |details: &Details| {
@@ -255,6 +282,9 @@ impl TryFrom<v1::Approval> for Approval {
             author: parse("author", &approval.author)?,
             create_time: instant(approval.create_time.as_ref()),
             ballot_due_time: instant(approval.ballot_due_time.as_ref()),
+            review_reasons: None,
+            due_time: instant(approval.due_time.as_ref()),
+            due_day: parse_optional("due_day", &approval.due_day)?,
             expire_time: instant(approval.expire_time.as_ref()),
             decided_by: parse_optional("decided_by", &approval.decided_by)?,
             decide_time: instant(approval.decide_time.as_ref()),

@@ -75,10 +75,17 @@ impl Consequences {
         self.codes().any(|it| matches!(it, Consequence::Refused { .. }))
     }
 
-    /// Without what follows from an adoption that is still uncertain. That is the same for most answers to one ballot.
+    /// Without the effects that a page has `told` already, and without those of an adoption that is still uncertain,
+    /// which are the same for most answers to one ballot.
     #[must_use]
-    pub fn without_adoption(&self) -> Self {
-        Self(self.0.iter().take_while(|it| it.code != Some(Consequence::IfAdopted)).cloned().collect())
+    pub fn beside(&self, told: &Self) -> Self {
+        let certain = self.0.iter().take_while(|step| step.code != Some(Consequence::IfAdopted));
+        let is_repeated = |step: &&Coded<Consequence>| match &step.code {
+            // The outcome is worded by it.
+            Some(Consequence::StaysOffList { .. }) | None => false,
+            Some(code) => code.is_effect() && told.0.iter().any(|other| other.code.as_ref() == Some(code)),
+        };
+        Self(certain.filter(|step| !is_repeated(step)).cloned().collect())
     }
 
     /// Each step that is not an effect, with the effects that belong to it.

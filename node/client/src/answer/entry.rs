@@ -14,6 +14,7 @@ use serde_json::Value;
 
 use super::approval::Approval;
 use super::measure::Measure;
+use super::review_reasons::NewReviewReasons;
 use crate::connection::{Node, local_read};
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
@@ -183,8 +184,9 @@ impl Entry {
     }
 
     /// Requests approval for recording that this member has reviewed an entry and keeps it.
-    pub async fn review(node: &Node, id: &EntryId) -> Result<Approval, CallError> {
-        let request = v1::ReviewEntryRequest { entry: id.to_string(), request_id: node.request_id() };
+    pub async fn review(node: &Node, id: &EntryId, reasons: Option<NewReviewReasons>) -> Result<Approval, CallError> {
+        let reasons = NewReviewReasons::for_request(node, reasons).await?;
+        let request = v1::ReviewEntryRequest { entry: id.to_string(), reasons, request_id: node.request_id() };
         Approval::try_from(node.list().review_entry(request).await?.into_inner())
     }
 

@@ -1,11 +1,13 @@
-//! The erasure of an own record.
+//! The erasure of an own record, or of a review's reasons.
 
+use comity_core::approval::ApprovalId;
 use comity_core::erasure::{ErasureObstacle, Remainder};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;
 
 use super::approval::Approval;
+use super::review_reasons::ReviewReasons;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -111,5 +113,14 @@ impl PlannedErasure {
             authorities: planned.authorities,
             is_stopped: planned.is_stopped,
         })
+    }
+}
+
+impl ReviewReasons {
+    /// Requests approval to erase the reasons of a review.
+    pub async fn erase(node: &Node, review: &ApprovalId, reason: String) -> Result<Approval, CallError> {
+        let request =
+            v1::EraseReviewReasonsRequest { approval: review.to_string(), reason, request_id: node.request_id() };
+        Approval::try_from(node.personal_data().erase_review_reasons(request).await?.into_inner())
     }
 }

@@ -8,6 +8,7 @@ use comity_proto::v1;
 use serde::Serialize;
 
 use crate::answer::approval::Approval;
+use crate::answer::review_reasons::NewReviewReasons;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -84,9 +85,14 @@ impl RequestedSet {
     }
 
     /// Requests approval to record that this member has reviewed entries and keeps them.
-    pub async fn review(node: &Node, entries: &[EntryId]) -> Result<Self, CallError> {
+    pub async fn review(
+        node: &Node,
+        entries: &[EntryId],
+        reasons: Option<NewReviewReasons>,
+    ) -> Result<Self, CallError> {
+        let reasons = NewReviewReasons::for_request(node, reasons).await?;
         let entries = entries.iter().map(ToString::to_string).collect();
-        let request = v1::ReviewEntriesRequest { entries, request_id: node.request_id() };
+        let request = v1::ReviewEntriesRequest { entries, reasons, request_id: node.request_id() };
         Self::read(node.sets().review_entries(request).await?.into_inner())
     }
 

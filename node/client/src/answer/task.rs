@@ -1,7 +1,7 @@
 //! What waits for the caller.
 
 use comity_core::SpiffeId;
-use comity_core::list::EntryId;
+use comity_core::list::{CaseId, EntryId};
 use comity_core::task::{Incomplete, TaskKind, Tick};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -13,6 +13,7 @@ use tonic::Code;
 use super::approval::Approval;
 use crate::coded::Coded;
 use crate::connection::Node;
+use crate::day::end_of;
 use crate::refusal::CallError;
 use crate::wire::{instant, parse_optional};
 
@@ -23,6 +24,8 @@ const PAGE_MAX: usize = 200;
 #[derive(Debug, Clone, Default)]
 pub struct Tasks {
     pub tasks: Vec<Task>,
+    /// For a case, what else is open on it. `None` from nodes before 0.8.0, which know no cases of tasks.
+    pub of_colleagues: Option<Vec<Task>>,
     /// Why some may be missing. Nothing waits only if this is empty, too.
     pub incomplete: Vec<Coded<Incomplete>>,
     /// Where the tasks beyond the limit begin. Empty if there are none.
@@ -64,6 +67,8 @@ pub struct TaskFilter {
     pub kind: String,
     /// Only those about one of these entries, ballots or records. Empty for all.
     pub about: Vec<String>,
+    /// Only those, and those that concern this case, each item as a task of its own.
+    pub case: Option<CaseId>,
     /// Those that were ticked off, each on its own, instead of the open ones.
     pub ticked: bool,
     /// Whether to wait for the comparison with official lists.
@@ -75,10 +80,11 @@ impl Tasks {
     pub async fn list(node: &Node, filter: &TaskFilter, limit: usize, token: &str) -> Result<Option<Self>, CallError> {
         let mut found = Self { next_page_token: token.to_owned(), ..Self::default() };
         loop {
-            let TaskFilter { kind, about, ticked, wait } = filter.clone();
+            let TaskFilter { kind, about, case, ticked, wait } = filter.clone();
+            let case = case.map(|id| id.to_string()).unwrap_or_default();
             let page_size = limit.saturating_sub(found.tasks.len()).clamp(1, PAGE_MAX) as i32;
             let request =
-                v1::ListTasksRequest { page_size, page_token: found.next_page_token, kind, about, ticked, wait };
+                v1::ListTasksRequest { page_size, page_token: found.next_page_token, kind, about, case, ticked, wait };
             let page = match node.tasks().list_tasks(request).await {
                 Err(status) if status.code() == Code::Unimplemented => return Ok(None),
                 page => page?.into_inner(),
@@ -92,6 +98,10 @@ impl Tasks {
             }
             for task in page.tasks {
                 found.tasks.push(Task::read(task)?);
+            }
+            if let Some(colleagues) = page.colleagues {
+                let tasks = colleagues.tasks.into_iter().map(Task::read).collect::<Result<Vec<_>, _>>()?;
+                found.of_colleagues.get_or_insert_default().extend(tasks);
             }
             if is_last || found.tasks.len() >= limit {
                 return Ok(Some(found));
@@ -126,8 +136,7 @@ impl Task {
 
     /// The deadline, for a reader in this time zone. A day ends there.
     pub fn deadline(&self, zone: &TimeZone) -> Option<Timestamp> {
-        let end = self.due_day.and_then(|day| day.tomorrow().ok()?.to_zoned_datetime(zone.clone()).ok());
-        end.map(|end| end.timestamp()).or(self.due_time)
+        end_of(self.due_day, zone).or(self.due_time)
     }
 
     /// Whether it stands for more items than it names.

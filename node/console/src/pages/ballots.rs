@@ -3,6 +3,7 @@
 mod acknowledge;
 mod answer;
 mod brief;
+mod brief_subject;
 mod names;
 pub(super) mod next;
 pub(super) mod open;

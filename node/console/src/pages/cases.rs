@@ -1,8 +1,10 @@
 //! The case page: everything about one subject. The address of a proposal shows it with that proposal, and the address of an entry with
 //! the entry's text.
 
+mod advice;
+mod comparison;
 mod file;
-mod next_step;
+mod open;
 mod stages;
 mod tables;
 mod timeline;
@@ -10,17 +12,18 @@ mod today;
 
 use askama::Template;
 use comity_client::TabledText;
-use comity_client::answer::{Ballot, BallotKind, TaskFilter, Tasks};
+use comity_client::answer::{Ballot, BallotKind, ProposalStatus, Record, Tasks};
 use comity_core::list::CaseId;
 use comity_core::rpc::Rpc;
 use futures::future::OptionFuture;
 use futures::{join, try_join};
 
 use self::file::CaseFile;
-use self::next_step::NextStep;
+use self::open::Open;
 use self::today::Today;
 use super::case_part::CasePart;
-use super::{list, proposals};
+use super::proposals::show::Setting;
+use super::{list, proposals, review_reasons, tasks};
 use crate::case::Case;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
@@ -61,7 +64,6 @@ texts! { struct Words {
     gist: "Who and why", "Qui et pourquoi";
     read_on: "Read the statement of case", "Lire l’exposé des motifs";
     no_text: "There is no text that can be shown here.", "Aucun texte ne peut être affiché ici.";
-    next: "Next step", "Prochaine étape";
     timeline: "Timeline and ballots", "Chronologie et scrutins";
     not_held: "You do not have access to the proposal behind this case.", "Vous n’avez pas accès à la proposition à l’origine de ce dossier.";
     not_public: "This name is not public yet. Do not disclose it: advance warning would let the person or entity move assets.", "Ce nom n’est pas encore public. Ne le divulguez pas : avertie, la personne ou l’entité visée pourrait déplacer ses avoirs.";
@@ -78,6 +80,9 @@ texts! { struct Words {
     entry_actions: "Go to the entry, to act on it", "Ouvrir l’inscription pour agir sur elle";
 } }
 
+/// How many of the reader's tasks a case shows.
+const TASKS_MAX: usize = 100;
+
 #[derive(Template)]
 #[template(path = "cases/summary.html")]
 struct Summary {
@@ -86,7 +91,7 @@ struct Summary {
     stages: Option<Stages>,
     gist: Option<(String, String)>,
     today: Today,
-    next: NextStep,
+    open: Open,
     actions: Actions,
     events: Vec<Event>,
     ballots: Table,
@@ -138,26 +143,26 @@ async fn of_entry(visit: &Visit) -> Result<PageContent, Problem> {
 
 async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let is_main_text = file.entry.as_ref().is_none_or(|entry| entry.text().is_err());
-    let proposal = file
-        .opened
-        .as_ref()
-        .map(|(record, status)| Box::pin(proposals::show::section(visit, record, status, is_main_text)));
+    let proposal = file.opened.as_ref().map(|(record, status)| Box::pin(of_opened(visit, &file, record, status)));
     let entry =
         file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry, file.open_ballot().is_some())));
     let ballot = file.open_ballot().map(|ballot| Box::pin(of_ballot(visit, &file, ballot)));
-    let filter = TaskFilter { about: file.ids(), ..TaskFilter::default() };
-    let found = Box::pin(Tasks::list(visit.node(), &filter, 1, ""));
+    let filter = file.task_filter();
+    let found = Box::pin(Tasks::list(visit.node(), &filter, TASKS_MAX, ""));
     let (proposal, entry, ballot, found) =
         join!(OptionFuture::from(proposal), OptionFuture::from(entry), OptionFuture::from(ballot), found);
     let found = found.map_err(Problem::from);
-    let banners = found.iter().flatten().flat_map(|found| &found.tasks).map(|task| task.banner.as_str());
-    let marking = HighestMarking::of(banners).and(&file.marking());
+    let tasks = found.iter().flatten().flat_map(|found| found.tasks.iter().chain(found.of_colleagues.iter().flatten()));
+    let marking = tasks::marking_of(tasks).and(&file.marking());
     let mut proposal = proposal.transpose()?;
     let mut entry = entry.transpose()?;
     let ballot = ballot.transpose()?;
     if let (Some(section), Some(above), Some(listed)) = (&mut proposal, &mut entry, &file.entry) {
         put_below_entry(visit, &file, section)?;
+        if file.amended().is_some() {
+            let entry_text = std::mem::take(&mut above.page.content);
+            section.page.content.push_str(&comparison::folded_entry(visit, listed, entry_text)?);
+        }
         // The reader has opened the proposal. The entry has its own page, with its own actions.
         if !above.actions.1.is_empty() {
             above.actions = ("", vec![Cell::link(words.entry_actions, format!("/list/{}", listed.id))]);
@@ -185,11 +190,6 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         page.content.push_str(&section.content);
         page.marking = page.marking.and(&section.marking);
         page.heading.cautions.extend(section.heading.cautions);
-        for link in section.undecided {
-            if page.undecided.iter().all(|known| known.to != link.to) {
-                page.undecided.push(link);
-            }
-        }
     }
     if let (true, Some(ballot)) = (page.title.is_empty(), file.ballots.last()) {
         page.title = if ballot.subject.is_empty() { kind_of(language, ballot) } else { &ballot.subject }.to_owned();
@@ -204,9 +204,9 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     }
     let (today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
     page.marking = page.marking.and(&HighestMarking::of_approvals(&shares));
-    let next = NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await;
+    let open = Box::pin(Open::of(visit, &file, found.as_ref().map(Option::as_ref))).await?;
     for (_, links) in &mut actions {
-        links.retain(|link| next.link.as_ref().is_none_or(|main| main.to != link.to));
+        links.retain(|link| open.button().is_none_or(|main| main.to != link.to));
     }
     let summary = Summary {
         words,
@@ -214,7 +214,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         today,
         actions: Actions::new(language, actions),
         stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(visit, &file)),
-        next,
+        open,
         events: timeline::of(visit, &file, &shares),
         ballots: tables::ballots(visit, &file),
         is_not_held,
@@ -222,10 +222,27 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     };
     page.content.insert_str(0, &summary.render()?);
     page.content.push_str(&Tables { tables: tables::of(visit, &file) }.render()?);
+    if !file.reviews.is_empty() {
+        page.content.push_str(&review_reasons::Shown::new(visit, &file.reviews, true).render()?);
+    }
     page.marking = page.marking.and(&marking);
     let number = file.entry.as_ref().map(|entry| entry.id.to_string());
     let caption = number.map_or_else(|| words.case.to_owned(), |number| fill(words.numbered, &[&number]));
     Ok(page.caption(caption).breadcrumbs(vec![(above.to_owned(), to.to_owned())]))
+}
+
+async fn of_opened(
+    visit: &Visit,
+    file: &CaseFile,
+    record: &Record,
+    status: &ProposalStatus,
+) -> Result<CasePart, Problem> {
+    let setting = Setting {
+        entry: file.entry.as_ref(),
+        change: comparison::of_amendment(visit, file, record),
+        guess: Box::pin(comparison::guess(visit, file, record, status)).await?,
+    };
+    Box::pin(proposals::show::section(visit, record, status, setting)).await
 }
 
 /// Makes a proposal a dated document. The heading, the status and the text of the page are those of its entry.
@@ -242,9 +259,9 @@ fn put_below_entry(visit: &Visit, file: &CaseFile, section: &mut CasePart) -> Re
     Ok(())
 }
 
-/// The pending answers to an open ballot, and its text if the reader has neither the proposal nor an entry.
+/// The text of an open ballot, if the reader has neither the proposal nor an entry.
 async fn of_ballot(visit: &Visit, file: &CaseFile, ballot: &Ballot) -> Result<CasePart, Problem> {
-    let mut page = PageContent::default().with_undecided(visit, ballot.id).await?;
+    let mut page = PageContent::default();
     let has_text = file.entry.is_some()
         || file
             .opened

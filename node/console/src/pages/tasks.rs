@@ -107,11 +107,16 @@ impl TaskTable {
             nothing: if notices.is_empty() { words.nothing } else { "" },
             notices,
             more: token.map(|token| address("/tasks", [(NextPage::TOKEN, token)])).unwrap_or_default(),
-            marking: HighestMarking::of(tasks.iter().map(|task| task.banner.as_str()))
-                .and(&HighestMarking::not_public(tasks.iter().any(is_on_ballot)))
-                .and(&HighestMarking::of_approvals(tasks.iter().filter_map(|task| task.approval.as_deref()))),
+            marking: marking_of(tasks.iter()),
         }
     }
+}
+
+/// The marking of a page that names these tasks.
+pub(super) fn marking_of<'a>(tasks: impl Iterator<Item = &'a Task> + Clone) -> HighestMarking {
+    HighestMarking::of(tasks.clone().map(|task| task.banner.as_str()))
+        .and(&HighestMarking::not_public(tasks.clone().any(is_on_ballot)))
+        .and(&HighestMarking::of_approvals(tasks.filter_map(|task| task.approval.as_deref())))
 }
 
 /// Whether a task names an open ballot.
@@ -187,8 +192,8 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (kind, about) = (visit.asked("kind"), Some(visit.asked("about")).filter(|id| !id.is_empty()));
     let can_tick = Tick::ALL.iter().any(|tick| tick.task_word() == kind);
     let ticked = can_tick && !visit.asked(tick::TICKED).is_empty();
-    let filter =
-        TaskFilter { kind: kind.to_owned(), about: about.map(str::to_owned).into_iter().collect(), ticked, wait: true };
+    let ids = about.map(str::to_owned).into_iter().collect();
+    let filter = TaskFilter { kind: kind.to_owned(), about: ids, case: None, ticked, wait: true };
     let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
     let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(found.as_ref()), can_tick).await };
     if tasks.notices.is_empty() && !visit.query.is_empty() {

@@ -27,6 +27,11 @@ pub struct Act {
 }
 
 impl Act {
+    /// Its own entry, or else that of its motion.
+    pub fn any_entry(&self) -> Option<&EntryId> {
+        self.entry.as_ref().or_else(|| self.motion.as_ref()?.entry())
+    }
+
     pub fn new(kind: ActKind) -> Self {
         Self {
             kind,
@@ -74,6 +79,8 @@ pub enum ActKind {
     CannotComply,
     Erase,
     EraseMany,
+    /// Those of a review.
+    EraseReasons,
     TakeBack {
         is_all: bool,
     },
@@ -113,6 +120,7 @@ impl ActKind {
             Self::CannotComply => ActionName::CannotComply,
             Self::Erase => ActionName::Erase,
             Self::EraseMany => ActionName::EraseMany,
+            Self::EraseReasons => ActionName::EraseReasons,
             Self::TakeBack { .. } => ActionName::TakeBack,
             Self::Policy => ActionName::Policy,
             Self::Policies => ActionName::Policies,
@@ -168,6 +176,7 @@ impl ActKind {
             ActionName::CannotComply => vec![Self::CannotComply],
             ActionName::Erase => vec![Self::Erase],
             ActionName::EraseMany => vec![Self::EraseMany],
+            ActionName::EraseReasons => vec![Self::EraseReasons],
             ActionName::TakeBack => vec![Self::TakeBack { is_all: false }, Self::TakeBack { is_all: true }],
             ActionName::Policy => vec![Self::Policy],
             ActionName::Policies => vec![Self::Policies],

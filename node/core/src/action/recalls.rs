@@ -9,7 +9,7 @@ use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
 use crate::document::Recall;
-use crate::{MemberId, RecordId, Timestamp, VersionId};
+use crate::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 /// An action on released or received copies, or the erasure of an own record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +49,15 @@ pub enum RecallAction {
     Erase(Erasure),
     /// Erase several own records, each as soon as those who have it have given it up.
     EraseMany(Erasures),
+    /// Erase the reasons of a review.
+    EraseReasons {
+        /// The id of the review's approval.
+        review: String,
+        /// That of the reasons. Only people who may read them see this request.
+        marking: Marking,
+        /// Why, for this member's own people. It outlasts the reasons.
+        reason: String,
+    },
     /// End the shares and grants of records for one party.
     TakeBack(TakeBack),
 }
@@ -117,6 +126,7 @@ impl RecallAction {
                 records: erasures.records.keys().copied().collect(),
                 ..About::new(ApprovalKind::Erase, "records")
             },
+            Self::EraseReasons { review, .. } => About::new(ApprovalKind::Erase, review),
             Self::TakeBack(TakeBack { party, records, .. }) => About {
                 records: records.iter().copied().collect(),
                 ..About::new(ApprovalKind::Recall, format!("member/{party}"))
@@ -133,6 +143,7 @@ impl RecallAction {
             Self::CannotComply { .. } => Act::new(ActKind::CannotComply),
             Self::Erase(_) => Act::new(ActKind::Erase),
             Self::EraseMany(_) => Act::new(ActKind::EraseMany),
+            Self::EraseReasons { .. } => Act::new(ActKind::EraseReasons),
             Self::TakeBack(TakeBack { party, is_all, .. }) => {
                 Act { parties: vec![*party], ..Act::new(ActKind::TakeBack { is_all: *is_all }) }
             }

@@ -128,6 +128,14 @@ pub static INVENTORY: &[Kept] = &[
             that text. Those reasons and other texts stay",
     },
     Kept {
+        what: "the reasons of your reviews",
+        home: Home::Store,
+        tables: &["judgement:review_reasons"],
+        is_sealed: true,
+        search: Search::Finds(Place::Approval),
+        removed_by: "`comity personal-data erase APPROVAL`",
+    },
+    Kept {
         what: "the scope, your decisions on gaps and matches",
         home: Home::Store,
         tables: &["judgement:scope", "judgement:gap", "judgement:match"],

@@ -135,6 +135,10 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
                 let remains = Vec::from_iter(remains.iter().map(ToString::to_string));
                 if remains.is_empty() { Ok(()) } else { write!(f, ". What remains: {}", remains.join("; ")) }
             }
+            Self::ReasonsErased { review, remains } => {
+                write!(f, "the reasons of the review {review} are erased")?;
+                remains.iter().try_for_each(|remainder| write!(f, ". What remains: {remainder}"))
+            }
             Self::Erased { record, remains } => {
                 let remains = Vec::from_iter(remains.iter().map(ToString::to_string));
                 write!(f, "{record} is erased. What remains: {}", remains.join("; "))

@@ -81,6 +81,7 @@ impl Outcome {
             Self::CopyNoLongerRetained { record },
             Self::CannotComply { originator: party, record },
             Self::Erased { record, remains: vec![Remainder::Retained { party }, Remainder::Backups { days: 30 }] },
+            Self::ReasonsErased { review: "A-7K3M9QXT".to_owned(), remains: vec![Remainder::Backups { days: 30 }] },
             Self::ErasuresBegun {
                 erased: vec![record],
                 waiting: vec![record],

@@ -142,6 +142,8 @@ const EXEMPT: &[(&str, &str)] = &[
     ("RecallService/RecallLostRecords", "no store is lost here; `losses` and `restored` lose them"),
     ("TaskService/TickTasks", "it answers nothing, and only ends a task that its caller was shown"),
     ("PersonalDataService/EraseRecords", "the checks of single erasures; `recalls::many_erasures` has its tests"),
+    ("PersonalDataService/EraseReviewReasons", "it is about no record; `approvals::review_reasons` has its tests"),
+    ("ListService/ListReviewReasons", "it names evidence as links do; `approvals::review_reasons` has its tests"),
     ("PersonalDataService/ExportRecord", "it shows versions as approvals do; `recalls::applicant_copy` has its tests"),
 ];
 

@@ -19,10 +19,10 @@ async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
     .await
 }
 
-/// The current stage, and the next step.
+/// The current stage, and what is open.
 fn summary(page: &str) -> (&str, &str) {
     let stage = page.split("aria-current=\"step\"><span>").nth(1).unwrap_or_else(|| panic!("{page}"));
-    let step = page.split("<h2>Next step</h2>").nth(1).unwrap();
+    let step = page.split("<h2>Open on this case</h2>").nth(1).unwrap();
     (stage.split('<').next().unwrap(), step.split("</section>").next().unwrap())
 }
 

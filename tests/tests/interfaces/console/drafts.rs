@@ -50,6 +50,19 @@ async fn documents_and_addresses_are_stored_field_by_field() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_switch_of_the_language_keeps_what_was_typed_and_stores_nothing() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let switched = visitor.send("/proposals/new", "subject.kind=person&primary_name=QUENZAL&switch_language=fr");
+    assert_eq!((switched.status, switched.goes_on.as_deref()), (200, None));
+    assert!(switched.text.contains("<html lang=\"fr\"") && switched.text.contains("value=\"QUENZAL\""));
+    assert!(!visitor.get("/proposals").text.contains("QUENZAL"));
+    let fields = "subject.kind=person&primary_name=QUENZAL&marking.tier=restricted";
+    assert!(send_from(&visitor, &switched.text, "/proposals/new", fields).goes_on.is_some());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_full_draft_takes_ten_pages() {
     let setup = Setup::start(&["FR"], "quorum(1/1)").await;
     let visitor = Visitor::at(&setup).await;

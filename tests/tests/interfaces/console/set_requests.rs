@@ -208,7 +208,9 @@ async fn entries_are_reviewed_and_delisted_in_sets() {
     assert!(!visitor.get("/sets/reviews?due=yes").text.contains("KORRIN"));
     let check = visitor.send("/sets/reviews", "go=all").text;
     assert_eq!(check.matches("Left out unless you tick it").count(), 1, "{check}");
-    let sent = confirm(&visitor, "/sets/reviews", &check, &["KORRIN"], "");
+    assert_eq!(confirm(&visitor, "/sets/reviews", &check, &["KORRIN"], "").status, 422);
+    let reasons = "reasons.text=Nothing+has+changed.&marking.tier=official";
+    let sent = confirm(&visitor, "/sets/reviews", &check, &["KORRIN"], reasons);
     approve(&visitor, "fr", &sent.goes_on.expect(&sent.text), 1).await;
 
     for (path, fields) in

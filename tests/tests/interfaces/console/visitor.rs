@@ -137,7 +137,7 @@ impl Visitor {
 /// The hidden fields of a page's form, encoded.
 pub fn keys(page: &str, action: &str) -> String {
     // The page's own form is the last one. The form for the demonstration's next step may come before it.
-    let form = page.rsplit_once(&format!("action=\"{action}\"")).unwrap_or_else(|| panic!("no form in {page}")).1;
+    let form = page.rsplit_once(&format!(" action=\"{action}\"")).unwrap_or_else(|| panic!("no form in {page}")).1;
     let form = form.split("</form>").next().unwrap();
     let hidden = form.split("<input type=\"hidden\" name=\"").skip(1).map(|field| {
         let (name, rest) = field.split_once("\" value=\"").unwrap();

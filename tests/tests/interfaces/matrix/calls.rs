@@ -206,6 +206,11 @@ impl Caller<'_> {
                 v1::EraseRecordsRequest { records: vec![record], reason: "A mistake.".into(), ..Default::default() }
                     .encode_to_vec()
             }
+            "PersonalDataService/EraseReviewReasons" => {
+                let approval = "A-7K3M9QXT".to_owned();
+                v1::EraseReviewReasonsRequest { approval, reason: "A mistake.".into(), ..Default::default() }
+                    .encode_to_vec()
+            }
             "PersonalDataService/ExportRecord" => {
                 v1::ExportRecordRequest { record, ..Default::default() }.encode_to_vec()
             }
@@ -468,6 +473,9 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "ListService/ListReviewReasons" => {
+                v1::ListReviewReasonsRequest { entry: entry.clone(), ..Default::default() }.encode_to_vec()
+            }
             "ListService/ReviewEntry" => {
                 v1::ReviewEntryRequest { entry: entry.clone(), ..Default::default() }.encode_to_vec()
             }

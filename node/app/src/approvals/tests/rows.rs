@@ -4,13 +4,13 @@ use comity_core::action::{Action, CommandAction, LogAction};
 use comity_core::action_name::ActionName;
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::Code as _;
-use comity_core::document::{GrantDecision, IntendedUse};
+use comity_core::document::{GrantDecision, IntendedUse, LinkTarget};
 use comity_core::list::{BallotId, ChangeContact, Choice, Command, EntryId, Measure};
 use comity_core::outcome::Outcome;
 use comity_core::pins::Pins;
 use comity_core::release::Action as View;
 use comity_core::testing::member;
-use comity_core::{RecordId, RecordKind};
+use comity_core::{RecordId, RecordKind, Tier};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
@@ -20,7 +20,7 @@ use crate::ballots::set_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::recalls::take_back::Chosen;
 use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
-use crate::{NewDossier, NewGrant, fresh};
+use crate::{NewDossier, NewGrant, NewReviewReasons, fresh};
 
 pub(super) const OFFICER_KEY: Hex32 = Hex32([1; 32]);
 
@@ -50,6 +50,7 @@ pub(super) enum Row {
     CannotComply,
     Erasure,
     Erasures,
+    ErasureOfReasons,
     TakeBack,
     Policy,
     Policies,
@@ -83,6 +84,7 @@ pub(super) fn rows_of(name: ActionName) -> Vec<Row> {
         ActionName::CannotComply => vec![Row::CannotComply],
         ActionName::Erase => vec![Row::Erasure],
         ActionName::EraseMany => vec![Row::Erasures],
+        ActionName::EraseReasons => vec![Row::ErasureOfReasons],
         ActionName::TakeBack => vec![Row::TakeBack],
         ActionName::Policy => vec![Row::Policy],
         ActionName::Policies => vec![Row::Policies],
@@ -108,10 +110,19 @@ pub(super) struct Scene {
     pub(super) copy: Option<(RecordId, String)>,
     /// A recall that DE has sent, or a record that only DE has.
     other: Option<RecordId>,
+    /// The approval of a review with reasons.
+    review: String,
+    /// The entry of that review.
+    pub(super) reviewed: Option<EntryId>,
 }
 
 impl Scene {
     pub(super) async fn of(node: &TestNode, row: Row) -> Self {
+        Self::with_link(node, row, None).await
+    }
+
+    /// Its evidence links to this proposal, unless it has an entry.
+    pub(super) async fn with_link(node: &TestNode, row: Row, proposal: Option<RecordId>) -> Self {
         let mut scene = Self::default();
         if matches!(
             row,
@@ -128,14 +139,15 @@ impl Scene {
             | Row::Correction
             | Row::Recall
             | Row::TakeBack => {
-                let record = evidence(node, None).await;
+                let record = evidence(node, proposal.map(LinkTarget::Record)).await;
                 let until = "2090-01-01T00:00:00Z".parse().ok();
                 let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
                 approved(node, asked).await.unwrap();
                 scene.record = Some(record);
             }
             Row::Answer | Row::Dossier | Row::Erasure | Row::Erasures => {
-                scene.record = Some(evidence(node, scene.entry.as_ref()).await)
+                let link = scene.entry.clone().map(LinkTarget::Entry).or(proposal.map(LinkTarget::Record));
+                scene.record = Some(evidence(node, link).await);
             }
             Row::Listing | Row::Amendment | Row::Set => scene.record = Some(draft(node).await),
             Row::Vote | Row::Withdrawal | Row::Stale(_) => {
@@ -145,6 +157,15 @@ impl Scene {
                 scene.ballot = node.records.ballot_of(record);
             }
             Row::EndMeasure => drop(approved(node, ask(node, Row::AttachMeasure, &scene).await).await.unwrap()),
+            Row::ErasureOfReasons => {
+                let entry = scene.reviewed.insert(listed(node).await).clone();
+                let asked = node.ballots.ask_review(&operator(), entry).await.unwrap();
+                let given =
+                    NewReviewReasons { text: "It stays.".into(), tier: Tier::Official, compartments: [].into() };
+                let asked = node.approvals.with_reasons(asked, Some(given)).await.unwrap();
+                scene.review = node.approvals.ask(asked).await.unwrap().approval.id;
+                node.approve_with(&scene.review, SetDecision::default()).await.unwrap();
+            }
             Row::RecallLost => scene.other = Some(report_lost(node, own_id(RecordKind::Proposal)).await),
             _ => {}
         }
@@ -233,6 +254,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Aske
         }
         Row::Erasure => node.recalls.ask_erasure(author, record(), "A mistake.".into(), [].into()).await,
         Row::Erasures => node.recalls.ask_erasures(author, &[record()].into(), "A mistake.".into()).await,
+        Row::ErasureOfReasons => node.approvals.ask_erase_reasons(author, &scene.review, "A mistake.".into()).await,
         Row::TakeBack => node.recalls.ask_take_back(author, de, Chosen::Records([record()].into())).await,
         Row::Policy => {
             let text = policy("DE", &["discover", "read", "read_sources"]);
@@ -326,9 +348,9 @@ pub(super) async fn draft(node: &TestNode) -> RecordId {
     node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
-async fn evidence(node: &TestNode, entry: Option<&EntryId>) -> RecordId {
+async fn evidence(node: &TestNode, link: Option<LinkTarget>) -> RecordId {
     let marking = json!({"tier": "confidential", "releasable_to": ["DE", "CA"]});
-    let links: Vec<_> = entry.into_iter().collect();
+    let links: Vec<_> = link.into_iter().collect();
     let document = json!({"title": "A title", "marking": marking, "material": "audio", "links": links}).to_string();
     node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
 }

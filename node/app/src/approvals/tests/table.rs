@@ -116,7 +116,7 @@ async fn crash(node: &TestNode, id: &str) {
     node.store.approvals().put_back(id, None).await.unwrap();
 }
 
-async fn node() -> TestNode {
+pub(super) async fn node() -> TestNode {
     let node = TestNode::with_rules(3).await;
     let people = json!({"default": {"tier": "secret"}}).to_string();
     node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;

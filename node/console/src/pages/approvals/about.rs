@@ -8,6 +8,7 @@ use super::outcome;
 use super::status::state;
 use crate::parts::{Cell, Fact};
 use crate::texts::texts;
+use crate::time_zone;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -39,8 +40,9 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
         Fact::new(list.asked, language.time(approval.create_time)),
     ];
     if approval.state == ApprovalState::Pending {
-        let due = approval.ballot_due_time.into_iter().chain(approval.expire_time).min();
-        about.push(Fact::new(words.until, language.end(due)));
+        let due = approval.deadline(&time_zone::local());
+        let is_missed = due.is_some_and(|due| due <= jiff::Timestamp::now());
+        about.push(Fact::new(words.until, Cell::deadline(language, language.end(due), is_missed)));
         if let Some(details) = &approval.details {
             let is_request = |id: &String| id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Request);
             let is_answered = matches!(details.action, Action::Record(RecordAction::Grant { .. }))

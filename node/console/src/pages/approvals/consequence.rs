@@ -44,8 +44,12 @@ texts! { struct Words {
     policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared, even those above your clearance, which are not shown. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés, même à ceux que votre habilitation ne permet pas d’afficher. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
     set_table: "if you approve, every item that is not struck out is sent immediately to all states, each as its own ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être retiré, mais aura peut-être déjà été lu.";
     set_vote: "if you approve, your state’s vote is cast immediately on every item that is not struck out. It cannot be changed once a ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement sur chaque élément non écarté. Il ne pourra plus être modifié une fois le scrutin clos.";
-    set_review: "if you approve, every review that is not struck out is published immediately. This cannot be undone.",
-        "si vous approuvez, chaque réexamen non écarté est publié immédiatement. Cette décision est irrévocable.";
+    review: "if you approve, the review is published immediately, without its reasons. This cannot be undone.",
+        "si vous approuvez, le réexamen est publié immédiatement, sans ses motifs. Cette décision est irrévocable.";
+    set_review: "if you approve, every review that is not struck out is published immediately, without its reasons. \
+        This cannot be undone.",
+        "si vous approuvez, chaque réexamen non écarté est publié immédiatement, sans ses motifs. Cette décision est \
+        irrévocable.";
     set_object: "if you approve, your state objects to every delisting that is not struck out. This cannot be undone.",
         "si vous approuvez, votre État fait objection à chaque radiation non écartée. Cette décision est irrévocable.";
     set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal if \
@@ -65,6 +69,8 @@ texts! { struct Words {
     share_later: "if you approve, nothing is sent yet, because it needs a newer version of comity. After their upgrade, it will be sent {}.", "si vous approuvez, rien n’est encore transmis, car une version plus récente de comity est nécessaire. Après leur mise à jour, il sera transmis {}.";
     share_unknown: "if you approve, it is sent immediately {}, as far as your policies allow. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}, dans la mesure où vos politiques le permettent. Il pourra être rappelé, mais aura peut-être déjà été lu.";
     table_all: "if you approve, this text is sent immediately to all states for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement à tous les États pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
+    erase_reasons: "if you approve, the reasons of this review are erased from your node. This cannot be undone.",
+        "si vous approuvez, les motifs de ce réexamen sont effacés de votre nœud, de façon irrévocable.";
     erase_many: "if you approve, these records are recalled from those who have them, and then erased without a further \
         approval. This cannot be undone.",
         "si vous approuvez, ces documents sont rappelés auprès de ceux qui les détiennent, puis effacés sans autre \
@@ -105,7 +111,8 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::LiftHold => words.lift_hold.to_owned(),
         ActKind::Object => words.object.to_owned(),
         ActKind::AttachMeasure { .. } => words.measure.to_owned(),
-        ActKind::EndMeasure(_) | ActKind::Review => words.publish.to_owned(),
+        ActKind::EndMeasure(_) => words.publish.to_owned(),
+        ActKind::Review => words.review.to_owned(),
         ActKind::Recall if !details.parties.is_empty() => {
             fill(words.recall_from, &[&language.to_states(codes(&details.parties))])
         }
@@ -125,6 +132,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
         ActKind::TakeBack { .. } => words.take_back.to_owned(),
         ActKind::Erase => words.erase.to_owned(),
+        ActKind::EraseReasons => words.erase_reasons.to_owned(),
         ActKind::EraseMany => words.erase_many.to_owned(),
         ActKind::RetainCopy => words.retain.to_owned(),
         ActKind::StopRetainingCopy => words.stop_retaining.to_owned(),

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
 use comity_core::Role;
-use comity_core::approval::ApprovalId;
+use comity_core::approval::{ApprovalId, Details};
+use comity_core::list::EntryId;
 
 use super::content::{Content, Source};
 use super::{attention, item_words};
@@ -16,6 +17,7 @@ use crate::page::{Done, PageContent};
 use crate::parts::{Caution, Cell, Form, NextPage};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -130,6 +132,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let mut texts: Vec<ItemText> =
         items.iter().map(|item| text(visit, &approval, item, &struck)).collect::<Result<_, _>>()?;
     name_links(visit, texts.iter_mut().flat_map(|text| &mut text.content.cases).collect()).await?;
+    for (text, item) in texts.iter_mut().zip(&items) {
+        let entry = item.details.as_ref().and_then(entry_of);
+        translations::mark_outdated(visit, Vec::from_iter(&mut text.content.cases), entry.as_ref()).await?;
+    }
     visit.review(id, |review| {
         items.iter().for_each(|item| review.open(item.number, item.digest_to_sign(), item.is_prevented()))
     });
@@ -188,6 +194,11 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
         can_strike: is_waiting && can_strike(visit, approval),
         is_struck: struck.contains(&item.number),
     })
+}
+
+/// The entry that an item acts on, itself or through its ballot.
+fn entry_of(details: &Details) -> Option<EntryId> {
+    details.action.about().entry.or_else(|| details.motion.as_ref()?.entry().cloned())
 }
 
 fn typed(visit: &Visit, name: &str) -> BTreeSet<usize> {

@@ -87,6 +87,7 @@ texts! { struct Words {
     waiting: "The node was waiting for more members.", "Le nœud attendait d’autres membres.";
     more_to_declare: "A member had seen further entries of the log, whose loss must also be declared.", "Un membre avait vu d’autres entrées du journal, dont la perte doit aussi être déclarée.";
     rolled_back: "The node was out of service: its copy of the members’ log was rolled back.", "Le nœud n’était pas en service : sa copie du journal des membres est revenue à un état antérieur.";
+    erased_reasons: "The reasons of the review {} have been erased.", "Les motifs du réexamen {} ont été effacés.";
     erased_many: "Erased: {}.", "Effacement effectué : {}.";
     erased_later: "To be erased once partners have destroyed them and authorities have been told: {}.",
         "Effacement dès que les partenaires les auront détruits et que les autorités auront été informées : {}.";
@@ -210,6 +211,10 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
                 fill(text, &[&Vec::from_iter(records.iter().map(ToString::to_string)).join(", ")])
             });
             groups.chain(remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it))).collect()
+        }
+        Outcome::ReasonsErased { review, remains } => {
+            let remains = remains.iter().map(|remainder| language.remainder(remainder));
+            one(words.erased_reasons, &[review]).into_iter().chain(remains).collect()
         }
         Outcome::Erased { record, remains } => {
             let remains = remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it));

@@ -25,13 +25,16 @@ texts! { struct Words {
         "Tout document pour lequel vous ou votre collègue n’êtes pas habilité. Il n’est pas affiché et reste chez le \
         partenaire.";
     recall: "About this recall", "À propos de ce rappel";
+    review: "The review and its reasons", "Le réexamen et ses motifs";
     erasure: "About this erasure", "À propos de cet effacement";
 } }
 
 /// The heading above [`facts`].
 pub(super) fn heading(language: Language, details: Option<&Details>) -> &'static str {
     match details.map(|details| &details.action) {
-        Some(Action::Recall(RecallAction::Erase(_) | RecallAction::EraseMany(_))) => Words::of(language).erasure,
+        Some(Action::Recall(
+            RecallAction::Erase(_) | RecallAction::EraseMany(_) | RecallAction::EraseReasons { .. },
+        )) => Words::of(language).erasure,
         Some(Action::Recall(RecallAction::TakeBack(_))) => Words::of(language).take_back,
         _ => Words::of(language).recall,
     }
@@ -69,6 +72,10 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
                 ),
             ];
             return facts.into_iter().flatten().collect();
+        }
+        Action::Recall(RecallAction::EraseReasons { review, reason, .. }) => {
+            let link = Cell::link(review, format!("/approvals/{review}"));
+            return vec![Fact::new(words.review, link), Fact::new(remainder::Words::of(language).reason, reason)];
         }
         Action::Recall(RecallAction::EraseMany(erasures)) => {
             let words = remainder::Words::of(language);

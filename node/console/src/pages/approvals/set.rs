@@ -14,6 +14,7 @@ use super::{attention, item_words, names};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::review_reasons;
 use crate::parts::{Cell, Fact, Item, Listing, Table};
 use crate::problem::Problem;
 use crate::reviews::Review;
@@ -46,6 +47,7 @@ texts! { struct Words {
 struct Summary {
     words: &'static Words,
     about: Vec<Fact>,
+    reasons: Option<review_reasons::Shown>,
     summary: Vec<Fact>,
     links: Vec<Cell>,
     /// The details of the whole set, if this version cannot read them.
@@ -101,8 +103,12 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     };
     let details_json = approval.details_json.as_ref();
     let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false, cautions: &[] };
+    let reasons = Box::pin(review_reasons::Shown::of_approval(visit, approval)).await?;
+    let marking =
+        reasons.iter().fold(HighestMarking::of_approvals([approval]), |all, reasons| all.and(&reasons.marking));
     let page = Summary {
         words,
+        reasons,
         about: about(visit, approval),
         summary,
         links,
@@ -117,7 +123,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         },
         decision: Decision::new(visit, approval, &title, offer),
     };
-    PageContent::new(title, HighestMarking::of_approvals([approval]), &page)
+    PageContent::new(title, marking, &page)
 }
 
 /// Items that another approver has submitted meanwhile are no longer struck.

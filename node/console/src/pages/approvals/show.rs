@@ -2,6 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, DelistingRequest};
+use comity_core::action::Act;
 use comity_core::approval::ApprovalKind;
 
 use super::about::about;
@@ -13,11 +14,12 @@ use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::pages::requests;
+use crate::pages::{requests, review_reasons};
 use crate::parts::{Cell, Fact, Item, NextPage, Table};
 use crate::problem::Problem;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -43,6 +45,7 @@ struct One {
     /// One page of what its dossier omits.
     omissions: Option<Table>,
     merger: Option<SideBySide>,
+    reasons: Option<review_reasons::Shown>,
     content: Content,
     next_page: NextPage,
     decision: Decision,
@@ -94,8 +97,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let widening = Box::pin(Widening::of(visit, &approval)).await?;
     let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
     let merger = Box::pin(SideBySide::of_merger(visit, approval.pending_motion())).await?;
+    let reasons = Box::pin(review_reasons::Shown::of_approval(visit, &approval)).await?;
+    marking = reasons.iter().fold(marking, |marking, reasons| marking.and(&reasons.marking));
     let mut page = One {
         merger,
+        reasons,
         words,
         widening,
         next_page: visit.next_page(&next),
@@ -124,6 +130,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         page.content.recall = Box::pin(recall::taken_back(visit, take_back)).await?;
     }
     name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
+    let entry = approval.act.as_ref().and_then(Act::any_entry);
+    translations::mark_outdated(visit, Vec::from_iter(&mut page.content.cases), entry).await?;
     let mut content = PageContent::new(title, marking, &page)?;
     // The page of a policy has its status far below what it widens.
     content.heading.status = page.widening.map(|_| super::status::state(language, &approval));

@@ -50,7 +50,8 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
             RecallAction::Recall { .. }
             | RecallAction::RecallLost { .. }
             | RecallAction::Erase(_)
-            | RecallAction::EraseMany(_),
+            | RecallAction::EraseMany(_)
+            | RecallAction::EraseReasons { .. },
         ) => Vec::new(),
         Action::Recall(RecallAction::HoldCopy { because, .. }) => {
             because.iter().map(|text| fact("reason", text)).collect()

@@ -67,7 +67,7 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
         return None;
     }
     let is_computed = !ballot.if_unanswered.is_empty();
-    let choices = choices(language, ballot, own, |_| true);
+    let choices = choices(language, ballot, own, |found| found.beside(&ballot.if_unanswered));
     let vote = ballot.vote_of(own);
     let (sentence, reason_hint) = if ballot.silence.is_some() {
         (words.second_or_notice, words.silence_reason_hint)
@@ -93,20 +93,20 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
     })
 }
 
-/// The answers that are open to a member. Each note says what sets the answer apart, and then what the rules would do,
-/// if that `is_told`.
+/// The answers that are open to a member. Each note says what sets the answer apart, and then the part of what the rules
+/// would do that is `to_tell`.
 pub(super) fn choices(
     language: Language,
     ballot: &Ballot,
     own: MemberId,
-    is_told: fn(&Consequences) -> bool,
+    to_tell: impl Fn(&Consequences) -> Consequences,
 ) -> Vec<Choice> {
     let choices = answers(language, ballot, own).into_iter().filter_map(|(answer, value, label, meaning)| {
         let computed = match ballot.consequences_of(answer) {
-            Some(found) if is_told(found) => consequences::in_words(language, &found.without_adoption()),
+            Some(found) => consequences::in_words(language, &to_tell(found)),
             // The rules would refuse it.
             None if !ballot.if_unanswered.is_empty() => return None,
-            _ => String::new(),
+            None => String::new(),
         };
         Some(Choice::new(value, label).note(format!("{meaning} {computed}").trim()))
     });

@@ -6,15 +6,15 @@ use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{Tabled, TabledText};
 use comity_core::list::{self, EntryId, Motion};
-use comity_core::proposal::{IncidentMention, PublicPart, SubjectEvent};
+use comity_core::proposal::PublicPart;
 use comity_core::subject::Slug;
 use comity_core::whole_text::{Amendment, WholeText};
 
 use super::question::Question;
 use super::read::{read, title};
 use super::show::{rule, what_is_next};
-use super::{answer, names, next, position};
-use crate::case::{event_cell, incident_cell};
+use super::{answer, brief_subject, names, next, position};
+use crate::case::translation_label;
 use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
 use crate::marking::HighestMarking;
@@ -24,6 +24,7 @@ use crate::parts::{Cell, Choice, Fact};
 use crate::problem::Problem;
 use crate::text_change::{self, TextChange};
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -49,10 +50,6 @@ texts! { struct Words {
     next: "Where it stands", "État de la procédure";
     decision: "Decision", "Décision";
     signature: "Date and signature", "Date et signature";
-    translated: "Translation, not authentic.", "Traduction ne faisant pas foi.";
-    attacks: "Attacks and roles", "Attaques et rôles";
-    events: "Proceedings, newest first", "Procédures, de la plus récente à la plus ancienne";
-    more_items: "and {} more", "et {} de plus";
 } }
 
 /// How many characters fit on a sheet beside the headings, with room for short lines.
@@ -62,8 +59,6 @@ const WHY_CHARS: usize = 240;
 /// How many states' reasons a brief has, and how much of each.
 const REASONS_MAX: usize = 3;
 const REASON_CHARS: usize = 120;
-/// How many attacks a brief has, and how many events.
-const ITEMS_MAX: usize = 3;
 /// How many ballots an agenda has: as many as a set.
 const AGENDA_MAX: usize = 1_000;
 
@@ -114,15 +109,7 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let [goes, comes, stays] = changes(language, amendment.as_ref());
     let has_both_rows = goes.is_some() && comes.is_some();
     let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
-    let text = text_of_subject(&tabled, &texts);
-    let mut attacks = Vec::from_iter(text.iter().flat_map(|text| &text.incidents));
-    attacks.sort_by_key(|attack| attack.roles.is_empty());
-    let attacks = attacks.into_iter().map(|attack| IncidentMention { roles: attack.roles.clone(), ..attack.bare() });
-    // The newest first, so that an acquittal is never left out for the warrant before it.
-    let events = text.iter().flat_map(|text| SubjectEvent::in_order(&text.events)).rev();
     let after = [
-        Fact::several(words.attacks, first_few(language, attacks.map(|attack| incident_cell(language, &attack)))),
-        Fact::several(words.events, first_few(language, events.map(|event| event_cell(language, event)))),
         goes,
         comes,
         stays,
@@ -133,7 +120,9 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
         ballot.is_open().then(|| Fact::new(words.deadline, deadline(visit, &ballot))),
         Some(Fact::new(words.next, what_is_next(language, &ballot).join(" "))),
     ];
-    let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
+    let of_subject = of_subject(language, &ballot, &tabled, &texts);
+    let after: Vec<Fact> = of_subject.into_iter().chain(after.into_iter().flatten()).collect();
+    let answers = answers(visit, &ballot, &ballot.if_unanswered);
     let (title, mut cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
     for (sentences, _) in cautions.iter_mut().flat_map(|caution| &mut caution.details) {
         *sentences = Excerpt::of(sentences, WHY_CHARS).text;
@@ -145,10 +134,15 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let cells = cells.flat_map(|cell| [&cell.text, &cell.note]).chain(details);
     let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
     let room = SHEET_CHARS.saturating_sub(rest.map(|text| text.chars().count()).sum());
-    let why = why(language, &tabled, room.max(WHY_CHARS));
-    let notes = [translation(language, &tabled).map(|_| words.translated), why.is_cut.then_some(words.cut)];
-    let why = Fact::new(words.why, Cell::from(why.text).note(Vec::from_iter(notes.into_iter().flatten()).join(" ")));
-    let facts = (!who.is_empty()).then(|| Fact::new(words.who, who)).into_iter().chain([why]).chain(after).collect();
+    let translation = translation(visit, &tabled).await?;
+    let chars_of_each = (room / if translation.is_some() { 2 } else { 1 }).max(WHY_CHARS);
+    let excerpts =
+        [(words.why.to_owned(), why(language, &tabled))].into_iter().chain(translation).map(|(label, text)| {
+            let excerpt = Excerpt::of(text, chars_of_each);
+            Fact::new(label, Cell::from(excerpt.text).note(if excerpt.is_cut { words.cut } else { "" }))
+        });
+    let who = (!who.is_empty()).then(|| Fact::new(words.who, who));
+    let facts = who.into_iter().chain(excerpts).chain(after).collect();
     let shared = super::words::Words::of(language);
     let above = [(shared.title, "/ballots".to_owned()), (&title, address(&ballot))];
     let breadcrumbs = above.map(|(text, to)| (text.to_owned(), to)).into();
@@ -178,14 +172,19 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
         let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
             .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")))
             .or_else(|| Question::of(ballot).premise(language).map(str::to_owned));
-        let translated = translation(language, &tabled).map(|_| words.translated.to_owned());
+        let translated = translation(visit, &tabled).await?;
+        let translated = translated.map(|(label, text)| labelled(&label, &Excerpt::of(text, WHY_CHARS).text));
+        let is_final = match tabled.motion() {
+            Motion::Merge { entry, into } => Some(brief_subject::is_final(language, entry, into)),
+            _ => None,
+        };
         items.push(AgendaItem {
             title: Cell::link(title(language, ballot, &tabled), format!("{}/brief", address(ballot))),
             who: who(language, &tabled, amendment.as_ref(), &texts),
-            why: why(language, &tabled, WHY_CHARS).text,
-            notes: translated.into_iter().chain(changes).chain(silence).collect(),
+            why: Excerpt::of(why(language, &tabled), WHY_CHARS).text,
+            notes: translated.into_iter().chain(changes).chain(is_final).chain(silence).collect(),
             standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
-            answers: answers(visit, ballot),
+            answers: answers(visit, ballot, &Consequences::default()),
         });
     }
     let more = if has_more { fill(words.more, &[&AGENDA_MAX.to_string()]) } else { String::new() };
@@ -202,16 +201,8 @@ fn as_of(language: Language) -> String {
     fill(Words::of(language).as_of, &[&language.time(Some(jiff::Timestamp::now()))])
 }
 
-/// The entries that a motion is about.
-fn entries(motion: &Motion) -> Vec<&EntryId> {
-    match motion {
-        Motion::Merge { entry, into } => vec![entry, into],
-        other => Vec::from_iter(other.entry()),
-    }
-}
-
 async fn texts_of(visit: &Visit, tabled: &[Tabled]) -> Result<Texts, Problem> {
-    let ids = Vec::from_iter(tabled.iter().flat_map(|it| entries(it.motion())).cloned());
+    let ids = Vec::from_iter(tabled.iter().flat_map(|it| it.motion().entries()).cloned());
     let entries = Entry::with_texts(visit.node(), &ids).await?;
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
 }
@@ -224,7 +215,7 @@ fn who(language: Language, tabled: &Tabled, amendment: Option<&Amendment>, texts
     if let TabledText::Subject(part) = tabled.text() {
         return gist::who(language, &part.subject);
     }
-    let subjects = entries(tabled.motion()).into_iter().filter_map(|entry| texts.get(entry)).map(|part| &part.subject);
+    let subjects = tabled.motion().entries().filter_map(|entry| texts.get(entry)).map(|part| &part.subject);
     language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), gist::who(language, it))).collect())
 }
 
@@ -250,39 +241,36 @@ fn in_one_line(fact: &Fact) -> String {
     Vec::from_iter(fact.values.iter().map(|cell| cell.text.as_str())).join(" · ")
 }
 
-/// The tabled text, or else that of the entry.
-fn text_of_subject<'a>(tabled: &'a Tabled, texts: &'a Texts) -> Option<&'a PublicPart> {
+/// The attacks and proceedings in the tabled text, or else in that of each entry.
+fn of_subject(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> Vec<Fact> {
+    let text_of = |entry| Some((entry, &**texts.get(entry)?));
+    let facts = match (tabled.text(), tabled.motion()) {
+        (TabledText::Subject(part), _) => Some(brief_subject::of_one(language, part)),
+        // Once it is closed, the present texts no longer show what was at stake.
+        (_, Motion::Merge { entry, into }) => (text_of(entry).zip(text_of(into)).filter(|_| ballot.is_open()))
+            .map(|(going, staying)| brief_subject::of_merger(language, going, staying)),
+        (_, motion) => motion.entry().and_then(text_of).map(|(_, text)| brief_subject::of_one(language, text)),
+    };
+    facts.unwrap_or_default()
+}
+
+/// The tabled statement of case in the reader's language, with its label, if it was written in another.
+async fn translation<'a>(visit: &Visit, tabled: &'a Tabled) -> Result<Option<(String, &'a str)>, Problem> {
+    let TabledText::Subject(part) = tabled.text() else { return Ok(None) };
+    let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(visit.language.code());
+    let found = part.translations.iter().find(|translation| is_readers(&translation.language));
+    let Some(found) = found.filter(|_| !part.language.as_ref().is_some_and(is_readers)) else { return Ok(None) };
+    let is_outdated = translations::outdated(visit, part, tabled.motion().entry()).await?.contains(&found);
+    Ok(Some((translation_label(visit.language, found, is_outdated), &found.statement_of_case)))
+}
+
+/// The authentic text.
+fn why(language: Language, tabled: &Tabled) -> &str {
     match tabled.text() {
-        TabledText::Subject(part) => Some(part),
-        TabledText::Statement(_) | TabledText::Missing => texts.get(tabled.motion().entry()?).map(|text| &**text),
-    }
-}
-
-/// As many as fit on the sheet, and the number of the others.
-fn first_few(language: Language, all: impl Iterator<Item = Cell>) -> Vec<Cell> {
-    let mut cells = Vec::from_iter(all.map(|cell| Cell { note: Excerpt::of(&cell.note, REASON_CHARS).text, ..cell }));
-    if let more @ 1.. = cells.len().saturating_sub(ITEMS_MAX) {
-        cells.truncate(ITEMS_MAX);
-        cells.push(fill(Words::of(language).more_items, &[&more.to_string()]).into());
-    }
-    cells
-}
-
-/// The tabled statement of case in the reader's language, if it was written in another.
-fn translation(language: Language, tabled: &Tabled) -> Option<&str> {
-    let TabledText::Subject(part) = tabled.text() else { return None };
-    let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(language.code());
-    let found = part.translations.iter().find(|translation| is_readers(&translation.language))?;
-    (!part.language.as_ref().is_some_and(is_readers)).then_some(found.statement_of_case.as_str())
-}
-
-fn why(language: Language, tabled: &Tabled, max_chars: usize) -> Excerpt {
-    let text = match tabled.text() {
-        TabledText::Subject(part) => translation(language, tabled).unwrap_or(&part.statement_of_case),
+        TabledText::Subject(part) => &part.statement_of_case,
         TabledText::Statement(statement) => &statement.statement,
         TabledText::Missing => Words::of(language).no_text,
-    };
-    Excerpt::of(text, max_chars)
+    }
 }
 
 fn deadline(visit: &Visit, ballot: &Ballot) -> String {
@@ -336,8 +324,14 @@ fn reasons(language: Language, ballot: &Ballot) -> Vec<String> {
     reasons
 }
 
-/// Only an answer that closes the ballot comes with its consequences.
-fn answers(visit: &Visit, ballot: &Ballot) -> Vec<Choice> {
-    let closes = |found: &Consequences| found.adopts_now().is_some();
-    if ballot.is_open() { answer::choices(visit.language, ballot, visit.person.member, closes) } else { Vec::new() }
+/// Only an answer that closes the ballot comes with its consequences, as far as the page has not `told` them.
+fn answers(visit: &Visit, ballot: &Ballot, told: &Consequences) -> Vec<Choice> {
+    if !ballot.is_open() {
+        return Vec::new();
+    }
+    let to_tell = |found: &Consequences| match found.adopts_now() {
+        Some(_) => found.beside(told),
+        None => Consequences::default(),
+    };
+    answer::choices(visit.language, ballot, visit.person.member, to_tell)
 }

@@ -21,6 +21,7 @@ use crate::problem::Problem;
 use crate::side_by_side::SideBySide;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -45,6 +46,8 @@ texts! { struct Words {
     position: "Position", "Position";
     times: "Timeline", "Chronologie";
     tabled: "Tabled", "Dépôt";
+    tabled_note: "In list time: the time that most states’ servers had confirmed. It can lie before the drafting.",
+        "À l’heure de la liste, celle que la majorité des serveurs avait confirmée. Elle peut précéder la rédaction.";
     notice_until: "Deadline for acknowledging it", "Date limite pour en accuser réception";
     hold_until: "The hold {} expires", "Expiration de la mise en attente {}";
     complete: "End of the silence period", "Fin du délai d’opposition";
@@ -95,6 +98,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         TabledText::Missing => (None, String::new()),
     };
     name_links(visit, Vec::from_iter(&mut case)).await?;
+    translations::mark_outdated(visit, Vec::from_iter(&mut case), tabled.motion().entry()).await?;
     let changes = match (tabled.motion(), tabled.text()) {
         (Motion::Amend { entry, .. }, TabledText::Subject(part)) if ballot.is_open() => {
             let now = Entry::get(visit.node(), entry).await?.text().ok();
@@ -185,7 +189,8 @@ fn about(language: Language, ballot: &Ballot) -> Vec<Fact> {
 /// Past and future times of the ballot, in order, with the current time.
 fn events(language: Language, ballot: &Ballot) -> Vec<Event> {
     let words = Words::of(language);
-    let mut found = vec![(ballot.table_time, Event::new(language.time(ballot.table_time), words.tabled))];
+    let tabled = Cell::from(words.tabled).note(words.tabled_note);
+    let mut found = vec![(ballot.table_time, Event::new(language.time(ballot.table_time), tabled))];
     if ballot.is_open() {
         let now = Cell::from(words.now).note(words.now_note);
         found.push((ballot.list_time, Event::new(language.time(ballot.list_time), now).tone(Tone::Active)));

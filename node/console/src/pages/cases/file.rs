@@ -2,11 +2,13 @@
 
 use comity_client::CallError;
 use comity_client::answer::{
-    Ballot, BallotState, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, Titles,
+    Ballot, BallotState, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, ReviewReasons, TaskFilter,
+    Titles,
 };
 use comity_core::document::LinkTarget;
 use comity_core::list::CaseId;
 use comity_core::reason::Reason;
+use comity_core::whole_text::WholeText;
 use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 
@@ -37,6 +39,8 @@ pub(super) struct CaseFile {
     /// The oldest first.
     pub(super) opinions: Vec<Record>,
     pub(super) requests: Vec<DelistingRequest>,
+    /// The newest first.
+    pub(super) reviews: Vec<ReviewReasons>,
 }
 
 impl CaseFile {
@@ -105,6 +109,9 @@ impl CaseFile {
         if !file.evidence.is_empty() {
             file.incidents = related(RecordKind::Incident).await?;
         }
+        if let Some(entry) = &number {
+            file.reviews = ReviewReasons::of_entry(node, entry).await?;
+        }
         file.opinions.sort_by_key(Record::write_time);
         Ok(file)
     }
@@ -131,11 +138,22 @@ impl CaseFile {
         proposals
     }
 
-    /// The ids by which a task belongs to the case.
-    pub(super) fn ids(&self) -> Vec<String> {
-        let entry = self.entry.iter().map(|entry| entry.id.to_string());
-        let ballots = self.ballots.iter().map(|ballot| ballot.id.to_string());
-        entry.chain(ballots).chain(self.proposals().iter().map(RecordId::to_string)).collect()
+    /// Selects the tasks of its case. A node before 0.8.0 reads only `about`.
+    pub(super) fn task_filter(&self) -> TaskFilter {
+        let proposal = self.opened.as_ref().map(|(record, _)| record.id).or(self.discussed).map(CaseId::Proposal);
+        let entry = self.entry.as_ref().map(|entry| CaseId::Entry(entry.id.clone()));
+        let ballot = self.ballots.last().map(|ballot| CaseId::Ballot(ballot.id));
+        let ids: Vec<CaseId> = [proposal, entry, ballot].into_iter().flatten().collect();
+        let about = ids.iter().map(CaseId::to_string).collect();
+        TaskFilter { about, case: ids.into_iter().next(), ..TaskFilter::default() }
+    }
+
+    /// The entry that the opened proposal would amend, with its present text.
+    pub(super) fn amended(&self) -> Option<(&Entry, WholeText)> {
+        let (_, status) = self.opened.as_ref()?;
+        let entry = self.entry.as_ref().filter(|entry| entry.is_listed())?;
+        let is_decided = matches!(status, ProposalStatus::Adopted { .. } | ProposalStatus::Annulled { .. });
+        Some((entry, entry.text().ok().filter(|_| !is_decided)?))
     }
 
     /// Of its ballots, and of the records that are only named.
@@ -143,7 +161,8 @@ impl CaseFile {
         let records =
             self.evidence.iter().chain(&self.incidents).chain(&self.opinions).map(|record| record.banner.as_str());
         let requests = self.requests.iter().map(|request| request.banner.as_str());
-        HighestMarking::of(records.chain(requests).chain(self.titles.banners()))
+        let reviews = self.reviews.iter().map(|review| review.banner.as_str());
+        HighestMarking::of(records.chain(requests).chain(reviews).chain(self.titles.banners()))
             .and(&HighestMarking::of_ballots(&self.ballots))
     }
 }

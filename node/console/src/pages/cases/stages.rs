@@ -57,6 +57,8 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Stages {
     match (file.proposal, visit.node().row().voting) {
         // A motion about members or rules.
         (None, _) => stages = vec![ballot],
+        // Until it is tabled, nobody else knows whether a proposal is a designation or an amendment.
+        (Some(_), true) if status == Some(&ProposalStatus::Received) && file.ballots.is_empty() => stages.push(ballot),
         (Some(_), true) => stages.extend([ballot, Stage::new(words.listing, Ahead), Stage::new(words.measures, Ahead)]),
         // A recipient has no list, and does not learn what follows.
         (Some(_), false) => {}

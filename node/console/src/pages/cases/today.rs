@@ -9,9 +9,9 @@ use comity_names::NameSearch;
 use super::file::CaseFile;
 use crate::case::{self, event_cell};
 use crate::entry_search;
-use crate::pages::list::history;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
+use crate::publications::publications;
 use crate::texts::texts;
 use crate::visit::Visit;
 
@@ -44,7 +44,7 @@ impl Today {
             facts.push(Fact::new(words.since, language.day_of(entry.end_time)));
             // The reasons are those of the last decision.
             facts.extend(entry.annul_time.map(|time| Fact::new(words.annulled, language.day_of(Some(time)))));
-            let leaves = history::publications(visit, &entry.id).await?;
+            let leaves = publications(visit, &entry.id).await?;
             let last = leaves.iter().rfind(|leaf| matches!(leaf.publication.event, PublishedEvent::Delisted { .. }));
             facts.extend(Fact::several(words.reasons, last.and_then(|leaf| leaf.statement())));
         }

@@ -6,12 +6,13 @@ use comity_core::list::{EntryId, EntryTexts, Motion};
 use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::subject::Link;
 
+use super::delist;
 use super::entry::{breadcrumbs, entry_of, name};
-use super::{delist, history};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
+use crate::publications::publications;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -54,7 +55,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
-    let (title, leaves) = (fill(words.title, &[&name(&entry)]), history::publications(visit, &entry.id).await?);
+    let (title, leaves) = (fill(words.title, &[&name(&entry)]), publications(visit, &entry.id).await?);
     let texts = EntryTexts::of(leaves.iter().map(|leaf| &leaf.publication));
     let most = texts.superseded() + usize::from(!entry.is_listed() && entry.merged_into.is_none());
     let offered = (1_usize..).zip(leaves.iter().filter(|leaf| leaf.sets_text())).take(most).skip(texts.erased);

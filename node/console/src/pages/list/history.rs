@@ -1,18 +1,15 @@
 //! The history of an entry, the newest change last, with the changes of its text.
 
-use comity_client::answer::{PublicLeaf, Publication, TextHistory};
+use comity_client::answer::TextHistory;
 use comity_core::list::{Authority, EntryId, PublishedEvent};
 
 use crate::language::Language;
 use crate::parts::{Cell, Change, Table};
 use crate::problem::Problem;
+use crate::publications::publications;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
-use crate::unverified;
 use crate::visit::Visit;
-
-/// How many publications about one entry are shown.
-const LEAVES_MAX: usize = 1_000;
 
 texts! { struct Words {
     title: "History", "Historique";
@@ -31,13 +28,6 @@ texts! { struct Words {
     changed: "What changed on {}", "Ce qui a changé le {}";
     erased: "Texts erased up to no. {}", "Effacement des textes jusqu’au nº {}";
 } }
-
-/// The publications about an entry, the oldest first.
-pub(in crate::pages) async fn publications(visit: &Visit, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
-    let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
-    let parsed = leaves.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>();
-    parsed.map_err(|error| Problem::NotProved(unverified::invalid_publication(visit.language, &error)))
-}
 
 /// The history as a table, and the changes of the text.
 pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {

@@ -5,8 +5,9 @@ use comity_core::Role;
 use comity_core::list::{Command, EntryId};
 
 use super::entry::{breadcrumbs, entry_of, name};
-use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::editor::marking;
+use crate::pages::review_reasons;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::signatures;
@@ -16,7 +17,7 @@ use crate::visit::Visit;
 texts! { struct Words {
     title: "Record a review of {}", "Consigner le réexamen de {}";
     intro: "This records that your state has reviewed the entry and considers that it should be maintained. The period until the next review starts again.", "Vous consignez ici que votre État a réexaminé l’inscription et estime qu’elle doit être maintenue. Le délai jusqu’au prochain réexamen recommence à courir.";
-    sentence: "once a second person in your ministry has approved it, the review is published and remains in the entry’s history.", "après approbation par une seconde personne de votre ministère, le réexamen est publié et demeure dans l’historique de l’inscription.";
+    sentence: "once a second person in your ministry has approved it, the review is published, without your reasons, and remains in the entry’s history.", "après approbation par une seconde personne de votre ministère, le réexamen est publié, sans vos motifs, et demeure dans l’historique de l’inscription.";
     send: "Request approval", "Demander l’approbation";
 } }
 
@@ -26,15 +27,20 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
-    let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send));
+    let ask = CompleteForm::new(
+        visit.form(),
+        review_reasons::fields(visit),
+        Confirm::new(language, words.sentence, words.send),
+    );
     let page = FormPage { intro: words.intro.to_owned(), ask };
-    let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
+    let page = PageContent::new(fill(words.title, &[&name(&entry)]), marking::chosen(visit), &page)?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let id: EntryId = visit.parsed_id("id")?;
-    let approval = Entry::review(visit.node(), &id).await?;
+    let approval = Entry::review(visit.node(), &id, Some(review_reasons::typed(visit)?)).await;
+    let approval = approval.map_err(|error| review_reasons::refused(visit, error))?;
     let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry == id);
     signatures::deferred(visit, format!("/list/{id}"), approval, is_asked).await
 }

@@ -17,6 +17,7 @@ use crate::pages::related::add_evidence;
 use crate::parts::{Cell, Change, Fact, Listing};
 use crate::problem::Problem;
 use crate::texts::texts;
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -92,6 +93,7 @@ pub(in crate::pages) async fn section(
     };
     let mut case = entry.text().map(|part| Case::of_entry(language, &part).anchored()).map_err(|_| why_not);
     name_links(visit, case.iter_mut().collect()).await?;
+    translations::mark_outdated(visit, case.iter_mut().collect(), Some(&entry.id)).await?;
     let history = visit.named_listing("history", history);
     let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
     let published = Box::new(Published { case, history, changes, is_unfolded });
@@ -107,7 +109,7 @@ pub(in crate::pages) async fn section(
         .cautions(to_amend::warning(language, entry));
     let text = page.published.case.as_ref().ok();
     let was_amended = !page.published.changes.is_empty();
-    let part = CasePart::new(content.with_undecided(visit, &entry.id).await?, text);
+    let part = CasePart::new(content, text);
     Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended, has_open_ballot)), ..part })
 }
 

@@ -18,6 +18,7 @@ use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
 use crate::roster;
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -101,6 +102,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         }
     };
     name_links(visit, Vec::from_iter(&mut case)).await?;
+    translations::mark_outdated(visit, Vec::from_iter(&mut case), record.amends.as_ref()).await?;
     let name = if reader == PUBLIC { words.public.to_lowercase() } else { language.the(reader) };
     let sees_something = case.is_some() || sees == AccessLevel::Discover;
     let page = Preview {

@@ -1,7 +1,7 @@
 //! The proposal on a case page: its parts by who may read them, and the messages of partners.
 
 use askama::Template;
-use comity_client::answer::{ProposalStatus, Record};
+use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::Role;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::document::{ReadBody, SourcesBody};
@@ -18,9 +18,10 @@ use crate::page::PageContent;
 use crate::pages::case_part::CasePart;
 use crate::pages::partners::held;
 use crate::pages::record_actions;
-use crate::parts::{Cell, Fact, Item};
+use crate::parts::{Cell, Change, Fact, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -51,6 +52,7 @@ texts! { struct Words {
     struck: "Struck out of a batch", "Écartée d’un lot";
     author: "Drafted by", "Rédigée par";
     changed: "Last updated", "Dernière mise à jour";
+    whole_text: "Read the whole proposal", "Lire la proposition en entier";
     adopted_text: "Read the proposal as it was adopted", "Lire la proposition telle qu’elle a été adoptée";
 } }
 
@@ -61,20 +63,42 @@ struct One {
     common: Vec<String>,
     note: String,
     case: Option<Case>,
-    /// The entry above has what became of its text.
-    is_folded: bool,
+    change: Option<Change>,
+    guess: Option<Guess>,
+    /// What unfolds its text. Empty if that is not folded.
+    folded_as: &'static str,
     conversation: Conversation,
     about: Vec<Fact>,
 }
 
-/// `is_main_text` is false below an entry that has a text.
+/// What else the page has about the proposal's subject.
+pub(in crate::pages) struct Setting<'a> {
+    pub(in crate::pages) entry: Option<&'a Entry>,
+    /// What it would change in that entry.
+    pub(in crate::pages) change: Option<Change>,
+    pub(in crate::pages) guess: Option<Guess>,
+}
+
+/// The entries that a partner's proposal may be about.
+pub(in crate::pages) struct Guess {
+    pub(in crate::pages) intro: &'static str,
+    pub(in crate::pages) entries: Vec<GuessedEntry>,
+}
+
+pub(in crate::pages) struct GuessedEntry {
+    pub(in crate::pages) link: Cell,
+    pub(in crate::pages) summary: String,
+    pub(in crate::pages) change: Change,
+}
+
 pub(in crate::pages) async fn section(
     visit: &Visit,
     record: &Record,
     status: &ProposalStatus,
-    is_main_text: bool,
+    Setting { entry, change, guess }: Setting<'_>,
 ) -> Result<CasePart, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
+    let is_main_text = entry.is_none_or(|entry| entry.text().is_err());
     let proposal = record.own_proposal().ok();
     let conversation = conversation(visit, record.id, Some(record)).await?;
     let mut banners: Vec<&str> = vec![&record.banner];
@@ -93,12 +117,21 @@ pub(in crate::pages) async fn section(
         }
     };
     name_links(visit, Vec::from_iter(&mut case)).await?;
+    translations::mark_outdated(visit, Vec::from_iter(&mut case), entry.map(|entry| &entry.id)).await?;
+    let folded_as = match status {
+        _ if change.is_some() => words.whole_text,
+        // The entry above has what became of its text.
+        ProposalStatus::Adopted { .. } if !is_main_text => words.adopted_text,
+        _ => "",
+    };
     let page = One {
         words,
         common,
         note,
         case: case.map(|case| if is_main_text { case.anchored() } else { Case { level: 3, ..case } }),
-        is_folded: !is_main_text && matches!(status, ProposalStatus::Adopted { .. }),
+        change,
+        guess,
+        folded_as,
         conversation,
         about: about(visit, record, status, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
@@ -106,8 +139,7 @@ pub(in crate::pages) async fn section(
     let title = if title.is_empty() { words.no_title } else { &title };
     let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status));
     let content = content.warning_of(language, &record.cautions_of_lost_version());
-    let part =
-        CasePart::new(content.with_undecided(visit, &record.id).await?, page.case.as_ref().filter(|_| is_main_text));
+    let part = CasePart::new(content, page.case.as_ref().filter(|_| is_main_text));
     let actions = next(visit, record, status).into_iter().chain(record_actions::links(visit, record));
     Ok(CasePart { actions: (words.next, actions.collect()), ..part })
 }

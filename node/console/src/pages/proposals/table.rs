@@ -1,16 +1,16 @@
 //! Tables the public part of a proposal, as a designation or as an amendment.
 
 use askama::Template;
-use comity_client::answer::{Entry, EntryFilter, ProposalStatus, Record};
+use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::approval::Attention;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{EntryId, Motion};
-use comity_core::proposal::Proposal;
 use comity_core::whole_text::Amendment;
 use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};
 use crate::case::Case;
+use crate::entry_search;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -20,6 +20,7 @@ use crate::problem::Problem;
 use crate::signatures;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
+use crate::translations;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -54,11 +55,6 @@ texts! { struct Words {
 const NEW: &str = "new";
 /// The name of the checkbox that confirms an entry's present text.
 const CONFIRM_BASE: &str = "confirm_base";
-/// How many entries are offered.
-const ENTRIES_MAX: usize = 10;
-/// How many names are used for searching them, and how many numbers.
-const NAMES_MAX: usize = 5;
-
 #[derive(Template)]
 #[template(path = "proposals/table.html")]
 struct Tabling {
@@ -83,7 +79,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, proposal) = own_proposal(visit).await?;
     let name = proposal.subject.primary_name();
-    let entries = entries(visit, &proposal, record.amends.as_ref()).await?;
+    let entries =
+        entry_search::like(visit, &proposal.subject, visit.asked(Search::NAME), record.amends.as_ref()).await?;
     let part = proposal.public_part();
     let (closed, is_unchanged) = match ProposalStatus::of(visit.node(), &record).await? {
         ProposalStatus::Tabled { .. } => (words.open, false),
@@ -105,6 +102,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let common = common_words(&proposal);
     let mut case = Case::new(language, &part).mark(&common);
     name_links(visit, vec![&mut case]).await?;
+    translations::mark_outdated(visit, vec![&mut case], record.amends.as_ref()).await?;
     let new = Choice::new(NEW, words.list);
     let new = if entries.is_empty() { new.chosen() } else { new };
     let amend = entries.iter().map(|it| {
@@ -140,28 +138,6 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .cautions(cautions(language, &record.cautions).into_iter().chain(ballots.into_iter().flatten()))
         .with_undecided(visit, &record.id)
         .await
-}
-
-/// Entries that may be about the same subject: the one with which the proposal began, those that were searched for, and those with the same
-/// numbers or names.
-async fn entries(visit: &Visit, proposal: &Proposal, amends: Option<&EntryId>) -> Result<Vec<Entry>, Problem> {
-    let names = proposal.subject.names.iter().map(|name| name.full.as_str()).take(NAMES_MAX);
-    // The list finds entries by the numbers of documents, too.
-    let numbers = proposal.subject.identifiers.iter().map(|number| number.value.as_str()).take(NAMES_MAX);
-    let names = Some(visit.asked(Search::NAME)).filter(|name| !name.is_empty()).into_iter().chain(numbers).chain(names);
-    let find = |name: &str| {
-        let filter = EntryFilter { name: name.to_owned(), ..EntryFilter::default() };
-        async move { Entry::list(visit.node(), &filter, ENTRIES_MAX).await }
-    };
-    let mut found: Vec<EntryId> = amends.into_iter().cloned().collect();
-    for (entries, _) in try_join_all(names.map(find)).await? {
-        for entry in entries {
-            if !found.contains(&entry.id) && found.len() < ENTRIES_MAX {
-                found.push(entry.id);
-            }
-        }
-    }
-    Ok(try_join_all(found.iter().map(|id| Entry::get(visit.node(), id))).await?)
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

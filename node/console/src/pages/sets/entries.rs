@@ -14,7 +14,9 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::approvals::attention;
+use crate::pages::editor::marking;
 use crate::pages::gaps::found as gaps;
+use crate::pages::review_reasons;
 use crate::parts::{Cell, Choice, Confirm, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::texts;
@@ -27,9 +29,10 @@ texts! { struct Words {
         "Choisissez les inscriptions que votre État a réexaminées et maintient. Pour chacune, le délai jusqu’au \
         prochain réexamen recommence à courir.";
     review_check: "Check the entries that are maintained", "Vérifier les inscriptions maintenues";
-    review_sentence: "once a colleague has approved the batch, each review is published and stays in the entry’s \
-        history.",
-        "dès l’approbation du lot par un collègue, chaque réexamen est publié et demeure dans l’historique.";
+    review_sentence: "once a colleague has approved the batch, each review is published, without your reasons, and \
+        stays in the entry’s history.",
+        "dès l’approbation du lot par un collègue, chaque réexamen est publié, sans vos motifs, et demeure dans \
+        l’historique.";
     delist: "Propose to delist several entries", "Proposer la radiation de plusieurs inscriptions";
     delist_intro: "Choose the entries that are to be delisted on the same ground. Each gets its own ballot. A court’s \
         annulment or a mistaken identity is proposed on the entry’s own page.",
@@ -146,7 +149,7 @@ pub(super) async fn check(visit: &Visit, purpose: Purpose, selection: &Selection
     let has_left_out = !rows.is_empty();
     rows.extend(taken);
     let (title, sentence, items) = match purpose {
-        Purpose::Review => (words.review_check, words.review_sentence, Vec::new()),
+        Purpose::Review => (words.review_check, words.review_sentence, review_reasons::fields(visit)),
         Purpose::Delist => {
             let grounds =
                 grounds().map(|ground| Choice::new(ground.as_str(), language.term("ground", ground.as_str())));
@@ -157,7 +160,7 @@ pub(super) async fn check(visit: &Visit, purpose: Purpose, selection: &Selection
     };
     let confirm = Confirm::new(language, sentence, words.send);
     let page = Check::new(visit, selection, table(language, words.caption, rows), items, confirm);
-    PageContent::new(title, HighestMarking::default(), &if has_left_out { page.unfolded() } else { page })
+    PageContent::new(title, marking::chosen(visit), &if has_left_out { page.unfolded() } else { page })
 }
 
 fn grounds() -> impl Iterator<Item = Ground> {
@@ -166,7 +169,8 @@ fn grounds() -> impl Iterator<Item = Ground> {
 
 pub(super) async fn review(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedSet::review(visit.node(), &entries).await?;
+    let requested = RequestedSet::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await;
+    let requested = requested.map_err(|error| review_reasons::refused(visit, error))?;
     let is_asked = |it: &ToSign| matches!(&it.command, Command::Review(review) if entries.contains(&review.entry));
     Box::pin(report::requested(visit, requested, is_asked)).await
 }

@@ -114,8 +114,14 @@ pub(in crate::pages) struct Choose {
 
 impl Choose {
     /// Rows without a tick cannot be chosen.
-    pub(in crate::pages) fn new(visit: &Visit, intro: &'static str, table: Table, has_more: bool) -> Self {
-        let (words, listing) = (Words::of(visit.language), visit.listing(table));
+    pub(in crate::pages) fn new(visit: &Visit, intro: &'static str, mut table: Table, has_more: bool) -> Self {
+        // A form that is shown again, as in another language, keeps its ticks.
+        let ticked: HashSet<&str> = visit.typed.all(IDS).collect();
+        for tick in table.rows.iter_mut().flatten().filter_map(|cell| cell.tick.as_mut()) {
+            tick.is_ticked |= ticked.contains(tick.value.as_str());
+        }
+        let words = Words::of(visit.language);
+        let listing = visit.listing(table);
         let all: Vec<&str> = listing.matching.iter().take(SetAction::ITEMS_MAX).map(String::as_str).collect();
         let button = if all.len() < listing.matching.len() { words.first } else { words.all };
         let (all_button, all) = (fill(button, &[&all.len().to_string()]), all.join(","));

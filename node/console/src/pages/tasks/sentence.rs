@@ -32,6 +32,8 @@ pub(in crate::pages) struct Sentence {
     pub(in crate::pages) advice: &'static str,
     /// The text of the button on a case's page.
     pub(in crate::pages) button: &'static str,
+    /// What its approval would do, if it has one.
+    pub(in crate::pages) act: String,
 }
 
 impl Sentence {
@@ -60,7 +62,9 @@ pub(in crate::pages) async fn of_all(visit: &Visit, tasks: &[Task]) -> Vec<Sente
             (None, Some(TaskKind::FinishDraft { author, .. })) => visit.colleague(&author.to_string()),
             (None, _) => String::new(),
         };
-        Describing { language: visit.language, words: Words::of(visit.language), task, act, author }.sentence()
+        let describing = Describing { language: visit.language, words: Words::of(visit.language), task, act, author };
+        let sentence = describing.sentence();
+        Sentence { act: describing.act, ..sentence }
     };
     tasks.iter().map(describe).collect()
 }

@@ -19,9 +19,9 @@ impl ListState {
         excerpt.attested = self.attested.clone();
         excerpt.last_numbers = self.last_numbers.clone();
         let ballots = self.ballots_that_affect(motion);
-        let mut entries: BTreeSet<&EntryId> = entries_of(motion).collect();
+        let mut entries: BTreeSet<&EntryId> = motion.entries().collect();
         for (number, ballot) in (0..).zip(ballots) {
-            entries.extend(entries_of(&ballot.motion));
+            entries.extend(ballot.motion.entries());
             excerpt.deadlines.extend(ballot.due().map(|due| (due, number, ballot.id)));
             excerpt.add_ballot(Ballot { number, ..ballot.clone() });
         }
@@ -57,7 +57,7 @@ impl ListState {
         if matches!(motion, Motion::Delist { .. } | Motion::Merge { .. }) {
             // A merger moves measures, and is moot if one of its entries was delisted first.
             let mergers = self.open_ballots().map(|it| &it.motion).filter(|it| matches!(it, Motion::Merge { .. }));
-            let entries = mergers.chain([motion]).flat_map(entries_of);
+            let entries = mergers.chain([motion]).flat_map(Motion::entries);
             ids.extend(entries.flat_map(|entry| self.open_on(entry)));
         }
         let mut ballots: Vec<&Ballot> = ids.iter().filter_map(|id| self.ballots.get(id)).collect();
@@ -72,9 +72,4 @@ impl ListState {
         self.publications.push((0, bytes.into()));
         leaf
     }
-}
-
-fn entries_of(motion: &Motion) -> impl Iterator<Item = &EntryId> {
-    let into = if let Motion::Merge { into, .. } = motion { Some(into) } else { None };
-    motion.entry().into_iter().chain(into)
 }

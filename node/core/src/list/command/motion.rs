@@ -179,6 +179,12 @@ impl Motion {
         }
     }
 
+    /// That entry, and for a merger also the one that stays.
+    pub fn entries(&self) -> impl Iterator<Item = &EntryId> {
+        let into = if let Self::Merge { into, .. } = self { Some(into) } else { None };
+        self.entry().into_iter().chain(into)
+    }
+
     /// The member or recipient that the motion is about.
     pub fn target(&self) -> Option<MemberId> {
         match self {

@@ -184,6 +184,11 @@ async fn work_on_the_list(typist: &mut Typist<'_>, Case { entry, evidence, .. }:
     let Fixture { other_entry, voted, silent, setup, .. } = typist.fixture;
     typist.approved("FR", "AttachMeasure", &format!("entry: '{entry}' {MEASURE}")).await;
     typist.approved("FR", "AttachMeasures", &format!("measures {{ entry: '{entry}' {MEASURE} }}")).await;
+    let reasons = "reasons { text: '~' tier: 'secret' }";
+    typist.approved("FR", "ReviewEntries", &format!("entries: '{entry}' {reasons}")).await;
+    let review = text_at(&typist.call("FR", "ReviewEntry", &format!("entry: '{entry}' {reasons}")).await, "id");
+    typist.call("FR", "EraseReviewReasons", &format!("approval: '{review}' reason: '~'")).await;
+    typist.call("FR", "DecideApproval", &format!("id: '{review}' reason: '~'")).await;
     typist.approved("FR", "CastVotes", &format!("ballots: '{voted}' choice: CHOICE_NO reason: '~'")).await;
     typist.approved("CA", "PlaceHold", &format!("ballot: '{silent}' reason: '~'")).await;
     typist.approved("DE", "Object", &format!("ballot: '{silent}' reason: '~'")).await;

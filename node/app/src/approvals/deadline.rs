@@ -1,0 +1,83 @@
+//! The one deadline of an action: the earliest of its approval, its ballots, and the requests that it sends or answers.
+
+use comity_core::action::{Action, CommandAction};
+use comity_core::document::ReadBody;
+use comity_core::list::{EntryId, ListState, Motion};
+use comity_core::task::Deadline;
+use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_store::approvals::Approval;
+use jiff::civil::Date;
+
+use crate::approvals::Approvals;
+use crate::delistings::DelistingState;
+use crate::error::AppError;
+
+/// An answer to a ballot is due by the ballot's next deadline, which may come long before its approval expires.
+pub(super) fn ballot_due(list: &ListState, action: &Action) -> Option<Timestamp> {
+    action.commands().iter().filter_map(|command| list.ballot(&command.about().ballot?)?.due()).min()
+}
+
+impl Approvals {
+    /// For an approval that waits. A request that is hidden from the person does not count.
+    pub(crate) async fn deadline(
+        &self,
+        person: &SpiffeId,
+        approval: &Approval,
+        action: &Action,
+    ) -> Result<Option<Deadline>, AppError> {
+        let of_ballots = self.agreed_list.consensus().read(|list| ballot_due(list, action));
+        // An interrupted set never expires.
+        let expiry = approval.outcome.is_none().then_some(approval.expires);
+        let days = match action {
+            Action::Record(_) => self.days_of_messages(person, action.records()).await?,
+            Action::Command(_) | Action::Set(_) => self.days_of_requests_to_delist(person, action.commands()).await?,
+            Action::Recall(_) | Action::Policy(_) | Action::Pins(_) | Action::Log(_) => Vec::new(),
+        };
+        let instants = of_ballots.into_iter().chain(expiry).map(Deadline::At);
+        Ok(instants.chain(days.into_iter().map(Deadline::Day)).min_by_key(|deadline| deadline.instant()))
+    }
+
+    /// The last days of the requests among these records, and of those that the refusals among them answer.
+    async fn days_of_messages(&self, person: &SpiffeId, mut records: Vec<RecordId>) -> Result<Vec<Date>, AppError> {
+        records.retain(|id| id.kind() == RecordKind::Opinion);
+        let mut bodies = self.bodies(person, records).await?;
+        let refused = bodies.iter().filter_map(|body| match body {
+            ReadBody::DelistingRefusal(refusal) => Some(refusal.request),
+            _ => None,
+        });
+        bodies.extend(self.bodies(person, refused.collect()).await?);
+        let days = bodies.iter().filter_map(|body| match body {
+            ReadBody::DelistingRequest(request) => Some(request.due),
+            ReadBody::Inquiry(inquiry) => Some(inquiry.due),
+            _ => None,
+        });
+        Ok(days.collect())
+    }
+
+    async fn bodies(&self, person: &SpiffeId, records: Vec<RecordId>) -> Result<Vec<ReadBody>, AppError> {
+        let readable = self.records.readable(person, records).await?;
+        Ok(readable.into_iter().filter_map(|record| record.body).map(ReadBody::upgraded).collect())
+    }
+
+    /// Tabling the delisting of an entry answers the open requests for it.
+    async fn days_of_requests_to_delist(
+        &self,
+        person: &SpiffeId,
+        commands: &[CommandAction],
+    ) -> Result<Vec<Date>, AppError> {
+        let entries: Vec<&EntryId> = commands.iter().filter_map(delisted_by).collect();
+        if entries.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut requests = self.delistings.delisting_requests(person).await?;
+        requests.retain(|request| matches!(request.state, DelistingState::NotSent | DelistingState::Waiting));
+        Ok(requests.iter().filter(|request| entries.contains(&&request.entry)).map(|request| request.due).collect())
+    }
+}
+
+const fn delisted_by(command: &CommandAction) -> Option<&EntryId> {
+    match command {
+        CommandAction::Motion { motion: Motion::Delist { entry, .. }, .. } => Some(entry),
+        _ => None,
+    }
+}

@@ -1,0 +1,77 @@
+//! Which tasks concern a case, and what is open on it for the person's colleagues.
+
+use std::collections::BTreeSet;
+
+use comity_core::list::CaseId;
+use comity_core::task::TaskKind;
+use comity_core::{RecordId, Role, SpiffeId};
+use comity_store::records::RecordState;
+
+use crate::error::AppError;
+use crate::tasks::approvals::Whose;
+use crate::tasks::item::{Item, Name};
+use crate::tasks::rooms::{Asking, Rooms};
+
+impl Rooms {
+    /// The ids of a case that the person may know. A drafted amendment leads to the case of its entry.
+    pub(super) async fn ids_of_case(&self, person: &SpiffeId, id: &CaseId) -> Result<BTreeSet<String>, AppError> {
+        let mut ids = vec![id.clone()];
+        if let CaseId::Proposal(proposal) = id
+            && self.records.may_know(person, *proposal).await?
+        {
+            ids.extend(self.records.amended(*proposal).await?.map(CaseId::Entry));
+        }
+        self.records.known_ids_of_cases(person, &ids).await
+    }
+
+    /// The items that are about one of the ids that were asked for, or about a record that refers to the case.
+    pub(super) async fn concerning_case(
+        &self,
+        of: &Asking<'_>,
+        case: &BTreeSet<String>,
+        mut items: Vec<Item>,
+    ) -> Result<Vec<Item>, AppError> {
+        let indirect = items.iter().filter(|item| !item.is_about_any(of.about));
+        let concerning = self.records.concerning(of.person, indirect.flat_map(Item::records).collect(), case).await?;
+        items.retain(|item| item.is_about_any(of.about) || item.records().any(|id| concerning.contains(&id)));
+        Ok(items)
+    }
+
+    /// The approvals, amendments and questions of a case that are not among the person's own items.
+    pub(super) async fn open_for_others(
+        &self,
+        of: &Asking<'_>,
+        case: &BTreeSet<String>,
+        own: &[Item],
+    ) -> Result<Vec<Item>, AppError> {
+        if !matches!(of.person.role(), Role::Operator | Role::Approver) {
+            return Ok(Vec::new());
+        }
+        let mut items = self.waiting_approvals(of, Whose::Others).await?;
+        items.extend(self.drafted_amendments(of, case).await?);
+        if of.person.role() == Role::Approver {
+            items.extend(self.questions(of).await?);
+        }
+        items.retain(|item| own.iter().all(|own| own.kind != item.kind || own.about != item.about));
+        self.concerning_case(of, case, items).await
+    }
+
+    /// Those that can still be tabled, also while partners are consulted on them.
+    async fn drafted_amendments(&self, of: &Asking<'_>, case: &BTreeSet<String>) -> Result<Vec<Item>, AppError> {
+        let mut proposals: Vec<RecordId> = case.iter().filter_map(|id| id.parse().ok()).collect();
+        self.agreed_list.consensus().read(|list| proposals.retain(|id| list.ballot_of(*id).is_none()));
+        proposals.retain(|id| id.originator() == of.own && !of.pending.sent.contains(id));
+        let mut items = Vec::new();
+        for (proposal, row) in self.records.visible_rows(of.person, &proposals).await? {
+            let Some(entry) = self.records.amended(proposal).await? else { continue };
+            let is_listed =
+                self.agreed_list.consensus().read(|list| list.entry(&entry).is_some_and(|it| it.is_listed()));
+            let is_draft = matches!(row.state, RecordState::Draft | RecordState::Shared) && row.recalled.is_none();
+            if is_listed && is_draft {
+                let item = Item::new(TaskKind::FinishDraft { proposal, author: row.author.clone() }, proposal);
+                items.push(item.named(Name::Title(proposal, row.document.title())).marked(row.document.marking()));
+            }
+        }
+        Ok(items)
+    }
+}

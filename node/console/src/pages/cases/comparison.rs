@@ -1,0 +1,83 @@
+//! Compares the proposal on a case page with the entry that it amends, or with those that it may be about.
+
+use askama::Template;
+use comity_client::answer::{Entry, ProposalStatus, Record};
+use comity_core::document::ReadBody;
+use comity_core::proposal::PublicPart;
+use comity_core::whole_text::Amendment;
+
+use super::file::CaseFile;
+use crate::entry_search;
+use crate::pages::proposals::show::{Guess, GuessedEntry};
+use crate::parts::{Cell, Change};
+use crate::problem::Problem;
+use crate::text_change::TextChange;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    change: "What this proposal changes in {}", "Ce que cette proposition change dans {}";
+    entry: "Read {} as it is listed today", "Lire {} dans son état actuel";
+    guess: "A proposal says whether it is a new designation or an amendment only when it is tabled. These entries \
+        have a similar name or the same number. That is a guess: each may be a namesake.",
+        "Ce n’est qu’à son dépôt qu’une proposition indique s’il s’agit d’une nouvelle désignation ou d’une \
+        modification. Ces inscriptions ont un nom proche ou le même numéro. Ce n’est qu’une supposition : il peut \
+        s’agir d’homonymes.";
+    compare: "A guess: compare it with {}", "Supposition : la comparer avec {}";
+    if_amended: "What would change if it amended {}", "Ce qui changerait si elle modifiait {}";
+} }
+
+#[derive(Template)]
+#[template(path = "cases/folded_entry.html")]
+struct FoldedEntry {
+    summary: String,
+    content: String,
+    /// Whether the reader is sorting or filtering one of its tables.
+    is_unfolded: bool,
+}
+
+/// `None` unless the proposal is known to be an amendment that is not adopted, and its text was released.
+pub(super) fn of_amendment(visit: &Visit, file: &CaseFile, record: &Record) -> Option<Change> {
+    let (entry, present) = file.amended()?;
+    let title = fill(Words::of(visit.language).change, &[&entry.id.to_string()]);
+    let change = TextChange::of(visit.language, &Amendment::new(present, public_part(record)?));
+    Some(Change { level: 3, ..change.table(title) })
+}
+
+/// The entry's part of the page, below an amendment that repeats most of it.
+pub(super) fn folded_entry(visit: &Visit, entry: &Entry, content: String) -> Result<String, Problem> {
+    let summary = fill(Words::of(visit.language).entry, &[&entry.id.to_string()]);
+    Ok(FoldedEntry { summary, content, is_unfolded: !visit.query.is_empty() }.render()?)
+}
+
+/// The entries that a partner's proposal may be about. The partner's node does not say which, until it is tabled.
+pub(super) async fn guess(
+    visit: &Visit,
+    file: &CaseFile,
+    record: &Record,
+    status: &ProposalStatus,
+) -> Result<Option<Guess>, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let is_unplaced = *status == ProposalStatus::Received && file.entry.is_none() && visit.node().row().voting;
+    let Some(part) = public_part(record).filter(|_| is_unplaced) else { return Ok(None) };
+    let mut entries = Vec::new();
+    for entry in entry_search::like(visit, &part.subject, "", None).await? {
+        let Ok(present) = entry.text() else { continue };
+        let id = entry.id.to_string();
+        let change = TextChange::of(language, &Amendment::new(present, part.clone()));
+        entries.push(GuessedEntry {
+            link: Cell::link(&entry.subject, format!("/list/{id}")).note(&id),
+            summary: fill(words.compare, &[&id]),
+            change: change.table(fill(words.if_amended, &[&id])),
+        });
+    }
+    Ok((!entries.is_empty()).then_some(Guess { intro: words.guess, entries }))
+}
+
+fn public_part(record: &Record) -> Option<PublicPart> {
+    match (record.own_proposal(), record.read_body()) {
+        (Ok(own), _) => Some(own.public_part()),
+        (Err(_), Some(ReadBody::Proposal(released))) => Some(released.into_public_part()),
+        (Err(_), _) => None,
+    }
+}

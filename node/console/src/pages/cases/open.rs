@@ -1,0 +1,202 @@
+//! What is open on a case: the reader's own tasks first, then what waits for colleagues and for other states.
+
+use comity_client::answer::{Ballot, DelistingRequest, DelistingState, Record, RecordState, Task, Tasks};
+use comity_core::document::{Stance, Title};
+use comity_core::task::TaskKind;
+
+use super::advice::Advice;
+use super::file::CaseFile;
+use crate::language::{Language, capitalised};
+use crate::motion::kind_of;
+use crate::pages::ballots::next;
+use crate::pages::requests;
+use crate::pages::tasks::sentence::{self, Sentence};
+use crate::pages::tasks::{self, deadline};
+use crate::parts::Cell;
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    title: "Open on this case", "En cours dans ce dossier";
+    nothing: "No action is required of you.", "Aucune action n’est attendue de votre part.";
+    who: "To act:", "Doit agir :";
+    deadline: "Deadline:", "Échéance :";
+    you: "you", "vous";
+    approver: "an approver in your ministry", "un approbateur de votre ministère";
+    operator: "an operator in your ministry", "un opérateur de votre ministère";
+    states: "the member states", "les États membres";
+    awaits: "Awaiting approval: {}", "En attente d’approbation : {}";
+    overtaken: "A request can no longer be approved: {}", "Une demande ne peut plus être approuvée : {}";
+    interrupted: "Interrupted batch: {}", "Lot interrompu : {}";
+    asked: "A partner’s question has no reply yet: {}", "La question d’un partenaire est encore sans réponse : {}";
+    amendment: "Drafted amendment: {}", "Projet de modification : {}";
+    ballot: "Open ballot: {}", "Scrutin en cours : {}";
+    request: "Delisting request received on {}", "Demande de radiation reçue le {}";
+    question: "Your ministry’s question has no reply yet", "La question de votre ministère est encore sans réponse";
+} }
+
+pub(super) struct Open {
+    pub(super) words: &'static Words,
+    /// Only for a reader without a task.
+    pub(super) advice: Option<Advice>,
+    /// That tasks may be missing, or that the reader has none. Otherwise empty.
+    pub(super) notice: String,
+    pub(super) items: Vec<OpenItem>,
+}
+
+#[derive(Default)]
+pub(super) struct OpenItem {
+    pub(super) what: Cell,
+    pub(super) sentences: Vec<String>,
+    pub(super) who: String,
+    pub(super) due: Option<Cell>,
+    /// Only the reader's first task has one.
+    pub(super) button: Option<Cell>,
+    /// The class of its box, if it is the reader's own.
+    pub(super) tone: &'static str,
+}
+
+impl Open {
+    /// `found` is `None` from a node that is too old to list tasks.
+    pub(super) async fn of(
+        visit: &Visit,
+        file: &CaseFile,
+        found: Result<Option<&Tasks>, &Problem>,
+    ) -> Result<Self, Problem> {
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let known = found.ok().flatten();
+        let own = known.map_or(&[][..], |known| &known.tasks);
+        let of_colleagues = known.and_then(|known| known.of_colleagues.as_deref()).unwrap_or_default();
+        let mut items = Vec::new();
+        for (task, said) in own.iter().zip(sentence::of_all(visit, own).await) {
+            items.push(of_own_task(visit, file, task, said, items.is_empty()));
+        }
+        for (task, said) in of_colleagues.iter().zip(sentence::of_all(visit, of_colleagues).await) {
+            items.extend(of_colleague(visit, task, said));
+        }
+        let is_task = |id: String| own.iter().any(|task| task.about == id);
+        let ballots = file.ballots.iter().filter(|ballot| ballot.is_open() && !is_task(ballot.id.to_string()));
+        items.extend(ballots.map(|ballot| of_ballot(language, ballot)));
+        let requests = file.requests.iter().filter(|request| !is_task(request.id.to_string()));
+        items.extend(requests.filter_map(|request| of_request(visit, request)));
+        items.extend(own_question(visit, file));
+
+        // While something is being decided, the advice would be to request it again.
+        let is_waiting = of_colleagues.iter().any(|task| task.approval.is_some()) || file.open_ballot().is_some();
+        let advice = if own.is_empty() && !is_waiting { Advice::of(visit, file).await? } else { None };
+        let notice = match incomplete(language, found) {
+            Some(notice) => notice,
+            None if own.is_empty() && advice.is_none() => words.nothing.to_owned(),
+            None => String::new(),
+        };
+        Ok(Self { words, advice, notice, items })
+    }
+
+    pub(super) fn button(&self) -> Option<&Cell> {
+        self.advice.as_ref().map(|advice| &advice.link).or_else(|| self.items.first()?.button.as_ref())
+    }
+}
+
+/// Why the list may lack something. A node before 0.8.0 finds only the tasks that name the case's own id.
+fn incomplete(language: Language, found: Result<Option<&Tasks>, &Problem>) -> Option<String> {
+    let words = tasks::Words::of(language);
+    let mut notices = tasks::notices(language, found);
+    if let Ok(Some(Tasks { of_colleagues: None, .. })) = found {
+        notices.push(words.old_node.to_owned());
+    }
+    (!notices.is_empty()).then(|| format!("{} {}", words.incomplete, notices.join(" ")))
+}
+
+fn of_own_task(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence, is_first: bool) -> OpenItem {
+    let language = visit.language;
+    let ballot = file.ballots.iter().find(|ballot| ballot.id.to_string() == task.about);
+    let mut sentences = vec![said.note, said.advice.to_owned()];
+    sentences.extend(ballot.map(|ballot| next::sentences(language, ballot).join(" ")));
+    sentences.retain(|sentence| !sentence.is_empty());
+    let is_here = said.to == visit.path;
+    let to = match task.kind.code {
+        Some(TaskKind::FinishDraft { .. }) if is_here => format!("{}/edit", said.to),
+        _ if is_here => String::new(),
+        _ => said.to,
+    };
+    let has_button = is_first && !to.is_empty();
+    OpenItem {
+        button: has_button.then(|| Cell::link(said.button, &to)),
+        what: Cell::link(said.text, if has_button { String::new() } else { to }),
+        sentences,
+        who: Words::of(language).you.to_owned(),
+        // The sentences of a ballot have its deadlines.
+        due: task.due_time.filter(|_| ballot.is_none()).map(|_| deadline(language, task)),
+        tone: if matches!(task.kind.code, Some(TaskKind::EndMeasure { .. })) { "warning" } else { "info" },
+    }
+}
+
+/// It states what is open, because a task's own sentence speaks to the person who must act. `None` for the amendment
+/// that the page shows.
+fn of_colleague(visit: &Visit, task: &Task, said: Sentence) -> Option<OpenItem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let link = |text: &str, about: &str| Cell::link(fill(text, &[about]), &said.to);
+    let author = task.approval.as_ref().map(|approval| visit.colleague(&approval.author.to_string()));
+    let (what, who) = match (&task.kind.code, author) {
+        (Some(TaskKind::FinishDraft { .. }), _) if said.to == visit.path => return None,
+        (Some(TaskKind::FinishDraft { .. }), _) => {
+            let title = task.names.first().unwrap_or(&task.about);
+            (link(words.amendment, title).note(&said.note), words.operator.to_owned())
+        }
+        (Some(TaskKind::AnswerQuestion { asker, .. }), _) => {
+            (link(words.asked, language.member(asker.as_str())), words.operator.to_owned())
+        }
+        (Some(TaskKind::WithdrawRequest), Some(author)) => (link(words.overtaken, &said.act), author),
+        (Some(TaskKind::ContinueSet), _) => (link(words.interrupted, &said.act), words.approver.to_owned()),
+        (_, Some(author)) => (link(words.awaits, &said.act).note(author), words.approver.to_owned()),
+        (_, None) => (link("{}", &said.text), words.operator.to_owned()),
+    };
+    let due = task.due_time.map(|_| deadline(language, task));
+    Some(OpenItem { what, who, due, ..OpenItem::default() })
+}
+
+fn of_ballot(language: Language, ballot: &Ballot) -> OpenItem {
+    let words = Words::of(language);
+    OpenItem {
+        what: Cell::link(fill(words.ballot, &[kind_of(language, ballot)]), format!("/ballots/{}", ballot.id)),
+        sentences: vec![next::sentences(language, ballot).join(" ")],
+        who: words.states.to_owned(),
+        ..OpenItem::default()
+    }
+}
+
+/// `None` once it is answered. While its delisting is being voted on, the ballot is what is open.
+fn of_request(visit: &Visit, request: &DelistingRequest) -> Option<OpenItem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let member = match request.state {
+        DelistingState::NotSent => request.member,
+        DelistingState::Waiting => request.proposer,
+        DelistingState::Tabled | DelistingState::Refused | DelistingState::LeftList | DelistingState::Unknown => {
+            return None;
+        }
+    };
+    let what = Cell::link(fill(words.request, &[&language.day(request.received)]), format!("/requests/{}", request.id));
+    Some(OpenItem {
+        what: what.note(capitalised(&requests::status_cell(language, request).text)),
+        who: language.member(member.as_str()).to_owned(),
+        due: Some(requests::due_cell(language, request)),
+        ..OpenItem::default()
+    })
+}
+
+/// The last question that the ministry has sent about a partner's proposal, unless a reply has come since.
+fn own_question(visit: &Visit, file: &CaseFile) -> Option<OpenItem> {
+    let proposal = file.proposal.filter(|id| id.originator() != visit.person.member)?;
+    let is_reply = |record: &&Record| record.state == RecordState::Received;
+    let is_sent_question = |record: &Record| {
+        matches!(record.title.code, Some(Title::Opinion { stance: Stance::Question, .. }))
+            && !record.shared_with.is_empty()
+    };
+    let is_open = file.opinions.iter().rev().take_while(|record| !is_reply(record)).any(is_sent_question);
+    is_open.then(|| OpenItem {
+        what: Cell::link(Words::of(visit.language).question, format!("/proposals/{proposal}#questions")),
+        who: visit.language.member(proposal.originator().as_str()).to_owned(),
+        ..OpenItem::default()
+    })
+}

@@ -1,0 +1,192 @@
+//! The reasons of a review: their fields, how they are shown, and the request to erase them.
+
+use askama::Template;
+use comity_client::answer::{Approval, ExaminedEntry, NewReviewReasons, ReviewReasons};
+use comity_client::{CallError, StatusCode};
+use comity_core::approval::{ApprovalId, ApprovalKind};
+use comity_core::rpc::Rpc;
+use comity_core::{Role, Tier};
+
+use super::editor::marking::TIER;
+use super::record_page::{self, address_of};
+use crate::marking::HighestMarking;
+use crate::page::{Done, Page, PageContent};
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, FormPage, Item};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+use crate::{remainder, signatures};
+
+pub(super) const PAGES: &[Page] = &[Page {
+    path: "/approvals/{id}/erase-reasons",
+    call: Rpc::named("PersonalDataService/EraseReviewReasons"),
+    in_navigation: None,
+    show: |visit| Box::pin(show_erasure(visit)),
+    send: Some(|visit| Box::pin(send_erasure(visit))),
+}];
+
+texts! { pub(super) struct Words {
+    label: "Reasons for maintaining the listing", "Motifs du maintien de l’inscription";
+    hint: "Say what you examined, and what you concluded. This stays in your ministry, and is never published.",
+        "Indiquez ce que vous avez examiné, et vos conclusions. Ce texte reste dans votre ministère, et n’est jamais \
+        publié.";
+    write: "Enter the reasons.", "Saisissez les motifs.";
+    tier: "Classification of these reasons", "Niveau de classification de ces motifs";
+    tier_hint: "At least that of the evidence in the case. Its compartments apply, too.",
+        "Au moins celui des preuves du dossier. Leurs compartiments s’appliquent également.";
+    choose: "Select a classification.", "Sélectionnez un niveau de classification.";
+    old_node: "Your ministry’s node needs an upgrade to store these reasons, so nothing was requested.",
+        "Le nœud de votre ministère doit être mis à niveau pour conserver ces motifs : aucune demande n’a été créée.";
+    title: "Reasons for the review, never published", "Motifs du réexamen, jamais publiés";
+    history: "Reasons for your ministry’s reviews", "Motifs des réexamens de votre ministère";
+    none: "No reasons that you may read are stored with this review.",
+        "Aucun motif qui vous soit accessible n’est conservé avec ce réexamen.";
+    written: "Written", "Rédigés le";
+    reasons: "Reasons", "Motifs";
+    marking: "Marking", "Marquage";
+    text: "Text reviewed", "Texte réexaminé";
+    present: "{}, in its present text", "{}, dans son texte actuel";
+    replaced: "{}, in a text that has been replaced since", "{}, dans un texte remplacé depuis";
+    of_earlier_text: "These reasons were written for an earlier text of {}.",
+        "Ces motifs ont été rédigés pour un texte antérieur de {}.";
+    evidence: "Evidence that the author could see", "Preuves accessibles à l’auteur";
+    no_evidence: "None", "Aucune";
+    erase: "Erase these reasons", "Effacer ces motifs";
+    erase_intro: "This deletes the reasons of the review {} from your node. The review itself stays in the history \
+        of each entry, and your state can then no longer show why it maintained them. Entries concerned: {}.",
+        "Les motifs du réexamen {} sont supprimés de votre nœud. Le réexamen demeure dans l’historique de chaque \
+        inscription, mais votre État ne pourra plus en justifier le maintien. Inscriptions concernées : {}.";
+    erase_hint: "It is kept after the erasure. Do not name the person in it.",
+        "Il est conservé après l’effacement. N’y nommez pas la personne.";
+    erase_sentence: "nothing is erased until a second person in your ministry has approved it. After that, it cannot \
+        be undone.",
+        "rien n’est effacé avant l’approbation d’une seconde personne de votre ministère. L’effacement est ensuite \
+        irrévocable.";
+} }
+
+const TEXT: &str = "reasons.text";
+/// Of more entries, only the number is shown before they are unfolded.
+const UNFOLDED_MAX: usize = 3;
+
+/// The reasons of some reviews: `review_reasons.html`.
+#[derive(Template)]
+#[template(path = "review_reasons.html")]
+pub(super) struct Shown {
+    words: &'static Words,
+    /// Whether they are the history of a case, which is folded.
+    is_history: bool,
+    reviews: Vec<Review>,
+    pub(super) marking: HighestMarking,
+}
+
+struct Review {
+    facts: Vec<Fact>,
+    /// For each entry, its text and its evidence.
+    examined: Vec<Vec<Fact>>,
+    /// Empty unless an entry has another text by now.
+    warning: String,
+    erase: Option<Cell>,
+}
+
+impl Shown {
+    /// `None` for an approval that is no review.
+    pub(super) async fn of_approval(visit: &Visit, approval: &Approval) -> Result<Option<Self>, Problem> {
+        if approval.kind != Some(ApprovalKind::Review) {
+            return Ok(None);
+        }
+        let found = ReviewReasons::of_approval(visit.node(), &approval.id).await?;
+        Ok(Some(Self::new(visit, found.as_slice(), false)))
+    }
+
+    pub(super) fn new(visit: &Visit, reviews: &[ReviewReasons], is_history: bool) -> Self {
+        let marking = HighestMarking::of(reviews.iter().map(|review| review.banner.as_str()));
+        let reviews = reviews.iter().rev().map(|review| Review::new(visit, review, is_history)).collect();
+        Self { words: Words::of(visit.language), is_history, reviews, marking }
+    }
+}
+
+impl Review {
+    fn new(visit: &Visit, review: &ReviewReasons, is_history: bool) -> Self {
+        let words = Words::of(visit.language);
+        let address = format!("/approvals/{}", review.approval);
+        let written = Cell::link(visit.language.time(review.write_time), &address);
+        let facts = [
+            is_history.then(|| Fact::new(words.written, written.note(visit.colleague(&review.author.to_string())))),
+            Some(Fact::new(words.reasons, &review.text)),
+            Some(Fact::new(words.marking, Cell::marking(&review.banner))),
+        ];
+        let can_erase = !is_history && visit.person.role == Role::Operator;
+        let replaced = review.entries.iter().filter(|examined| examined.is_text_replaced && !is_history);
+        let replaced = Vec::from_iter(replaced.map(|examined| examined.entry.to_string())).join(", ");
+        Self {
+            warning: if replaced.is_empty() { replaced } else { fill(words.of_earlier_text, &[&replaced]) },
+            facts: facts.into_iter().flatten().collect(),
+            examined: review.entries.iter().map(|examined| facts_of(words, examined)).collect(),
+            erase: can_erase.then(|| Cell::link(words.erase, format!("{address}/erase-reasons"))),
+        }
+    }
+
+    const fn is_long(&self) -> bool {
+        self.examined.len() > UNFOLDED_MAX
+    }
+}
+
+fn facts_of(words: &Words, examined: &ExaminedEntry) -> Vec<Fact> {
+    let entry = examined.entry.to_string();
+    let text = fill(if examined.is_text_replaced { words.replaced } else { words.present }, &[&entry]);
+    let evidence = examined.evidence.iter().map(|id| Cell::link(id.to_string(), address_of(*id).unwrap_or_default()));
+    vec![
+        Fact::new(words.text, Cell::link(text, format!("/list/{entry}")).note(&examined.text_digest)),
+        Fact::several(words.evidence, evidence).unwrap_or_else(|| Fact::new(words.evidence, words.no_evidence)),
+    ]
+}
+
+/// No tier is chosen in advance, because only the author knows what the text gives away.
+pub(super) fn fields(visit: &Visit) -> Vec<Item> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), language.term("tier", tier.as_str())));
+    vec![
+        visit.field(TEXT, words.label).hint(words.hint).rows(8).into(),
+        visit.choices(TIER, words.tier, tiers.into()).hint(words.tier_hint).into(),
+    ]
+}
+
+/// Reads the [`fields`].
+pub(super) fn typed(visit: &Visit) -> Result<NewReviewReasons, Problem> {
+    let words = Words::of(visit.language);
+    if visit.typed(TEXT).is_empty() {
+        return Err(Problem::field(TEXT, words.write));
+    }
+    let tier = visit.typed(TIER).parse().map_err(|_| Problem::field(TIER, words.choose))?;
+    Ok(NewReviewReasons { text: visit.typed(TEXT).to_owned(), tier, compartments: Vec::new() })
+}
+
+/// The problem of a request with reasons.
+pub(super) fn refused(visit: &Visit, error: CallError) -> Problem {
+    match error.code() {
+        Some(StatusCode::Unimplemented) => Problem::field(TEXT, Words::of(visit.language).old_node),
+        _ => error.into(),
+    }
+}
+
+async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let id: ApprovalId = visit.parsed_id("id")?;
+    let reasons = ReviewReasons::of_approval(visit.node(), &id).await?.ok_or(Problem::Missing)?;
+    let reason = visit.field("reason", remainder::Words::of(language).reason).hint(words.erase_hint).rows(3);
+    let confirm = Confirm::new(language, words.erase_sentence, record_page::Words::of(language).request_approval);
+    let page = FormPage {
+        intro: fill(words.erase_intro, &[id.as_str(), &reasons.entries.len().to_string()]),
+        ask: CompleteForm::new(visit.form(), vec![reason.into()], confirm.warning()),
+    };
+    PageContent::new(words.erase, HighestMarking::of([reasons.banner.as_str()]), &page)?.with_undecided(visit, id).await
+}
+
+async fn send_erasure(visit: &Visit) -> Result<Done, Problem> {
+    let id: ApprovalId = visit.parsed_id("id")?;
+    let approval = ReviewReasons::erase(visit.node(), &id, visit.typed("reason").to_owned()).await?;
+    Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
+}
