@@ -16,7 +16,7 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All of these are released. A change to a data file needs a new one, and is written like
+/// newest. All but the eleventh are released. A change to a data file needs a new one, and is written like
 /// `if edition >= Edition::Tenth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
@@ -36,15 +36,17 @@ pub enum Edition {
     /// measures are valid in FollowTheMoney. An entry has the names and numbers of those that were merged into it.
     Ninth = 9,
     /// An amendment also makes the merged copy of a name weak, or that of a number forged, and the site has the whole
-    /// text, too. The end of a measure that another one replaces is announced so.
+    /// text, too. The feed calls an ended measure replaced if another one of its member is in force, which is a guess.
     Tenth = 10,
+    /// The feed and the site say only that a measure has ended.
+    Eleventh = 11,
 }
 
 impl Edition {
     /// The edition of a new folder, and of every site.
-    pub const NEWEST: Self = Self::Tenth;
-    /// The edition of comity 0.6.0, which fits every version of the rules.
-    pub const PREVIOUS: Self = Self::Ninth;
+    pub const NEWEST: Self = Self::Eleventh;
+    /// The edition of comity 0.7.0, which fits every version of the rules.
+    pub const PREVIOUS: Self = Self::Tenth;
     /// The oldest edition that is still published, without a site, for readers who have not upgraded.
     pub const OLDEST_PUBLISHED: Self = Self::Seventh;
 
@@ -60,9 +62,17 @@ impl Edition {
 
     /// `None` for an edition that this version does not know.
     pub fn of(number: u32) -> Option<Self> {
-        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh, Self::Eighth, Self::Ninth, Self::Tenth]
-            .into_iter()
-            .find(|edition| edition.number() == number)
+        let all = [
+            Self::First,
+            Self::Fifth,
+            Self::Sixth,
+            Self::Seventh,
+            Self::Eighth,
+            Self::Ninth,
+            Self::Tenth,
+            Self::Eleventh,
+        ];
+        all.into_iter().find(|edition| edition.number() == number)
     }
 
     /// Whether no text of an entry is shown, whatever the proof has.

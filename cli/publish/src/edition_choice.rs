@@ -26,8 +26,8 @@ impl EditionChoice {
         let before = read(&dir.join(INDEX), INDEX_MAX_BYTES).ok().map(|index| Index::readable_edition(&index));
         let has_site = pages.are_included(before.is_none() || dir.join(PAGES).exists() || Site::is_in(dir));
         let edition = match (named, before) {
-            // Jobs that were written for 0.5.0 and 0.6.0 name these editions, and must go on publishing.
-            (Some(Edition::Eighth | Edition::Ninth) | None, _) if has_site => Edition::NEWEST,
+            // Jobs that were written for 0.5.0 to 0.7.0 name these editions, and must go on publishing.
+            (Some(Edition::Eighth | Edition::Ninth | Edition::Tenth) | None, _) if has_site => Edition::NEWEST,
             (Some(named), _) => named,
             (None, None) => Edition::NEWEST,
             (None, Some(before)) => {

@@ -365,12 +365,12 @@ impl Proven {
         measures
     }
 
-    /// The measure that takes the place of one that this leaf ends: the newest of the same member on the same entry that
-    /// is in force then, has no end of its own yet, and imposes all that the ended one did.
+    /// The measure that edition 10 calls the replacement of one that this leaf ends: the newest of the same member on
+    /// the same entry that is in force then, has no end of its own yet, and imposes all that the ended one did.
     pub(crate) fn replacement(&self, leaf: u64, publication: &Publication) -> Option<&Measure> {
         let Publication { event, by: Authority::Member(by), list_time } = publication else { return None };
         let PublishedEvent::MeasureEnded { entry, measure, ended: last_day } = event else { return None };
-        if self.edition < Edition::Tenth {
+        if self.edition != Edition::Tenth {
             return None;
         }
         let own =

@@ -339,12 +339,12 @@ mod tests {
     /// Change these hashes only together with the edition, or while that is not released.
     #[test]
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
-        assert_eq!(Edition::NEWEST, Edition::Tenth);
+        assert_eq!(Edition::NEWEST, Edition::Eleventh);
         let pages_of = |sample| sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES);
         let pinned = [
-            "5cb36b80a84c3b4938d0f7be0f0bf4e74ef0f67b3f6d43607134ed00840b8c4e",
-            "b69f431414c2ebd08e4fd24e252d6edf0ddf8698f09f83caba8e78c83b9664fb",
-            "5a3ad4cf09fd37c51d5fb4d1ce004ef00a8c4c929b163685e984176f1f644f84",
+            "4e28bb483372564e11141e7e01ae8e11885c7c7984d97fb115c13ad27beb4d66",
+            "af8a438400c16c07013785f89bc761597a5252b90bdf0f6e58cdbc2d3d1a49bb",
+            "c5457dccc27c6737af51b43e45fc201376f874cc256b542851e1d20aabbb71a0",
         ];
         assert_eq!([FIRST_RULES, FOURTH_RULES, MERGER].map(pages_of), pinned);
     }

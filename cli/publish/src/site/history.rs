@@ -24,10 +24,10 @@ pub(crate) fn events<'p>(
     language: Language,
     about: Option<&EntryId>,
 ) -> Vec<Event> {
-    publications.map(|(leaf, publication)| event(site, *leaf, publication, language, about)).collect()
+    publications.map(|(_, publication)| event(site, publication, language, about)).collect()
 }
 
-fn event(site: &Site<'_>, leaf: u64, publication: &Publication, language: Language, about: Option<&EntryId>) -> Event {
+fn event(site: &Site<'_>, publication: &Publication, language: Language, about: Option<&EntryId>) -> Event {
     let mut entries: Vec<&EntryId> = publication.event.entry().into_iter().collect();
     let (what, more) = match &publication.event {
         PublishedEvent::Listed { .. } => ("listed", String::new()),
@@ -47,10 +47,7 @@ fn event(site: &Site<'_>, leaf: u64, publication: &Publication, language: Langua
                 .collect();
             ("measure_attached", language.listed(&kinds))
         }
-        PublishedEvent::MeasureEnded { ended, .. } => {
-            let is_replaced = site.proven.replacement(leaf, publication).is_some();
-            (if is_replaced { "measure_replaced" } else { "measure_ended" }, language.date(*ended))
-        }
+        PublishedEvent::MeasureEnded { ended, .. } => ("measure_ended", language.date(*ended)),
         PublishedEvent::TextsErased { .. } => ("texts_erased", String::new()),
         PublishedEvent::Reviewed { .. } => ("reviewed", String::new()),
         PublishedEvent::Admitted { member } => ("admitted", language.member(member.member)),

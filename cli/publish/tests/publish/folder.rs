@@ -35,12 +35,12 @@ fn measures_are_published_with_their_status() {
     let mut coalition = Coalition::new();
     let ada = coalition.list(&person("Ada"));
     coalition.attach("DE", &ada, "DE-1");
-    assert_eq!(coalition.publish(&dir).edition, Some(10));
+    assert_eq!(coalition.publish(&dir).edition, Some(11));
     coalition.attach_so("FR", &ada, "FR-1", |measure| measure.from = "2099-01-01".parse().unwrap());
     coalition.attach_so("FR", &ada, "FR-2", |measure| measure.until = Some("2026-11-02".parse().unwrap()));
     coalition.attach_so("CA", &ada, "CA-1", |measure| measure.imposes = vec!["asset_freez".parse().unwrap()]);
     let index = coalition.publish(&dir);
-    assert_eq!((index.edition, index.counts.measures), (Some(10), 1));
+    assert_eq!((index.edition, index.counts.measures), (Some(11), 1));
     assert_eq!(coalition.problem(&dir), None);
     assert_eq!(replayed(&dir, &index), full(&dir));
     let statuses: Vec<serde_json::Value> = full(&dir)

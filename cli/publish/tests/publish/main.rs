@@ -22,7 +22,7 @@ mod replay;
 mod served;
 mod site;
 // The tests with real nodes use it, too.
+mod later_editions;
 #[path = "../support/mod.rs"]
 mod support;
-mod tenth_edition;
 mod withheld;

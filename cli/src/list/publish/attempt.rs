@@ -132,7 +132,7 @@ pub(super) async fn once(
     })?;
     if choice.is_raised_for_site {
         session.output.note(&format!(
-            "warning: the folder now has edition {}, because it has a site. comity 0.5.0 and 0.6.0 screen against it, \
+            "warning: the folder now has edition {}, because it has a site. comity 0.5.0 to 0.7.0 screen against it, \
              but cannot verify it, and older versions refuse it. For those who verify it, publish a second folder:  {}",
             choice.edition.number(),
             for_older_readers(options.edition.unwrap_or(Edition::PREVIOUS).number())

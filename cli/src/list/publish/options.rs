@@ -27,8 +27,8 @@ pub(crate) struct PublishOptions {
     /// Publish the data files without the pages of the site
     #[arg(long, conflicts_with = "site")]
     pub(super) files_only: bool,
-    /// The version of the published format: 10, or with --files-only 9 for comity 0.6.0, 8 for 0.5.0 and 7 for 0.4.0
-    /// [default: 10, but a folder without the site keeps its edition]
+    /// The version of the published format: 11, or with --files-only 10 for comity 0.7.0, 9 for 0.6.0, 8 for 0.5.0 and
+    /// 7 for 0.4.0 [default: 11, but a folder without the site keeps its edition]
     #[arg(long, value_name = "N", value_parser = edition)]
     pub(super) edition: Option<Edition>,
     /// Replace files that somebody changed since they were published

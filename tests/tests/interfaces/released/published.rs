@@ -102,8 +102,17 @@ fn the_released_program_proves_todays_folder_of_its_own_edition() {
 }
 
 #[test]
-fn the_released_pages_of_the_newest_edition_are_proven() {
-    assert_eq!(Machine::with(TENTH).ok("verify list --require-pages").lines().next(), Some(PROVEN));
+fn a_site_of_the_tenth_edition_is_raised_and_its_files_alone_keep_their_bytes() {
+    let machine = Machine::with(TENTH);
+    let released = machine.read("index.json");
+    assert_eq!(machine.ok("verify list").lines().next().unwrap(), format!("{PROVEN}, but its pages are not proven"));
+    machine.publish("list --edition 10");
+    assert!(machine.read("index.json").contains("\"edition\": 11"));
+    machine.ok("verify list --require-pages");
+    for options in [" --files-only --edition 10", ""] {
+        machine.publish(&format!("list{options}"));
+        assert_eq!(machine.read("index.json"), released);
+    }
 }
 
 #[test]
@@ -117,12 +126,12 @@ fn a_folder_without_a_site_keeps_its_edition_and_one_with_a_site_warns_once() {
         let index: Value = serde_json::from_str(&machine.read("index.json")).unwrap();
         (code, index["edition"].as_u64().unwrap(), flat(&err).contains("--files-only --edition"))
     };
-    assert_eq!(publish(""), (0, 10, true));
-    assert_eq!(publish(""), (0, 10, false));
-    assert_eq!(publish(" --edition 8"), (0, 10, true));
-    assert_eq!(publish(" --edition 9"), (0, 10, true));
-    assert_eq!(publish(" --edition 7"), (2, 10, true));
-    assert_eq!(publish(" --files-only --edition 6"), (2, 10, false));
+    assert_eq!(publish(""), (0, 11, true));
+    assert_eq!(publish(""), (0, 11, false));
+    assert_eq!(publish(" --edition 8"), (0, 11, true));
+    assert_eq!(publish(" --edition 9"), (0, 11, true));
+    assert_eq!(publish(" --edition 7"), (2, 11, true));
+    assert_eq!(publish(" --files-only --edition 6"), (2, 11, false));
     assert_eq!(publish(" --files-only --edition 7"), (0, 7, false));
     assert_eq!(machine.read("index.json"), released);
     assert_eq!(publish(""), (0, 7, false));
@@ -148,7 +157,7 @@ fn the_released_program_screens_against_the_folder_for_older_readers() {
         flat(&String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
     };
     let [refused, screened] = ["list", "older"].map(screen);
-    assert!(refused.contains("edition 10, which this version does not know"), "{refused}");
+    assert!(refused.contains("edition 11, which this version does not know"), "{refused}");
     assert!(screened.contains("CW-2026-0001"), "{screened}");
     assert_eq!(machine.run(&old, "verify older").0, 0);
 }
@@ -220,7 +229,7 @@ fn unreleased_and_unknown_editions_are_refused_with_advice() {
 
 #[test]
 fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
-    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6), (SEVENTH, 7), (EIGHTH, 8), (NINTH, 9)] {
+    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6), (SEVENTH, 7), (EIGHTH, 8), (NINTH, 9), (TENTH, 10)] {
         let machine = Machine::with(release);
         machine.publish("newer");
         // Only a folder that passes is remembered.
@@ -229,7 +238,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         let position = &machine.json("verify list")["size"];
         fs::remove_file(machine.path("newer/more.html")).unwrap();
         machine.ok("verify newer");
-        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 10");
+        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 11");
         machine.refused("verify list", &problem);
         machine.ok("verify list/proof.json");
 
@@ -278,7 +287,7 @@ fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_fold
         assert_old("verify list/proof.json", 0, "PROVEN");
         assert_old("publish again --from proof.json", 0, "Published");
         if release == SIXTH {
-            assert_old("verify again", 8, "this machine has verified edition 10");
+            assert_old("verify again", 8, "this machine has verified edition 11");
         } else {
             assert_old("verify again", 0, "PROVEN");
         }

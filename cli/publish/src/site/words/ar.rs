@@ -314,7 +314,6 @@ pub(super) const WORDS: Words = Words {
             ("merged", "دمج مع قيد آخر"),
             ("measure_attached", "إضافة تدبير"),
             ("measure_ended", "إنهاء تدبير"),
-            ("measure_replaced", "الاستعاضة عن تدبير بتدبير آخر"),
             ("texts_erased", "محو نصوص سابقة"),
             ("reviewed", "مراجعة وإبقاء"),
             ("admitted", "انضمام إلى الاتحاد"),

@@ -313,7 +313,6 @@ pub(super) const WORDS: Words = Words {
             ("merged", "Merged with another entry"),
             ("measure_attached", "Measure added"),
             ("measure_ended", "End of a measure"),
-            ("measure_replaced", "Replacement of a measure by another"),
             ("texts_erased", "Earlier texts erased"),
             ("reviewed", "Reviewed and maintained"),
             ("admitted", "Admitted to the coalition"),

@@ -317,7 +317,6 @@ pub(super) const WORDS: Words = Words {
             ("merged", "Fusion avec une autre inscription"),
             ("measure_attached", "Ajout d’une mesure"),
             ("measure_ended", "Fin d’une mesure"),
-            ("measure_replaced", "Remplacement d’une mesure par une autre"),
             ("texts_erased", "Effacement de textes antérieurs"),
             ("reviewed", "Réexamen et maintien"),
             ("admitted", "Admission dans la coalition"),

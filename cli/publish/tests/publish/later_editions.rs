@@ -1,4 +1,4 @@
-//! What edition 10 says otherwise than edition 9: merged copies follow amendments, and measures are replaced.
+//! From edition 10 on, merged copies follow amendments. Only edition 10 calls measures replaced.
 
 use std::fs;
 use std::path::Path;
@@ -58,13 +58,16 @@ fn eventful(folders: &[(&Path, Edition)]) -> (Coalition, EntryId) {
 }
 
 #[test]
-fn only_the_tenth_edition_carries_doubts_over_and_announces_a_replacement() {
+fn doubts_are_carried_over_from_the_tenth_edition_on_and_only_that_announces_a_replacement() {
     let home = tempfile::tempdir().unwrap();
-    let [ninth, tenth] = ["ninth", "tenth"].map(|name| home.path().join(name));
-    let (coalition, entry) = eventful(&[(&ninth, Edition::Ninth), (&tenth, Edition::Tenth)]);
-    for (dir, copies, first_end) in
-        [(ninth, 2, "ended its measure old<"), (tenth, 1, "replaced its measure old by wide<")]
-    {
+    let [ninth, tenth, eleventh] = ["ninth", "tenth", "eleventh"].map(|name| home.path().join(name));
+    let (coalition, entry) =
+        eventful(&[(&ninth, Edition::Ninth), (&tenth, Edition::Tenth), (&eleventh, Edition::Eleventh)]);
+    for (dir, copies, first_end) in [
+        (ninth, 2, "ended its measure old<"),
+        (tenth, 1, "replaced its measure old by wide<"),
+        (eleventh, 1, "ended its measure old<"),
+    ] {
         let [xml, feed] = ["list.xml", "feed.atom"].map(|name| fs::read_to_string(dir.join(name)).unwrap());
         assert_eq!(xml.matches(">N77<").count(), copies);
         assert_eq!(xml.matches(">Tarek Olm<").count(), copies);
@@ -85,15 +88,17 @@ fn the_site_says_which_details_come_from_a_merger() {
     let page = fs::read_to_string(dir.join(format!("en/entry/{entry}.html"))).unwrap();
     let (_, merged) = page.split_once("From a merged entry").unwrap();
     assert!(merged.contains("N77"), "{merged}");
-    assert_eq!(page.matches("Replacement of a measure by another").count(), 1);
+    assert!(!page.contains("eplace"), "{page}");
 }
 
 #[test]
 #[ignore = "slow; needs Python"]
-fn the_independent_verifier_proves_both_editions() {
+fn the_independent_verifier_proves_each_edition() {
     let home = tempfile::tempdir().unwrap();
-    let [ninth, tenth] = ["ninth", "tenth"].map(|name| home.path().join(name));
-    let (coalition, _) = eventful(&[(&ninth, Edition::Ninth), (&tenth, Edition::Tenth)]);
-    assert_accepted(&coalition, &ninth);
-    assert_accepted(&coalition, &tenth);
+    let [ninth, tenth, eleventh] = ["ninth", "tenth", "eleventh"].map(|name| home.path().join(name));
+    let (coalition, _) =
+        eventful(&[(&ninth, Edition::Ninth), (&tenth, Edition::Tenth), (&eleventh, Edition::Eleventh)]);
+    for dir in [ninth, tenth, eleventh] {
+        assert_accepted(&coalition, &dir);
+    }
 }
