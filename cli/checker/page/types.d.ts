@@ -28,6 +28,8 @@ interface Card {
   fields: Field[];
   changes: ChangeRow[];
   checked: Field[];
+  /** The HTML file to save. Only a proven dossier has one. */
+  report: string | null;
 }
 
 interface Recognised {

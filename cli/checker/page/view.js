@@ -35,13 +35,17 @@ function button(label, onclick, className) {
  * @param {Card} card
  * @returns {HTMLElement}
  */
-function cardOf({ tone, heading, text, warnings, fields, changes, checked }) {
+function cardOf({ tone, heading, text, warnings, fields, changes, checked, report }) {
   const card = element("div", [element("h3", [heading])], `card ${tone}`);
   if (text) card.append(element("p", [text]));
   if (warnings.length > 0) {
     card.append(element("ul", warnings.map((warning) => element("li", [element("strong", ["Warning: "]), warning]))));
   }
   if (fields.length > 0) card.append(termsOf(fields));
+  if (report) {
+    const name = `dossier-report-${new Date().toISOString().slice(0, 10)}.html`;
+    card.append(button("Save the report", () => save(name, new Blob([report], { type: "text/html" }))));
+  }
   if (changes.length > 0) card.append(element("h4", ["Changed since"]), tableOf(changes));
   if (checked.length > 0) card.append(element("h4", ["What was checked"]), termsOf(checked));
   return card;
@@ -78,7 +82,7 @@ function tableOf(changes) {
  */
 function notChecked(problem, text) {
   const heading = `NOT CHECKED: ${problem}`;
-  return cardOf({ tone: "caution", heading, text, warnings: [], fields: [], changes: [], checked: [] });
+  return cardOf({ tone: "caution", heading, text, warnings: [], fields: [], changes: [], checked: [], report: null });
 }
 
 /**

@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use comity_core::Timestamp;
 use comity_core::shown_text::one_line;
 use comity_verdict::{Advice, Caveat, ChangeRow, Field, Refusal};
 use serde::Serialize;
@@ -31,6 +30,8 @@ pub(crate) struct Tables {
     pub(crate) changes: Vec<ChangeRow>,
     /// The last section: what was checked, with hashes, positions and cosigners.
     pub(crate) checked: Vec<Field>,
+    /// The HTML file to save. Only a proven dossier has one.
+    pub(crate) report: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -95,7 +96,7 @@ fn as_lines(texts: &[String]) -> Vec<String> {
     texts.iter().map(|text| one_line(text)).collect()
 }
 
-fn advised(advice: &Advice) -> String {
+pub(crate) fn advised(advice: &Advice) -> String {
     match advice {
         Advice::Plain(words) => (*words).to_owned(),
         Advice::AskForStartingPoint => "ask a member for a starting point, and add it".to_owned(),
@@ -110,8 +111,4 @@ fn advised(advice: &Advice) -> String {
         Advice::AddTodaysList => "add proof.json of today's published list".to_owned(),
         Advice::TakeFolder(folder) => format!("add the dossier's own folder instead: {}", folder.display()),
     }
-}
-
-pub(crate) fn in_utc(time: Timestamp) -> String {
-    time.to_jiff().strftime("%F %T UTC").to_string()
 }

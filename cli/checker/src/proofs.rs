@@ -13,9 +13,9 @@ use comity_dossier::PROOF;
 use comity_publish::Proven;
 use comity_system::fs::{self, File};
 use comity_system::gzip;
-use comity_verdict::{Caveat, ProvenDossier, Received, Refusal, Standing, list};
+use comity_verdict::{Caveat, ProvenDossier, Received, Refusal, Standing, in_utc, list};
 
-use crate::card::{Card, Progress, Tone, in_utc};
+use crate::card::{Card, Progress, Tone, advised};
 use crate::memory_file;
 use crate::role::{FILE_MAX_BYTES, too_large};
 
@@ -130,7 +130,8 @@ impl Trust {
         now: Timestamp,
     ) -> Result<Card, Refusal> {
         let signed = received.signed(&self.genesis)?;
-        let dossier = ProvenDossier::new(received, &signed, &self.genesis, self.known.clone(), newer, now)?;
+        let mut dossier = ProvenDossier::new(received, &signed, &self.genesis, self.known.clone(), newer, now)?;
+        dossier.caveats.splice(..0, self.contradiction.clone());
         let text = format!("The dossier {} has exactly the files that were signed.", path.display());
         let tone = match dossier.standing() {
             Standing::OffTheList => Tone::OffTheList,
@@ -141,7 +142,8 @@ impl Trust {
         let mut card = Card::new(tone, &dossier.heading(in_utc), &text)
             .with_fields(dossier.fields(in_utc), dossier.checked(in_utc))
             .with_changes(dossier.change_rows(in_utc));
-        card.warn(self.contradiction.clone().into_iter().chain(dossier.caveats));
+        card.tables.report = Some(dossier.report(advised)?);
+        card.warn(dossier.caveats);
         Ok(card)
     }
 }

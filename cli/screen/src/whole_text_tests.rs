@@ -3,17 +3,18 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fs;
+use std::rc::Rc;
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::export::ListExport;
-use comity_core::list::{EntryId, Ground, ListState, Motion, Publication};
+use comity_core::export::{ListExport, PublishedStatus, VerifiedList};
+use comity_core::list::{EntryId, Ground, ListState, Motion};
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
 use comity_core::whole_text::{Amendment, Lineage, WholeText};
 use comity_core::{MemberId, Timestamp};
-use comity_dossier::{Given, ListHistory};
+use comity_dossier::{Change, Given, ListHistory};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};
 use comity_publish::{How, Pages, Proven, publish};
 use serde_json::{Value, json};
@@ -40,6 +41,10 @@ struct World {
     /// What the entries' nodes keep beside the list.
     texts: HashMap<Hex32, PublicPart>,
     decisions: Vec<String>,
+    /// What each listed entry stated at each size of the public log, also for those that were merged into it.
+    past: Vec<Rc<HashMap<EntryId, Stated>>>,
+    /// The lists from which dossiers were made: the first, and that after each merger.
+    dossiers: Vec<Rc<VerifiedList>>,
 }
 
 fn france() -> MemberId {
@@ -81,7 +86,8 @@ fn firm(text: &WholeText) -> BTreeSet<String> {
 impl World {
     fn new() -> Self {
         let history = History::new(Federation::with(1, |genesis| genesis.rules_version = 4));
-        let mut world = Self { history, ids: Vec::new(), texts: HashMap::new(), decisions: Vec::new() };
+        let (ids, texts, decisions, past, dossiers) = Default::default();
+        let mut world = Self { history, ids, texts, decisions, past, dossiers };
         for part in [
             part("Ivo Dornhalt", &[(NAMES[0], true), (NUMBER, false)]),
             part(NAMES[0], &[(NAMES[1], false)]),
@@ -91,7 +97,21 @@ impl World {
             world.texts.insert(world.list().entry(&id).unwrap().public_part, part);
             world.ids.push(id);
         }
+        world.note_present();
+        world.make_dossiers();
         world
+    }
+
+    fn note_present(&mut self) {
+        let mergers = self.list().mergers();
+        let present =
+            self.ids.iter().filter_map(|id| Some((id.clone(), stated(&self.text(mergers.survivor(id))?.subject))));
+        let present = Rc::new(present.collect());
+        self.past.resize(usize::try_from(self.list().public_log().size()).unwrap() + 1, present);
+    }
+
+    fn make_dossiers(&mut self) {
+        self.dossiers.push(Rc::new(self.export().prove(&self.history.federation.genesis).unwrap()));
     }
 
     const fn list(&self) -> &ListState {
@@ -137,6 +157,7 @@ impl World {
         let mut next = self.clone();
         let mut shown = BTreeSet::new();
         let mut promised = None;
+        let is_merger = matches!(decision, Decision::Other(Motion::Merge { .. }));
         match decision {
             Decision::Amend(id, part) => {
                 next.decisions.push(format!("amend {id} to {:?}", stated(&part.subject)));
@@ -160,6 +181,10 @@ impl World {
             }
         }
         assert_eq!(next.list().public_log().size(), self.list().public_log().size() + 1, "{:?}", next.decisions);
+        next.note_present();
+        if is_merger {
+            next.make_dossiers();
+        }
         if let Some((id, text)) = promised {
             assert_eq!(next.text(&id), Some(text), "{:?}", next.decisions);
         }
@@ -236,41 +261,65 @@ impl World {
         }
     }
 
-    /// A dossier from the beginning, with all changes that its holder is told, has what its entry has now.
-    fn assert_dossiers_agree(&self, first: &Self) {
-        let mut history = ListHistory::new(&self.history.federation.genesis);
-        for (leaf, exported) in (0..).zip(&self.export().publications) {
-            let publication = Publication::from_bytes(exported.leaf.as_bytes()).unwrap();
-            history.push(leaf, publication, exported.text.as_ref().map(|it| it.text.as_bytes()));
-        }
-        // A change from or to an erased text is told without its differences.
-        if history.without_text().next().is_some() {
-            return;
-        }
-        let mergers = self.list().mergers();
-        for (id, text) in first.listed() {
-            let list_size = first.list().public_log().size();
-            let (named, relisted) = Default::default();
-            let given = Given { entry: id.clone(), sender: france(), list_size, named, relisted };
-            let changes = given.changes(&history, &BTreeSet::new(), usize::MAX);
-            let differences = Vec::from_iter(changes.iter().flat_map(|change| change.what.differences()));
-            let now = stated(&self.text(mergers.survivor(id)).unwrap().subject);
-            for spelling in DETAILS {
-                let lines = |lines: &[String]| lines.iter().filter(|line| line.contains(spelling)).count();
-                let had = stated(&text.subject).iter().filter(|(it, _)| it == spelling).count();
-                let came: usize = differences.iter().map(|it| lines(&it.now)).sum();
-                let gone: usize = differences.iter().map(|it| lines(&it.was)).sum();
-                let has = now.iter().any(|(it, _)| it == spelling);
-                assert_eq!(had + came > gone, has, "{spelling} of {id}: {differences:?} after {:?}", self.decisions);
+    fn assert_dossiers_agree(&self, proven: &Proven) {
+        let genesis = &self.history.federation.genesis;
+        // A change from or to an erased text is told without its differences. And a merged detail that an amendment
+        // has removed returns, with no change to tell, when the text that shows the removal is erased.
+        let has_all_texts = self.ids.iter().all(|id| self.list().entry_texts(id).erased == 0);
+        for proof in &self.dossiers {
+            let (history, annulled) =
+                ListHistory::of_export(genesis, &proof.list, &proven.list().list, proven.verified_export());
+            for entry in proof.list.entries().filter(|entry| entry.status == PublishedStatus::Listed) {
+                let (named, relisted) = Default::default();
+                let given = Given { entry: entry.id.clone(), sender: france(), list_size: proof.size, named, relisted };
+                let changes = given.changes(&history, &annulled, usize::MAX);
+                let printed = stated(&entry.whole_text().unwrap().subject);
+                self.assert_only_true_details_are_told(&entry.id, &printed, &changes);
+                if has_all_texts && history.without_text().next().is_none() {
+                    self.assert_changes_lead_to_the_present(&entry.id, &printed, &changes);
+                }
             }
+        }
+    }
+
+    /// An "after" is what the entry had after that step. A "before" is what it had until then, or what was printed.
+    fn assert_only_true_details_are_told(&self, id: &EntryId, printed: &Stated, changes: &[Change]) {
+        let told = |lines: &[String]| {
+            let with = |spelling: &'static str| lines.iter().filter(move |line| line.contains(spelling));
+            let is_doubted = |line: &String| line.contains("weak") || line.contains("FORGED");
+            Stated::from_iter(
+                DETAILS.into_iter().flat_map(|it| with(it).map(move |line| (it.into(), is_doubted(line)))),
+            )
+        };
+        for change in changes {
+            for difference in change.what.differences() {
+                let leaf: usize = change.key.parse().unwrap();
+                let [before, after] = [leaf, leaf + 1].map(|size| self.past[size].get(id).cloned().unwrap_or_default());
+                let context = format!("{difference:?} of {id} after {:?}", self.decisions);
+                assert!(told(&difference.now).is_subset(&after), "{context}");
+                assert!(told(&difference.was).is_subset(&(&before | printed)), "{context}");
+            }
+        }
+    }
+
+    /// A dossier, with all changes that its holder is told, has what its entry has now.
+    fn assert_changes_lead_to_the_present(&self, id: &EntryId, printed: &Stated, changes: &[Change]) {
+        let differences = Vec::from_iter(changes.iter().flat_map(|change| change.what.differences()));
+        let Some(now) = self.past.last().unwrap().get(id) else { return };
+        for spelling in DETAILS {
+            let lines = |lines: &[String]| lines.iter().filter(|line| line.contains(spelling)).count();
+            let had = printed.iter().filter(|(it, _)| it == spelling).count();
+            let came: usize = differences.iter().map(|it| lines(&it.now)).sum();
+            let gone: usize = differences.iter().map(|it| lines(&it.was)).sum();
+            let has = now.iter().any(|(it, _)| it == spelling);
+            assert_eq!(had + came > gone, has, "{spelling} of {id}: {differences:?} after {:?}", self.decisions);
         }
     }
 }
 
 #[test]
 fn a_name_stops_hitting_only_by_a_ballot_that_showed_it_and_all_readers_agree() {
-    let first = World::new();
-    let mut worlds = vec![first.clone()];
+    let mut worlds = vec![World::new()];
     let mut seen = HashSet::new();
     let mut published = HashSet::new();
     for _ in 0..if is_thorough() { 4 } else { 3 } {
@@ -283,7 +332,7 @@ fn a_name_stops_hitting_only_by_a_ballot_that_showed_it_and_all_readers_agree() 
                 }
                 let proven = next.proven();
                 next.assert_proof_and_screening_agree(&proven);
-                next.assert_dossiers_agree(&first);
+                next.assert_dossiers_agree(&proven);
                 // Writing a site takes long, and shows nothing new unless an entry has a new whole text.
                 let merged = next.listed().filter(|(_, text)| !text.supplies().is_empty());
                 if merged.filter(|(_, text)| published.insert(stated(&text.subject))).count() > 0 {

@@ -4,7 +4,7 @@ use comity_core::Timestamp;
 use comity_core::dossier::DossierChange;
 use comity_core::export::{PublicList, PublishedStatus};
 use comity_core::list::EntryId;
-use comity_dossier::Change;
+use comity_dossier::{Change, ChangeRow};
 use serde::Serialize;
 
 use crate::remark::TimeFormat;
@@ -20,16 +20,6 @@ pub(crate) struct ChangeView {
     /// With the ground, where the list has it.
     #[serde(skip)]
     event: String,
-}
-
-/// One fact before and after a change. A change that has no facts to compare is a row without both.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct ChangeRow {
-    pub what: String,
-    /// The decision that changed it, and when.
-    pub by: String,
-    pub before: Vec<String>,
-    pub after: Vec<String>,
 }
 
 impl ChangeView {
@@ -78,5 +68,5 @@ fn ground_of(change: &DossierChange, entry: &EntryId, newer: &PublicList) -> Pub
 
 /// That of an entry, or of the one into which it was merged.
 pub(crate) fn status_in(list: &PublicList, entry: &EntryId) -> PublishedStatus {
-    list.get(list.mergers().survivor(entry)).map_or(PublishedStatus::Withheld, |entry| entry.status.clone())
+    list.after_merges(entry).map_or(PublishedStatus::Withheld, |entry| entry.status.clone())
 }

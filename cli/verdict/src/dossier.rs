@@ -4,23 +4,22 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
-use comity_core::export::{KeyStanding, Known, Older, PublishedStatus};
+use comity_core::export::{Known, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, Ground};
 use comity_core::network::{EndStatus, Network};
 use comity_core::subject::state_name;
-use comity_core::{MemberId, Timestamp, counted, sha256};
-use comity_dossier::{Cover, PROOF, Signed};
+use comity_core::{MemberId, Timestamp, counted};
+use comity_dossier::{ChangeRow, Cover, Report, Signed, Verdict};
 use comity_publish::Proven;
 use serde::Serialize;
 
-use crate::changes::{ChangeRow, ChangeView, status_in};
+use crate::changes::{ChangeView, status_in};
 use crate::list;
+use crate::newer_list::NewerList;
 use crate::received::{Received, unproven};
-use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat};
+use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
 use crate::standing::{Doubt, Findings, Standing, status_in_words};
-
-const WEEK_S: i64 = 7 * 24 * 3_600;
 
 /// What is proven of a dossier, as `-o json` writes it.
 #[derive(Serialize)]
@@ -30,6 +29,10 @@ pub struct ProvenDossier<'a> {
     name: &'a str,
     /// By the newer list, or else by the proof.
     entry_status: Option<EndStatus>,
+    /// The members' reasons, if they have delisted or annulled it.
+    delisting_statement: Option<String>,
+    /// The listed entries that seem to be about the subject of this former one.
+    listed_as: Vec<ListedEntry>,
     pub cover: &'a Cover,
     files: usize,
     sha256: Hex32,
@@ -48,39 +51,55 @@ pub struct ProvenDossier<'a> {
     /// By the dossier's own proof.
     #[serde(skip)]
     status_then: PublishedStatus,
+    #[serde(skip)]
+    basis: Basis<'a>,
 }
 
 #[derive(Serialize)]
-struct NewerList {
-    cosigned: Timestamp,
-    /// Until when enough known voters say that it was current.
-    fresh_as_of: Option<Timestamp>,
-    older: Option<Older>,
-    key: KeyStanding,
-    /// Whether it has a publication or a time that the dossier's own proof lacks.
-    #[serde(skip)]
-    is_later: bool,
-    #[serde(skip)]
-    is_own_proof: bool,
+struct ListedEntry {
+    entry: EntryId,
+    name: String,
+}
+
+/// What the verdict was computed from.
+struct Basis<'a> {
+    received: &'a Received<'a>,
+    signed: &'a Signed,
+    genesis: &'a Genesis,
+    proof: VerifiedList,
+    newer: Option<&'a Proven>,
+    now: Timestamp,
+}
+
+impl ListedEntry {
+    fn of(entry: &PublicEntry) -> Self {
+        let name = entry.whole_text().map(|text| text.subject.primary_name().to_owned());
+        Self { entry: entry.id.clone(), name: name.unwrap_or_default() }
+    }
 }
 
 impl<'a> ProvenDossier<'a> {
     /// Compares a signed dossier with its own proof, and with today's list if the reader has that.
     pub fn new(
-        received: &Received<'_>,
+        received: &'a Received<'a>,
         signed: &'a Signed,
-        genesis: &Arc<Genesis>,
+        genesis: &'a Arc<Genesis>,
         mut known: Known,
-        newer: Option<&Proven>,
+        newer: Option<&'a Proven>,
         now: Timestamp,
     ) -> Result<Self, Refusal> {
+        if newer.is_some_and(|newer| newer.root_at(signed.list().size).is_none()) {
+            // A forged dossier can claim any position, and must not be excused by the age of a true list.
+            own_proof(received, signed, genesis, &known)?;
+            let advice = Advice::Plain("fetch the published list again");
+            return Err(Refusal::not_proven(received.path, "the list is older than the dossier", advice));
+        }
         let mut newer_list = newer.map(|newer| NewerList::of(received, signed, newer, now)).transpose()?;
         if newer_list.is_some() {
             // The newer list vouches for the voters of that time.
             known.compared = [signed.list()].into();
         }
-        let proof = received.proof(genesis, &known)?;
-        signed.check_proof(&proof).map_err(|error| unproven(received.path, error))?;
+        let proof = own_proof(received, signed, genesis, &known)?;
         let entry = &signed.contents.entry;
         let latest = newer.map_or(&proof, Proven::list);
         let entry_status = Network::of(&latest.list).end(&entry.id).map(|end| end.status);
@@ -114,16 +133,19 @@ impl<'a> ProvenDossier<'a> {
             entry: &entry.id,
             name: entry.text.subject.primary_name(),
             entry_status,
+            delisting_statement: latest.list.delisting_statement(&entry.id).map(str::to_owned),
+            listed_as: signed.listed_as(&proof.list, &latest.list).into_iter().map(ListedEntry::of).collect(),
             cover: &signed.contents.cover,
             files: received.files.len(),
             sha256: signed.sha256,
-            older: proof.older,
+            older: proof.older.clone(),
             newer_list,
             changes,
             not_compared: newer.iter().flat_map(|newer| signed.not_compared(&newer.list().list)).collect(),
             caveats,
             findings,
             status_then,
+            basis: Basis { received, signed, genesis, proof, newer, now },
         })
     }
 
@@ -141,11 +163,24 @@ impl<'a> ProvenDossier<'a> {
         let from = state_name(self.member.as_str()).unwrap_or(self.member.as_str());
         vec![
             ("entry", vec![format!("{} {}: {status}", self.entry, self.name)]),
+            ("reasons", self.delisting_statement.iter().cloned().collect()),
+            ("listed as", self.listed_as.iter().map(|listed| self.guess_in_words(listed)).collect()),
             ("from", vec![from.to_owned()]),
             ("for", vec![format!("{}, {}", self.cover.to, self.cover.intended_use.in_words())]),
             ("marking", self.cover.marking.iter().map(ToString::to_string).collect()),
             ("written", vec![time(self.cover.written)]),
         ]
+    }
+
+    fn guess_in_words(&self, ListedEntry { entry, name }: &ListedEntry) -> String {
+        let listed = if self.newer_list.is_some() { "is listed today" } else { "is listed in the dossier's own proof" };
+        let guess = match self.findings.status {
+            PublishedStatus::Delisted(Ground::MistakenIdentity) | PublishedStatus::Withheld => {
+                "and has a name or a number in common with it, but may be somebody else"
+            }
+            _ => "and seems to be the same subject",
+        };
+        format!("{entry} {name} {listed}, {guess}")
     }
 
     /// The entry's status first, and then in the order of the list.
@@ -181,73 +216,37 @@ impl<'a> ProvenDossier<'a> {
             let erased = format!("{} whose later texts are erased", counted(self.not_compared.len(), "entry"));
             fields.push(("not compared", vec![erased]));
         }
+        let index = "the sender has written it, and it was not compared with the proof: read the report of this check";
+        fields.push(("index", vec![index.to_owned()]));
         fields.push(("sha256", vec![self.sha256.to_string()]));
         fields
     }
+
+    /// One HTML file for printing, with the verdict and the entry as the proof has it.
+    pub fn report(&self, advice_in_words: fn(&Advice) -> String) -> Result<String, Refusal> {
+        let Basis { received, signed, genesis, ref proof, newer, now } = self.basis;
+        let newer = newer.map(Proven::list);
+        let of_list = newer.map(|newer| list::caveats(Path::new("the list"), newer)).unwrap_or_default();
+        let verdict = Verdict {
+            heading: self.heading(in_utc),
+            warnings: self.caveats.iter().chain(&of_list).map(|caveat| caveat.in_words(advice_in_words)).collect(),
+            fields: self.fields(in_utc),
+            changes: self.change_rows(in_utc),
+            checked: self.checked(in_utc).into_iter().filter(|(label, _)| *label != "index").collect(),
+        };
+        let html = Report { verdict, signed, genesis, proof, newer, now }.to_html(|name| received.read(name).ok());
+        html.map_err(|error| Refusal::Unreadable(format!("the report could not be made: {error}")))
+    }
 }
 
-impl NewerList {
-    fn of(received: &Received<'_>, signed: &Signed, newer: &Proven, now: Timestamp) -> Result<Self, Refusal> {
-        let dossier = received.path;
-        let digest = signed.list();
-        let Some(root) = newer.root_at(digest.size) else {
-            let advice = Advice::Plain("fetch the published list again");
-            return Err(Refusal::not_proven(dossier, "the list is older than the dossier", advice));
-        };
-        if root != digest.root {
-            return Err(unproven(dossier, "its proof is not a part of the published list"));
-        }
-        let list = newer.list();
-        let key = signed.signer_in(list).map_err(|error| unproven(dossier, error))?;
-        let proof = Hex32(sha256(newer.proof()));
-        Ok(Self {
-            cosigned: newer.cosigned(),
-            fresh_as_of: list.fresh_as_of(now),
-            older: list.older.clone(),
-            key,
-            is_later: list.size > digest.size,
-            is_own_proof: received.files.iter().any(|file| file.name == PROOF && file.sha256 == proof),
-        })
-    }
-
-    /// Until when it was current, unless that is over a week ago.
-    fn recently_current(&self, now: Timestamp) -> Option<Timestamp> {
-        self.fresh_as_of.filter(|time| now.as_seconds() - time.as_seconds() <= WEEK_S)
-    }
-
-    fn confirmed(&self, now: Timestamp) -> Result<Timestamp, Doubt> {
-        if self.key != KeyStanding::Current {
-            Err(Doubt::ReplacedKey)
-        } else if self.is_own_proof {
-            Err(Doubt::OwnProof)
-        } else {
-            self.recently_current(now).ok_or(Doubt::OldList)
-        }
-    }
-
-    fn caveats(&self, now: Timestamp) -> Vec<Caveat> {
-        let key = match self.key {
-            KeyStanding::Replaced => Some(Caveat::new(
-                "the node that signed was replaced since, after a loss or a theft",
-                Advice::Plain("ask its ministry to confirm this sha256"),
-            )),
-            KeyStanding::Rotated => Some(Caveat::new(
-                "the node has a newer key",
-                Advice::Plain("if you got this only recently, ask its ministry to confirm this sha256"),
-            )),
-            KeyStanding::Current | KeyStanding::Revoked => None,
-        };
-        let mut caveats = Vec::from_iter(key);
-        if self.recently_current(now).is_none() {
-            let old = "the list is over a week old, and a later revocation is UNCHECKED";
-            caveats.push(Caveat::new(old, Advice::Plain("fetch it from a member")));
-        }
-        if self.is_own_proof {
-            let advice = "fetch it from a member, and never take it from the dossier. If it is from a member, \
-                fetch it again in an hour";
-            let same = "the list is no newer than the dossier's own proof, so it shows nothing that has happened since";
-            caveats.push(Caveat::new(same, Advice::Plain(advice)));
-        }
-        caveats
-    }
+/// The enclosed proof, if it holds and says what the dossier says.
+fn own_proof(
+    received: &Received<'_>,
+    signed: &Signed,
+    genesis: &Arc<Genesis>,
+    known: &Known,
+) -> Result<VerifiedList, Refusal> {
+    let proof = received.proof(genesis, known)?;
+    signed.check_proof(&proof).map_err(|error| unproven(received.path, error))?;
+    Ok(proof)
 }

@@ -7,12 +7,14 @@
 mod changes;
 mod dossier;
 pub mod list;
+mod newer_list;
 mod received;
 mod remark;
 mod standing;
 
-pub use self::changes::ChangeRow;
+pub use comity_dossier::ChangeRow;
+
 pub use self::dossier::ProvenDossier;
 pub use self::received::{Received, ensure_intact};
-pub use self::remark::{Advice, Caveat, Field, Refusal, TimeFormat};
+pub use self::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
 pub use self::standing::Standing;

@@ -111,7 +111,7 @@ impl<'a> Received<'a> {
             .map_err(|unproven| list::refusal(&file, genesis, &unproven))
     }
 
-    fn read(&self, name: &str) -> Result<Vec<u8>, Refusal> {
+    pub(crate) fn read(&self, name: &str) -> Result<Vec<u8>, Refusal> {
         if self.files.iter().all(|file| file.name != name) {
             return Err(unproven(self.path, Unproven::Missing(name.to_owned())));
         }

@@ -13,6 +13,11 @@ pub type Field = (&'static str, Vec<String>);
 /// Writes an instant with its zone.
 pub type TimeFormat = fn(Timestamp) -> String;
 
+/// For what is read in more than one time zone.
+pub fn in_utc(time: Timestamp) -> String {
+    time.to_jiff().strftime("%F %T UTC").to_string()
+}
+
 /// Why something is not accepted.
 #[derive(Debug, Clone)]
 pub enum Refusal {

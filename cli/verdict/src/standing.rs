@@ -24,6 +24,8 @@ pub(crate) enum Doubt {
     /// The list has the bytes of the dossier's own proof.
     OwnProof,
     OldList,
+    /// The list was cosigned later than it is now, by the reader's clock.
+    FutureList,
     ReplacedKey,
 }
 
@@ -86,6 +88,7 @@ impl Doubt {
             Self::NoList => "today's list is missing",
             Self::OwnProof => "the list is the same as the dossier's own proof",
             Self::OldList => "the list is over a week old",
+            Self::FutureList => "the list is dated in this computer's future, so check its clock",
             Self::ReplacedKey => "the key that signed it was replaced",
         }
     }
@@ -114,7 +117,7 @@ mod tests {
 
     #[test]
     fn no_finding_hides_another_and_only_a_confirmed_dossier_is_called_genuine() {
-        let doubts = [Doubt::NoList, Doubt::OwnProof, Doubt::OldList, Doubt::ReplacedKey];
+        let doubts = [Doubt::NoList, Doubt::OwnProof, Doubt::OldList, Doubt::FutureList, Doubt::ReplacedKey];
         let statuses = Ground::ALL.map(PublishedStatus::Delisted).into_iter();
         let statuses = statuses.chain([PublishedStatus::Listed, PublishedStatus::Withheld]);
         let mut headings = BTreeSet::new();
@@ -135,6 +138,6 @@ mod tests {
             }
         }
         // Each ground has its own words.
-        assert_eq!(headings.len(), (6 + 4) * 5);
+        assert_eq!(headings.len(), (6 + 4) * 6);
     }
 }

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use comity_core::dossier::{Differences, DossierChange};
 use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::network::Tie;
 use comity_core::{MemberId, Timestamp};
 
 use crate::compare::differences;
@@ -59,6 +60,7 @@ impl Given {
         let mut replay = Replay::new(history, &self.entry, self.sender);
         earlier.iter().for_each(|step| replay.apply(step));
         let named = &self.named | &named_entries(&replay.ties(&self.entry));
+        replay.note_printed(&named);
         let mut comparison = Comparison { replay, named, annulled, max_chars };
         let mut changes = Vec::new();
         let mut relisted = self.relisted.clone();
@@ -92,7 +94,7 @@ impl<'a> Comparison<'a> {
         let own = self.replay.entry;
         let Some(id) = step.event.entry() else {
             self.replay.new_contact(step)?;
-            let differences = self.compare(step, own);
+            let differences = self.compare_facts(step);
             return (!differences.as_slice().is_empty()).then_some(DossierChange::ContactChanged { differences });
         };
         let entry = id.clone();
@@ -109,13 +111,14 @@ impl<'a> Comparison<'a> {
                 DossierChange::Merged { entry, into: into.clone(), differences: self.compare_texts(step) }
             }
             &PublishedEvent::Delisted { ground, .. } if !ground.annuls() => {
-                DossierChange::Delisted { entry, ground, differences: self.compare(step, own) }
+                DossierChange::Delisted { entry, ground, differences: self.compare_facts(step) }
             }
-            PublishedEvent::MeasureAttached { measure, .. } => {
-                DossierChange::MeasureAttached { measure: measure.id.to_string(), differences: self.compare(step, own) }
-            }
+            PublishedEvent::MeasureAttached { measure, .. } => DossierChange::MeasureAttached {
+                measure: measure.id.to_string(),
+                differences: self.compare_facts(step),
+            },
             PublishedEvent::MeasureEnded { measure, .. } => {
-                DossierChange::MeasureEnded { measure: measure.to_string(), differences: self.compare(step, own) }
+                DossierChange::MeasureEnded { measure: measure.to_string(), differences: self.compare_facts(step) }
             }
             _ => {
                 self.replay.apply(step);
@@ -151,9 +154,10 @@ impl<'a> Comparison<'a> {
             return None;
         }
         let own = self.replay.entry;
-        let is_unknown = step.lacks_text() || self.replay.lacks_text(id) || self.replay.lacks_text(own);
+        let lacks_text = step.lacks_text() || self.replay.lacks_text(id) || self.replay.lacks_text(own);
         let differences = self.compare(step, id);
-        let differs = !differences.as_slice().is_empty();
+        let is_unknown = lacks_text || differences.is_none();
+        let differs = differences.as_ref().is_none_or(|found| !found.as_slice().is_empty());
         // An annulment is told by itself, and outweighs what its erasure has made unknowable.
         let is_outweighed = is_unknown && (self.annulled.contains(id) || self.annulled.contains(own));
         if is_outweighed || (is_named && annuls(step, id)) {
@@ -162,7 +166,7 @@ impl<'a> Comparison<'a> {
         // INVARIANT: what cannot be compared counts as a change.
         let is_change = differs || is_unknown;
         let decision = Box::new(step.event.clone());
-        let differences = if is_unknown { Differences::default() } else { differences };
+        let differences = differences.filter(|_| !is_unknown).unwrap_or_default();
         is_change.then(|| DossierChange::NetworkChanged { entry: id.clone(), decision, differences })
     }
 
@@ -170,17 +174,41 @@ impl<'a> Comparison<'a> {
     fn compare_texts(&mut self, step: &'a Step) -> Differences {
         let lacked_text = self.replay.lacks_text(self.replay.entry);
         let differences = self.compare(step, self.replay.entry);
-        if lacked_text || self.replay.lacks_text(self.replay.entry) { Differences::default() } else { differences }
+        differences.filter(|_| !lacked_text && !self.replay.lacks_text(self.replay.entry)).unwrap_or_default()
+    }
+
+    /// Applies a step that gives the dossier's entry no other text.
+    fn compare_facts(&mut self, step: &'a Step) -> Differences {
+        self.compare(step, self.replay.entry).unwrap_or_default()
     }
 
     /// Applies a step about the entry `decided`.
-    fn compare(&mut self, step: &'a Step, decided: &EntryId) -> Differences {
-        let before = self.replay.facts(&self.replay.ties(decided), step.time);
+    ///
+    /// INVARIANT: a text that an unknown one has replaced may be a withdrawn accusation. The result is `None` if such a
+    /// text would be shown as an "after", or as a "before" that this dossier has not printed.
+    fn compare(&mut self, step: &'a Step, decided: &EntryId) -> Option<Differences> {
+        let own_before = self.replay.entry;
+        let ties_before = self.replay.ties(decided);
+        let facts_before = self.replay.facts(&ties_before, step.time);
+        let unfit_before = self.replay.outdated_and_not_printed();
         self.replay.apply(step);
         let ties = self.replay.ties(decided);
         self.named.extend(named_entries(&ties));
-        Differences::new(differences(&before, &self.replay.facts(&ties, step.time)), self.max_chars)
+        let found = differences(&facts_before, &self.replay.facts(&ties, step.time));
+        let changes_text = matches!(step.event, PublishedEvent::Amended { .. } | PublishedEvent::Merged { .. });
+        let rests_on_texts = !found.is_empty() && (changes_text || ties != ties_before);
+        let is_unfit = rests_on_texts
+            && (shows_any(&unfit_before, own_before, &ties_before, &ties)
+                || shows_any(self.replay.outdated(), self.replay.entry, &ties, &ties_before));
+        (!is_unfit).then(|| Differences::new(found, self.max_chars))
     }
+}
+
+/// Whether one side of a comparison rests on the text of one of these entries: the dossier's own, or that at the end of
+/// a tie which the other side lacks.
+fn shows_any(entries: &BTreeSet<&EntryId>, own: &EntryId, ties: &[Tie], other_side: &[Tie]) -> bool {
+    let leads_to_one = |tie: &&Tie| tie.end.entry.as_ref().is_some_and(|end| entries.contains(end));
+    entries.contains(own) || ties.iter().filter(leads_to_one).any(|tie| !other_side.contains(tie))
 }
 
 fn annuls(step: &Step, id: &EntryId) -> bool {

@@ -53,6 +53,13 @@ pub struct Cover {
     pub written: Timestamp,
 }
 
+impl Cover {
+    /// What stands on each sheet. Empty without a marking.
+    pub(crate) fn banner(&self) -> String {
+        self.marking.as_ref().map(ToString::to_string).unwrap_or_default()
+    }
+}
+
 /// What the proof must say, too.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

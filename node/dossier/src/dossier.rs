@@ -7,6 +7,7 @@ use comity_core::export::ListDigest;
 use comity_core::genesis::Genesis;
 use comity_core::list::{AttachedMeasure, Publication};
 use comity_core::network::Tie;
+use comity_core::whole_text::MergedDetail;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::exhibit::Exhibit;
@@ -19,6 +20,8 @@ pub struct Dossier<'a> {
     pub contact: Option<Contact>,
     pub cover: Cover,
     pub entry: EntryFacts,
+    /// What mergers have added to the text of `entry`.
+    pub merged_details: &'a [MergedDetail],
     /// Those of `entry.history`, with who decided them.
     pub publications: &'a [Publication],
     /// The members' statement of reasons, if they have delisted the entry.

@@ -1,14 +1,16 @@
 //! The labelled values of a subject and of an exhibit, in English.
 
-use comity_core::Timestamp;
 use comity_core::code::ToArgument;
 use comity_core::contact::Contact;
 use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
-use comity_core::list::AttachedMeasure;
+use comity_core::edtf::PartialDate;
+use comity_core::list::Measure;
 use comity_core::marking::Handling;
 use comity_core::network::Tie;
 use comity_core::proposal::{PublicPart, Reliability, SubjectEvent};
-use comity_core::subject::{NameKind, NameQuality, Subject, state_name};
+use comity_core::subject::{Identifier, Name, NameKind, NameQuality, Subject, state_name};
+use comity_core::whole_text::{Detail, MergedDetail};
+use comity_core::{MemberId, Timestamp};
 use serde_json::{Value, json};
 
 use crate::exhibit::Exhibit;
@@ -35,27 +37,12 @@ impl Facts {
         let (mut facts, subject) = (Self::default(), &text.subject);
         facts.add("Kind", [words(&subject.kind)]);
         let names = subject.names.iter().filter(|name| name.kind != NameKind::Primary);
-        facts.lines(
-            "Other names",
-            names.map(|it| {
-                [Some(it.full.clone()), Some(words(&it.kind)), (it.quality == NameQuality::Weak).then(|| "weak".into())]
-            }),
-        );
+        facts.lines("Other names", names.map(name_parts));
         facts.add("Born or founded", subject.birth_dates.iter().map(|date| date.in_words()));
         facts.add("Place of birth", &subject.birth_places);
         facts.add("Nationality", subject.nationalities.iter().map(state));
         facts.add("Position", &subject.positions);
-        facts.lines(
-            "Identifiers",
-            subject.identifiers.iter().map(|it| {
-                [
-                    Some(words(&it.kind)),
-                    Some(it.value.clone()),
-                    it.country.as_ref().map(state),
-                    it.is_forged().then(|| "FORGED".into()),
-                ]
-            }),
-        );
+        facts.lines("Identifiers", subject.identifiers.iter().map(identifier_parts));
         facts.add("Addresses", subject.addresses.iter().map(|address| address.one_line()));
         facts.add("On official lists", &subject.source_records);
         facts.add("Involvement", &text.involvement);
@@ -98,6 +85,27 @@ impl Facts {
         facts.add("Programmes", programmes.iter().map(|it| plainly(&json!(it))));
         facts.add("Ship or aircraft", craft.iter().map(|it| plainly(&json!(it))));
         facts.add("Measures sought", text.measures.iter().map(|it| plainly(&json!(it))));
+        facts
+    }
+
+    /// Adds what an entry has only from those that were merged into it.
+    #[must_use]
+    pub(crate) fn with_merged(mut self, details: &[MergedDetail]) -> Self {
+        let line = |MergedDetail { entry, detail }: &MergedDetail| {
+            let parts = match detail {
+                Detail::Name(name) => name_parts(name).to_vec(),
+                Detail::BirthDate(date) => vec![Some(format!("born or founded {}", date.in_words()))],
+                Detail::Identifier(number) => identifier_parts(number).to_vec(),
+            };
+            parts.into_iter().flatten().chain([format!("from {entry}")]).collect()
+        };
+        self.0.extend((!details.is_empty()).then(|| ("From a merged entry", details.iter().map(line).collect())));
+        self
+    }
+
+    pub(crate) fn of_fields(fields: &[(&'static str, Vec<String>)]) -> Self {
+        let mut facts = Self::default();
+        fields.iter().for_each(|(label, lines)| facts.add(label, lines));
         facts
     }
 
@@ -153,10 +161,23 @@ impl Facts {
     }
 }
 
-pub(crate) fn measure_row(attached: &AttachedMeasure, at: Timestamp) -> [String; 5] {
-    let AttachedMeasure { member, measure, ended, .. } = attached;
+fn name_parts(name: &Name) -> [Option<String>; 3] {
+    [Some(name.full.clone()), Some(words(&name.kind)), (name.quality == NameQuality::Weak).then(|| "weak".into())]
+}
+
+fn identifier_parts(number: &Identifier) -> [Option<String>; 4] {
+    let forged = number.is_forged().then(|| "FORGED".into());
+    [Some(words(&number.kind)), Some(number.value.clone()), number.country.as_ref().map(state), forged]
+}
+
+pub(crate) fn measure_row(
+    member: MemberId,
+    measure: &Measure,
+    ended: Option<PartialDate>,
+    at: Timestamp,
+) -> [String; 5] {
     let imposes: Vec<String> = measure.imposes.iter().map(|kind| words(kind)).collect();
-    let status = measure.standing(*ended, at).to_string();
+    let status = measure.standing(ended, at).to_string();
     [state(member), imposes.join(", "), measure.legal_act.clone(), measure.from.to_string(), status]
 }
 

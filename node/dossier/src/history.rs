@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
 use comity_core::contact::Contact;
+use comity_core::export::{ListExport, PublicList};
 use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent, Statement};
 use comity_core::network::LinkedText;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Link;
-use comity_core::{MemberId, Timestamp};
+use comity_core::{MemberId, Timestamp, canonical};
 
 #[derive(Debug, Clone)]
 pub struct ListHistory {
@@ -63,6 +64,32 @@ impl ListHistory {
         let founders = genesis.document().members.iter();
         let first_contacts = founders.filter_map(|row| Some((row.member, row.contact.clone()?))).collect();
         Self { first_contacts, steps: Vec::new(), by_entry: BTreeMap::new(), mergers: Mergers::default() }
+    }
+
+    /// The history as the holder of a dossier knows it, and the annulled entries. `export` must be that from which
+    /// `newer` was proven.
+    pub fn of_export(
+        genesis: &Genesis,
+        proof: &PublicList,
+        newer: &PublicList,
+        export: &ListExport,
+    ) -> (Self, BTreeSet<EntryId>) {
+        // The newer list may have erased the texts from which the dossier was made.
+        let own_texts = proof.entries().filter_map(|it| Some((it.texts().digests.pop()?, it.whole_text()?.voted())));
+        let own_texts = BTreeMap::from_iter(own_texts);
+        let annulled = BTreeSet::from_iter(newer.entries().map(|it| it.id.clone()).filter(|id| newer.is_annulled(id)));
+        let mut history = Self::new(genesis);
+        for (leaf, exported) in (0..).zip(&export.publications) {
+            let Ok(publication) = Publication::from_bytes(exported.leaf.as_bytes()) else { continue };
+            let is_annulled = publication.event.entry().is_some_and(|id| annulled.contains(id));
+            let text = match (&exported.text, &publication.by) {
+                (Some(found), _) if !is_annulled => Some(found.text.as_bytes().to_vec()),
+                (_, Authority::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
+                (_, Authority::Member(_)) => None,
+            };
+            history.push(leaf, publication, text.as_deref());
+        }
+        (history, annulled)
     }
 
     /// Adds the next publication, with the text of its ballot unless that is erased.

@@ -7,6 +7,7 @@
 mod changes;
 mod compare;
 mod contents;
+mod decisions;
 mod dossier;
 mod exhibit;
 mod facts;
@@ -14,6 +15,9 @@ mod files;
 mod history;
 mod index;
 mod replay;
+mod report;
+#[cfg(test)]
+mod report_tests;
 #[cfg(test)]
 mod tests;
 mod verify;
@@ -26,6 +30,7 @@ pub use self::dossier::Dossier;
 pub use self::exhibit::{Exhibit, is_ending, material_path};
 pub use self::files::named_entries;
 pub use self::history::ListHistory;
+pub use self::report::{ChangeRow, Report, Verdict};
 pub use self::verify::{Signed, Unproven};
 pub use self::zip_layout::Ambiguity;
 pub use self::zipped::{DESKTOP_FILES, UnreadableZip, Unzipped, ZIP_MAX_BYTES, is_zipped_dossier, zipped};

@@ -24,6 +24,10 @@ pub(crate) struct Replay<'a> {
     joined: BTreeSet<EntryId>,
     /// The steps so far about one of these.
     own_steps: Vec<&'a Step>,
+    /// The entries whose last known text was replaced by one that is not known.
+    outdated: BTreeSet<&'a EntryId>,
+    /// The entries whose last known text is the one from which the dossier was printed.
+    printed: BTreeSet<EntryId>,
 }
 
 #[derive(Default)]
@@ -53,6 +57,8 @@ impl<'a> Replay<'a> {
             entries: BTreeMap::new(),
             joined: history.mergers.joined_with([entry]),
             own_steps: Vec::new(),
+            outdated: BTreeSet::new(),
+            printed: BTreeSet::new(),
         }
     }
 
@@ -65,7 +71,13 @@ impl<'a> Replay<'a> {
         let state = self.entries.entry(id).or_default();
         match &step.event {
             PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. } => {
-                state.text = step.text.as_deref().or(state.text);
+                if let Some(text) = &step.text {
+                    state.text = Some(text);
+                    self.outdated.remove(id);
+                    self.printed.remove(id);
+                } else if state.text.is_some() {
+                    self.outdated.insert(id);
+                }
                 state.texts += 1;
             }
             PublishedEvent::Delisted { ground, .. } => {
@@ -97,6 +109,22 @@ impl<'a> Replay<'a> {
             }
             _ => {}
         }
+    }
+
+    /// Notes that the dossier was printed at this position, with these entries in its network.
+    pub(crate) fn note_printed(&mut self, named: &BTreeSet<EntryId>) {
+        let printed = named.iter().chain([self.entry]).filter(|id| !self.outdated.contains(id));
+        self.printed = printed.cloned().collect();
+    }
+
+    /// The entries whose known texts must not be shown as what a step has led to.
+    pub(crate) const fn outdated(&self) -> &BTreeSet<&'a EntryId> {
+        &self.outdated
+    }
+
+    /// Those of them whose known texts must not be shown as what came before a step, either.
+    pub(crate) fn outdated_and_not_printed(&self) -> BTreeSet<&'a EntryId> {
+        self.outdated.iter().copied().filter(|id| !self.printed.contains(id)).collect()
     }
 
     /// The address of the dossier's sender, if a step states it.
@@ -166,7 +194,8 @@ impl<'a> Replay<'a> {
         let Some(state) = self.entries.get(self.entry) else { return Facts::default() };
         let mut facts = self.whole_text(state).map(|text| Facts::of_whole_entry(&text)).unwrap_or_default();
         facts.add("Reasons for the delisting", state.reasons);
-        facts.lines("National measures", state.measures.iter().map(|it| measure_row(it, time).map(Some)));
+        let measures = state.measures.iter().map(|it| measure_row(it.member, &it.measure, it.ended, time));
+        facts.lines("National measures", measures.map(|row| row.map(Some)));
         facts.lines("Network", ties.iter().map(|tie| tie_row(tie).map(Some)));
         facts.add("Contact", addresses(self.contact));
         facts

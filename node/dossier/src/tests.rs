@@ -7,7 +7,7 @@ use comity_core::contact::Contact;
 use comity_core::document::{Document, IntendedUse};
 use comity_core::dossier::{Addressee, Chosen, Selection};
 use comity_core::export::VerifiedList;
-use comity_core::list::{EntryId, Ground, Motion};
+use comity_core::list::{EntryId, Ground, Motion, Publication};
 use comity_core::network::Network;
 use comity_core::testing::{Depth, Federation, History};
 use comity_core::{MemberId, RecordKind, VersionId, sha256};
@@ -15,13 +15,13 @@ use serde_json::{Value, json};
 
 use super::*;
 
-type Files = BTreeMap<String, Vec<u8>>;
+pub(super) type Files = BTreeMap<String, Vec<u8>>;
 
-fn france() -> MemberId {
+pub(super) fn france() -> MemberId {
     "FR".parse().unwrap()
 }
 
-fn text(name: &str, commands: &[&EntryId]) -> Vec<u8> {
+pub(super) fn text(name: &str, commands: &[&EntryId]) -> Vec<u8> {
     let links = Vec::from_iter(commands.iter().map(|it| json!({ "relation": "commands", "name": it })));
     let names = json!([{ "full": name, "kind": "primary" }]);
     let subject = json!({ "kind": "person", "names": names, "nationalities": ["SY"], "links": links });
@@ -29,16 +29,21 @@ fn text(name: &str, commands: &[&EntryId]) -> Vec<u8> {
     comity_core::canonical::to_vec(&serde_json::from_value::<comity_core::proposal::PublicPart>(part).unwrap())
 }
 
-fn proven(history: &History) -> VerifiedList {
+pub(super) fn proven(history: &History) -> VerifiedList {
     history.export(Depth::Public, &history.federation.voters()).prove(&history.federation.genesis).unwrap()
 }
 
-fn delist(history: &mut History, entry: &EntryId, ground: Ground) {
+pub(super) fn delist(history: &mut History, entry: &EntryId, ground: Ground) {
     history.decide("DE".parse().unwrap(), Motion::Delist { entry: entry.clone(), ground });
 }
 
 /// A dossier with one exhibit. What must never be in it has `CANARY`.
-fn files(history: &History, id: &EntryId, with_sources: bool) -> Files {
+pub(super) fn files(history: &History, id: &EntryId, with_sources: bool) -> Files {
+    files_with(history, id, with_sources, |_| ())
+}
+
+/// The same from a sender that may lie about each decision.
+pub(super) fn files_with(history: &History, id: &EntryId, with_sources: bool, change: fn(&mut Publication)) -> Files {
     let (list, at) = (proven(history), history.state.list_time());
     let evidence = json!({
         "title": "<b>A tape", "marking": { "tier": "secret", "releasable_to": ["DE"] }, "material": "audio",
@@ -60,13 +65,16 @@ fn files(history: &History, id: &EntryId, with_sources: bool) -> Files {
     let (entry, Selection { to, intended_use, clearance, .. }) = (list.list.get(id).unwrap(), selection);
     let (approval, marking) = ("A-7K3M9QXT".to_owned(), Some(exhibits[0].marking().clone()));
     let events = entry.history.iter().map(|(_, it)| (it.list_time, it.event.clone())).collect();
+    let mut publications = Vec::from_iter(entry.history.iter().map(|(_, publication)| publication.clone()));
+    publications.iter_mut().for_each(change);
     let dossier = Dossier {
         genesis: &history.federation.genesis,
         member: france(),
         contact: Some(Contact { email: Some("desk@ministry.example".into()), ..Contact::default() }),
         cover: Cover { approval, to, intended_use, marking, clearance, selected: at, approved: at, written: at },
         entry: EntryFacts { id: id.clone(), text: entry.whole_text().unwrap().voted().clone(), history: events },
-        publications: &Vec::from_iter(entry.history.iter().map(|(_, publication)| publication.clone())),
+        merged_details: entry.whole_text().unwrap().merged_details(),
+        publications: &publications,
         delisting: Some("Acquitted by the court.".into()),
         measures: &[],
         ties: &Network::of(&list.list).ties_also_if_delisted(id),
@@ -77,12 +85,12 @@ fn files(history: &History, id: &EntryId, with_sources: bool) -> Files {
     dossier.sign(&history.federation.keys(france()).node).unwrap()
 }
 
-fn read(history: &History, files: &Files) -> Result<Signed, Unproven> {
+pub(super) fn read(history: &History, files: &Files) -> Result<Signed, Unproven> {
     Signed::read(&files[STATEMENT], &files[CONTENTS], &history.federation.genesis)
 }
 
 /// A unit, its commander, and his superior.
-fn chain() -> (History, [EntryId; 3]) {
+pub(super) fn chain() -> (History, [EntryId; 3]) {
     let mut history = History::new(Federation::new(3));
     let unit = history.list_text(france(), text("Brigade Ninety", &[]));
     let commander = history.list_text(france(), text("DARWAN, Samir", &[&unit]));
@@ -179,6 +187,57 @@ fn a_newer_list_says_that_a_delisted_subject_is_listed_again() {
     assert_eq!(changes(&then, &history, &commander), ["its subject seems to be listed again, as 0005"]);
     delist(&mut history, &again, Ground::Death);
     assert_eq!(changes(&then, &history, &commander)[1..], ["0005 was delisted (death)"]);
+}
+
+#[test]
+fn a_former_entry_is_told_which_listed_one_seems_to_be_its_subject_whenever_that_was_listed() {
+    for ground in [Ground::Death, Ground::CourtAnnulment] {
+        let (mut history, [_, commander, _]) = chain();
+        let earlier = history.list_text(france(), text("Samir Darwan", &[]));
+        let then = proven(&history);
+        let signed = read(&history, &files(&history, &commander, false)).unwrap();
+        let listed_as = |history: &History| {
+            Vec::from_iter(signed.listed_as(&then.list, &proven(history).list).iter().map(|entry| entry.id.clone()))
+        };
+        assert_eq!(listed_as(&history), []);
+        delist(&mut history, &commander, ground);
+        let later = history.list_text(france(), text("DARWAN, Samir", &[]));
+        assert_eq!(listed_as(&history), [earlier.clone(), later.clone()]);
+        delist(&mut history, &earlier, Ground::Death);
+        assert_eq!(listed_as(&history), [later]);
+    }
+}
+
+#[test]
+fn a_text_that_an_erased_one_has_replaced_is_not_told_as_a_result() {
+    let mut history = History::new(Federation::new(3));
+    let unit = history.list_text(france(), text("Withdrawn Brigade", &[]));
+    let stays = history.list_text(france(), text("WITHDRAWN, Name", &[]));
+    let linking = history.list_text(france(), text("VEK, Ada", &[&unit]));
+    let gone = history.list_text(france(), text("DARWAN, Samir", &[]));
+    let other = history.list_text(france(), text("ORLO, Ivo", &[]));
+    let then = history.clone();
+    history.amend_text(france(), unit.clone(), text("Another unit", &[]));
+    history.amend_text(france(), stays.clone(), text("QUIBELL, Yusuf", &[]));
+    history.decide(france(), Motion::Merge { entry: gone.clone(), into: stays.clone() });
+    history.decide(france(), Motion::Merge { entry: other.clone(), into: linking });
+    delist(&mut history, &stays, Ground::CourtAnnulment);
+    delist(&mut history, &unit, Ground::CourtAnnulment);
+    for entry in [gone, other] {
+        let told = changes(&then, &history, &entry).concat();
+        assert!(told.contains("merged") && !told.to_lowercase().contains("withdrawn"), "{told}");
+    }
+}
+
+#[test]
+fn the_index_has_what_mergers_have_added_and_the_contents_have_the_voted_text() {
+    let (mut history, [_, commander, superior]) = chain();
+    history.decide(france(), Motion::Merge { entry: superior.clone(), into: commander.clone() });
+    let files = files(&history, &commander, false);
+    let index = String::from_utf8_lossy(&files["index.html"]);
+    let (_, merged) = index.split_once("From a merged entry").unwrap();
+    assert!(merged.contains("QUIBELL, Yusuf") && merged.contains(&format!("from {superior}")), "{merged}");
+    assert!(!String::from_utf8_lossy(&files[CONTENTS]).contains("QUIBELL"));
 }
 
 /// The comparison looks only at a part of the list. The reference is the network of the whole.

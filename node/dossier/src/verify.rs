@@ -4,10 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
 use comity_core::dsse::Envelope;
-use comity_core::export::{KeyStanding, ListDigest, ListExport, PublicEntry, PublicList, VerifiedList};
+use comity_core::export::{
+    KeyStanding, ListDigest, ListExport, PublicEntry, PublicList, PublishedStatus, VerifiedList,
+};
 use comity_core::genesis::Genesis;
-use comity_core::list::{Authority, EntryId, Publication};
+use comity_core::list::EntryId;
 use comity_core::roster::MemberStatus;
+use comity_core::same_subject::Profile;
 use comity_core::{MemberId, sha256};
 
 use crate::changes::{Change, Given};
@@ -113,21 +116,7 @@ impl Signed {
         newer: &PublicList,
         export: &ListExport,
     ) -> Vec<Change> {
-        // The newer list may have erased the texts from which the dossier was made.
-        let own_texts = proof.entries().filter_map(|it| Some((it.texts().digests.pop()?, it.whole_text()?.voted())));
-        let own_texts = BTreeMap::from_iter(own_texts);
-        let annulled = BTreeSet::from_iter(newer.entries().map(|it| it.id.clone()).filter(|id| newer.is_annulled(id)));
-        let mut history = ListHistory::new(genesis);
-        for (leaf, exported) in (0..).zip(&export.publications) {
-            let Ok(publication) = Publication::from_bytes(exported.leaf.as_bytes()) else { continue };
-            let is_annulled = publication.event.entry().is_some_and(|id| annulled.contains(id));
-            let text = match (&exported.text, &publication.by) {
-                (Some(found), _) if !is_annulled => Some(found.text.as_bytes().to_vec()),
-                (_, Authority::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
-                (_, Authority::Member(_)) => None,
-            };
-            history.push(leaf, publication, text.as_deref());
-        }
+        let (history, annulled) = ListHistory::of_export(genesis, proof, newer, export);
         let given = Given {
             entry: self.contents.entry.id.clone(),
             sender: self.statement.member,
@@ -147,6 +136,19 @@ impl Signed {
             (has_later_text && newer.is_annulled(&entry.id)) || entry.erased_leaves().any(is_later)
         };
         newer.entries().filter(has_erased_text).map(|entry| entry.id.clone()).collect()
+    }
+
+    /// The listed entries of `latest` that seem to be about the subject of the dossier's entry, if that has left it.
+    pub fn listed_as<'a>(&self, proof: &PublicList, latest: &'a PublicList) -> Vec<&'a PublicEntry> {
+        let own = &self.contents.entry.id;
+        if latest.after_merges(own).is_none_or(|entry| entry.status == PublishedStatus::Listed) {
+            return Vec::new();
+        }
+        let profile = |entry: &PublicEntry| Some(Profile::of_subject(&entry.id, &entry.whole_text()?.subject));
+        // After an annulment, only the dossier's own proof still has a text.
+        let former = Vec::from_iter([proof, latest].into_iter().filter_map(|list| profile(list.after_merges(own)?)));
+        let listed = latest.entries().filter(|entry| entry.status == PublishedStatus::Listed);
+        listed.filter(|entry| profile(entry).is_some_and(|new| former.iter().any(|old| new.seems_to_be(old)))).collect()
     }
 
     /// What a list says of the signer.

@@ -184,6 +184,17 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
     let genesis = path(&setup, "genesis.json");
     let verify = ["dossier", "verify", &dir, "--genesis", &genesis];
     assert!(setup.read("CA", Operator, &verify).await.contains("UNCHECKED"));
+    let [report, inside, unproven] = ["report.html", "dossier/report.html", "none.html"].map(|it| path(&setup, it));
+    let with_report = |report| [&verify[..], &["--report", report]].concat();
+    setup.ok("CA", Operator, &with_report(&report)).await;
+    let printed = fs::read_to_string(&report).unwrap();
+    assert!(printed.contains("هجوم تل بان") && printed.contains("material/002/") && !printed.contains("cannot read"));
+    setup.refused(Exit::Error, "CA", Operator, &with_report(&report), &["already exists"]).await;
+    setup.refused(Exit::Error, "CA", Operator, &with_report(&inside), &["inside a folder"]).await;
+    fs::write(&inside, "").unwrap();
+    setup.refused(Exit::VerificationFailed, "CA", Operator, &with_report(&unproven), &["NOT "]).await;
+    assert!(!Path::new(&unproven).exists());
+    fs::remove_file(&inside).unwrap();
     every_change_is_found(&setup, &verify, &written).await;
     let other = concat!(env!("CARGO_MANIFEST_DIR"), "/../cli/publish/tests/editions/genesis.json");
     setup

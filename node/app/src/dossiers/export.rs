@@ -59,6 +59,7 @@ impl Dossiers {
         }
         let member = self.members.member();
         let ties = network.ties_also_if_delisted(&selection.entry);
+        let text = view.whole_text.as_ref().ok_or(AppError::NotFound("entry"))?;
         let dossier = Dossier {
             genesis: self.members.genesis(),
             member,
@@ -76,9 +77,10 @@ impl Dossiers {
             },
             entry: EntryFacts {
                 id: selection.entry.clone(),
-                text: view.whole_text.ok_or(AppError::NotFound("entry"))?.voted().clone(),
+                text: text.voted().clone(),
                 history: published.iter().map(|it| (it.list_time, it.event.clone())).collect(),
             },
+            merged_details: text.merged_details(),
             publications: &published,
             measures: &view.entry.measures,
             ties: &ties,

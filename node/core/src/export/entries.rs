@@ -7,7 +7,8 @@ use crate::export::format::ExportedText;
 use crate::export::unproven::UnprovenExport;
 use crate::genesis::Genesis;
 use crate::list::{
-    Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Mergers, Publication, PublishedEvent, Refusal,
+    Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Mergers, Publication, PublishedEvent,
+    Refusal, Statement,
 };
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
@@ -45,6 +46,8 @@ pub struct PublicEntry {
     /// In list time.
     pub list_time: Timestamp,
     text: FollowedText,
+    /// The statement of its last delisting or annulment.
+    statement: Option<String>,
     /// Members' measures, each with its end if it has ended.
     pub measures: Vec<(MemberId, Measure, Option<PartialDate>)>,
     /// The publications about it, each with its leaf.
@@ -167,6 +170,10 @@ impl PublicList {
                 if ground.annuls() {
                     self.forget(entry);
                 }
+                if let Some(former) = self.entries.get_mut(entry) {
+                    let statement = text.and_then(|text| Statement::from_json(text.text.as_bytes()).ok());
+                    former.statement = statement.map(|it| it.statement);
+                }
             }
             PublishedEvent::Merged { entry, into } => {
                 self.on_the_list(into)?;
@@ -271,6 +278,7 @@ impl PublicList {
             silent: decided.silent.iter().map(|consent| consent.member).collect(),
             list_time: publication.list_time,
             text,
+            statement: None,
             measures: Vec::new(),
             history: Vec::new(),
         };
@@ -297,11 +305,23 @@ impl PublicList {
         self.after_merges(id).is_some_and(|entry| entry.whole_text().is_none())
     }
 
+    /// The members' reasons for annulling or delisting an entry, or the one that it was merged into. Those of a
+    /// delisting are not shown once the entry's texts are erased.
+    pub fn delisting_statement(&self, id: &EntryId) -> Option<&str> {
+        let entry = self.after_merges(id)?;
+        let is_shown = match entry.status {
+            PublishedStatus::Delisted(ground) => ground.annuls() || entry.whole_text().is_some(),
+            _ => false,
+        };
+        entry.statement.as_deref().filter(|_| is_shown)
+    }
+
     fn status_after_merges(&self, id: &EntryId) -> Option<&PublishedStatus> {
         self.after_merges(id).map(|entry| &entry.status)
     }
 
-    fn after_merges(&self, id: &EntryId) -> Option<&PublicEntry> {
+    /// An entry, or the one that it was merged into.
+    pub fn after_merges(&self, id: &EntryId) -> Option<&PublicEntry> {
         self.entries.get(self.mergers.survivor(id))
     }
 

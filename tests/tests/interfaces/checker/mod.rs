@@ -63,7 +63,10 @@ fn a_true_and_a_changed_dossier_get_the_commands_verdicts() {
         let said = page.comity("new", &format!("dossier verify {dossier} {GENESIS}"));
         assert_eq!(page.verdict(), without_sections(&said.out));
         page.open_with(&[dossier, "genesis.json", "today/proof.json"]);
-        let said = page.comity(&format!("of-{dossier}"), &format!("dossier verify {dossier} {GENESIS} --list today"));
+        let verify = format!("dossier verify {dossier} {GENESIS} --list today --report {dossier}.html");
+        let said = page.comity(&format!("of-{dossier}"), &verify);
+        let written = String::from_utf8(page.read(&format!("{dossier}.html"))).unwrap();
+        assert_eq!(proven_sections(&page.save("Save the report", "html")), proven_sections(&written));
         assert_eq!(page.verdict(), without_sections(&said.out));
         assert_eq!(page.text(".card tbody").is_empty(), !said.out.contains("CHANGED SINCE"));
     }
@@ -76,7 +79,14 @@ fn a_true_and_a_changed_dossier_get_the_commands_verdicts() {
         page.open_with(&[dossier, "genesis.json"]);
         assert_eq!(page.verdict(), page.comity("new", &format!("dossier verify {dossier} {GENESIS}")).error());
         assert!(page.text(".bad").contains("material/001.wav"));
+        assert_eq!(page.text(".card button"), "");
     }
+}
+
+/// A report without its warnings, whose advice depends on the program, and without its time.
+fn proven_sections(report: &str) -> &str {
+    let (_, rest) = report.split_once("<h2>2. ").unwrap();
+    rest.split_once("<h2>5. ").unwrap().0
 }
 
 /// A dossier's verdict without the table of changes, whose cells the command wraps, and without the headings of sections.

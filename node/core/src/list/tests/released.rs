@@ -1,7 +1,9 @@
 //! The logs of released versions give the same roots and digests today that their nodes signed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+
+use serde_json::Value;
 
 use super::stored_state::fill;
 use crate::canonical::Hex32;
@@ -77,6 +79,26 @@ fn a_state_has_the_released_bytes() {
         let read = ListState::from_state_bytes(kept.state.as_bytes(), state.genesis()).unwrap();
         assert_same(&read.to_state_bytes().unwrap(), kept.state);
     }
+}
+
+#[test]
+fn the_manual_names_every_field_of_the_released_states() {
+    fn names(value: &Value, found: &mut BTreeSet<String>) {
+        found.extend(value.as_object().into_iter().flat_map(|fields| fields.keys().cloned()));
+        let children = value.as_object().into_iter().flat_map(|fields| fields.values());
+        children.chain(value.as_array().into_iter().flatten()).for_each(|child| names(child, found));
+    }
+    let manual = include_str!("../../../../../docs/proof.md");
+    let mut found = BTreeSet::new();
+    COSIGNED.iter().for_each(|kept| names(&serde_json::from_str(kept.state).unwrap(), &mut found));
+    // Members' codes and trust domains are the names in maps.
+    found.retain(|name| name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_'));
+    assert!(found.len() > 100, "{found:?}");
+    let (described, _) = manual.split_once("This is the state of one invented member").unwrap();
+    let (_, proving) = manual.split_once("\n## Proving it").unwrap();
+    let is_named = |text: &str, name| text.contains(&format!("`{name}`")) || text.contains(&format!("\"{name}\":"));
+    found.retain(|name| !is_named(described, name.clone()) && !is_named(proving, name.clone()));
+    assert_eq!(found, BTreeSet::new());
 }
 
 /// If this fails, recipients get no roster from a federation of old and new nodes. Never change the kept files.

@@ -3,6 +3,7 @@
 use super::{de, fr};
 use crate::calendar::days_after;
 use crate::canonical::Hex32;
+use crate::list::state::StatePosition;
 use crate::list::{AttestTime, Ballot, Choice, Command, InvalidState, ListState, Refusal, SEGMENT_COMMANDS};
 use crate::testing::{Federation, History, Snapshot};
 use crate::timestamp::Timestamp;
@@ -66,6 +67,20 @@ fn the_digest_of_a_state_is_the_same_in_every_version() {
     fill(&mut history.state, 0);
     let digest = Hex32(crate::sha256(&history.state.to_state_bytes().unwrap()));
     assert_eq!(digest.to_string(), "45a0accddaa47d1487a416cf132f07e7777b252fcf67be06bc48b5cfe306b8b6");
+}
+
+#[test]
+fn the_example_of_the_manual_has_the_bytes_of_a_state() {
+    let mut history = History::new(Federation::with(1, |document| document.rules_version = 4));
+    history.list(fr());
+    let mut state = history.state;
+    fill(&mut state, 0);
+    state.last_state = Some(StatePosition { commands: SEGMENT_COMMANDS, list_time: state.list_time });
+    let bytes = String::from_utf8(state.to_state_bytes().unwrap()).unwrap();
+    let (_, section) = include_str!("../../../../../docs/proof.md").split_once("### The bytes of a state").unwrap();
+    let (described, example) = section.split_once("```text\n").unwrap();
+    assert_eq!(example.split("```").next().unwrap().replace('\n', ""), bytes);
+    assert!(described.contains(&Hex32(crate::sha256(bytes.as_bytes())).to_string()));
 }
 
 #[test]

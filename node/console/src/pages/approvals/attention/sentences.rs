@@ -169,7 +169,7 @@ impl Writer {
             A::NamesOthers { entries } => say(words.has_name, words.names_others, &[&self.list(entries)]),
             A::NameInWording { cases } => say(words.name_stays, words.in_wording, &[&self.list(cases)]),
             A::NameStays { entries } => say(words.name_stays, words.in_entries, &[&self.list(entries)]),
-            A::OtherEntries { entries } => say(words.name_stays, words.other_entries, &[&self.list(entries)]),
+            A::OtherEntries { entries } => say(words.other_entries, words.not_covered, &[&self.list(entries)]),
             A::AnnulsMerged { entries } => say(words.annuls_merged, words.same_ground, &[&self.list(entries)]),
 
             // Measures.

@@ -44,8 +44,8 @@ texts! { pub(super) struct Words {
         "Un second lot lèvera la mesure fondée sur {} ({}).";
     delisted: "The states seem to have delisted this subject",
         "Les États semblent avoir déjà radié cette personne ou entité";
-    listed_again: "Listing it again would undo their decision on {} ({}).",
-        "L’inscrire de nouveau reviendrait sur leur décision concernant {} ({}).";
+    listed_again: "Check that this does not undo their decision on {} ({}).",
+        "Vérifiez que ceci ne revient pas sur leur décision concernant {} ({}).";
     removes: "The amendment removes or changes parts of the entry",
         "La modification supprime ou change des éléments de l’inscription";
     removed: "If it is adopted, {} no longer has these as they stand: {}.",
@@ -83,8 +83,9 @@ texts! { pub(super) struct Words {
         listed entries will get a task to remove the name.",
         "Ces inscriptions le citent aussi, et l’annulation ne les modifie pas : {}. Pour celles qui sont en vigueur, \
         les États qui les ont proposées seront invités à le retirer.";
-    other_entries: "The same subject seems to be in {}, for which a separate motion is needed.",
-        "La même personne ou entité semble visée par {}, ce qui exige une motion distincte.";
+    other_entries: "The list seems to have the same subject in another entry",
+        "La liste semble viser la même personne ou entité dans une autre inscription";
+    not_covered: "This does not cover {}.", "Ceci ne s’étend pas à {}.";
     twice: "The same measure would be published twice", "La même mesure serait publiée deux fois";
     attached: "Your state has it on the entry already, as {}.",
         "Votre État l’a déjà enregistrée pour cette inscription, sous la référence {}.";
@@ -107,7 +108,8 @@ texts! { pub(super) struct Words {
         retirer le nom.";
     own_measure: "Your state still has a measure, which a delisting does not end",
         "Votre État a encore une mesure, qu’une radiation ne lève pas";
-    end_it: "The measure under {} must be ended separately.", "La mesure fondée sur {} doit être levée séparément.";
+    end_it: "If the entry is delisted, the measure under {} must be ended separately.",
+        "En cas de radiation, la mesure fondée sur {} devra être levée séparément.";
     others_measures: "Other states still have measures on the entry",
         "D’autres États ont encore des mesures visant l’inscription";
     not_ended: "A delisting does not end those {}.", "Une radiation ne lève pas celles {}.";
@@ -213,8 +215,8 @@ texts! { pub(super) struct Words {
     screening_goes_on: "Banks go on screening for what only the merged entry has",
         "Les banques continueront de filtrer sur ce qui figure seulement dans l’inscription fusionnée";
     still_hits: "Customers can match {} by {}.", "Des clients pourront correspondre à {} par {}.";
-    screening_ends: "The amendment also ends or weakens screening for details of the merged entry",
-        "La modification supprime ou affaiblit aussi le filtrage sur des données de l’inscription fusionnée";
+    screening_ends: "An amendment also ends or weakens screening for details of the merged entry",
+        "Une modification supprime ou affaiblit aussi le filtrage sur des données de l’inscription fusionnée";
     no_hits: "After the merger, customers may no longer match {} by {}.",
         "Après la fusion, des clients risquent de ne plus correspondre à {} par {}.";
     shares_return: "Earlier shares come back into force", "Des partages antérieurs reprennent effet";
