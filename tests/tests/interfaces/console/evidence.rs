@@ -108,7 +108,7 @@ async fn a_file_reaches_the_partners_register_with_its_case_under_one_approval()
     browser.fill("input[name='marking.releasable_to']", "").unwrap();
     assert!(send(browser).contains("Saved: "));
     assert!(share(browser).contains("It now awaits a colleague’s approval"));
-    browser.click("main .warning a[href^='/approvals/']").unwrap();
+    browser.click(".open-items a[href^='/approvals/']").unwrap();
     let approval = path(browser);
     look(browser, &axe, address, &approval, "approval-with-evidence");
     act_as(browser, &visitor, "fr-approver-desk-2");

@@ -430,7 +430,10 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
 
     let measure = "measure.imposes=asset_freeze&measure.legal_act=Act+7&measure.programme=CW&measure.from=3+May+2026";
     let asked = visitor.send(&format!("/list/{entry}/measure"), measure).text;
-    let page = format!("/approvals/{}", asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap());
+    // The case also lists the approval of the vote.
+    let mut links = asked.split("href=\"/approvals/").skip(1).filter_map(|link| link.split("</a>").next());
+    let link = links.find(|link| link.contains("measure")).unwrap();
+    let page = format!("/approvals/{}", link.split('"').next().unwrap());
     visitor.act_as("fr-approver-desk-2");
     visitor.read_in("fr");
     let shown = visitor.get(&page).text;

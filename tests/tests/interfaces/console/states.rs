@@ -114,7 +114,7 @@ async fn proposals_requests_and_measures_have_a_true_status_and_a_next_step() {
     // Canada, France, Germany.
     shown(&visitor, "/measures/by-state", "<td>2</td><td></td><td>✓</td><td>✓</td>").await;
     assert!(!visitor.get("/").text.contains(&end));
-    visitor.send(&format!("{case}/review"), "");
+    visitor.send(&format!("{case}/review"), "reasons.text=Nothing+has+changed.&marking.tier=official");
     approve(&setup, "FR").await;
     shown(&visitor, &case, "Reviewed and maintained").await;
 
