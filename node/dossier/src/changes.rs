@@ -184,13 +184,14 @@ impl<'a> Comparison<'a> {
 
     /// Applies a step about the entry `decided`.
     ///
-    /// INVARIANT: a text that an unknown one has replaced may be a withdrawn accusation. The result is `None` if such a
-    /// text would be shown as an "after", or as a "before" that this dossier has not printed.
+    /// INVARIANT: a text that is erased, or that an unknown one has replaced, may be a withdrawn accusation. The result
+    /// is `None` if such a text would be shown, unless this dossier has printed it and it was in force at that step or is
+    /// the "before".
     fn compare(&mut self, step: &'a Step, decided: &EntryId) -> Option<Differences> {
         let own_before = self.replay.entry;
         let ties_before = self.replay.ties(decided);
         let facts_before = self.replay.facts(&ties_before, step.time);
-        let unfit_before = self.replay.outdated_and_not_printed();
+        let unfit_before = self.replay.unfit_as_before();
         self.replay.apply(step);
         let ties = self.replay.ties(decided);
         self.named.extend(named_entries(&ties));
@@ -199,7 +200,7 @@ impl<'a> Comparison<'a> {
         let rests_on_texts = !found.is_empty() && (changes_text || ties != ties_before);
         let is_unfit = rests_on_texts
             && (shows_any(&unfit_before, own_before, &ties_before, &ties)
-                || shows_any(self.replay.outdated(), self.replay.entry, &ties, &ties_before));
+                || shows_any(&self.replay.unfit_as_after(), self.replay.entry, &ties, &ties_before));
         (!is_unfit).then(|| Differences::new(found, self.max_chars))
     }
 }

@@ -37,6 +37,8 @@ pub(crate) struct Step {
 pub(crate) struct EntryText {
     pub(crate) part: PublicPart,
     pub(crate) linked: Arc<LinkedText>,
+    /// Whether the list has erased or annulled it, and only a dossier's own proof still has it.
+    pub(crate) is_erased: bool,
     /// The entries that its links name by number.
     numbers: Vec<EntryId>,
 }
@@ -82,18 +84,23 @@ impl ListHistory {
         for (leaf, exported) in (0..).zip(&export.publications) {
             let Ok(publication) = Publication::from_bytes(exported.leaf.as_bytes()) else { continue };
             let is_annulled = publication.event.entry().is_some_and(|id| annulled.contains(id));
-            let text = match (&exported.text, &publication.by) {
-                (Some(found), _) if !is_annulled => Some(found.text.as_bytes().to_vec()),
-                (_, Authority::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
-                (_, Authority::Member(_)) => None,
+            let published = exported.text.as_ref().filter(|_| !is_annulled);
+            let text = match (published, &publication.by) {
+                (Some(found), _) => Some(found.text.as_bytes().to_vec()),
+                (None, Authority::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
+                (None, Authority::Member(_)) => None,
             };
-            history.push(leaf, publication, text.as_deref());
+            history.push_step(leaf, publication, text.as_deref(), published.is_none());
         }
         (history, annulled)
     }
 
     /// Adds the next publication, with the text of its ballot unless that is erased.
     pub fn push(&mut self, leaf: u64, publication: Publication, text: Option<&[u8]>) {
+        self.push_step(leaf, publication, text, false);
+    }
+
+    fn push_step(&mut self, leaf: u64, publication: Publication, text: Option<&[u8]>, is_erased: bool) {
         let Publication { event, by, list_time } = publication;
         let member = match by {
             Authority::Ballot(decided) => decided.proposer,
@@ -104,7 +111,7 @@ impl ListHistory {
         let part = text.filter(|_| sets_text(&event)).and_then(|text| PublicPart::from_json(text).ok());
         let text = part.map(|part| {
             let numbers = part.subject.links.iter().filter_map(Link::number).collect();
-            Arc::new(EntryText { linked: LinkedText::of(&part.subject), numbers, part })
+            Arc::new(EntryText { linked: LinkedText::of(&part.subject), is_erased, numbers, part })
         });
         if let Some((entry, text)) = event.entry().zip(text.clone()) {
             self.by_entry.entry(entry.clone()).or_default().push(text);

@@ -28,6 +28,10 @@ pub(crate) struct Replay<'a> {
     outdated: BTreeSet<&'a EntryId>,
     /// The entries whose last known text is the one from which the dossier was printed.
     printed: BTreeSet<EntryId>,
+    /// The entries whose last known text is [erased](EntryText::is_erased).
+    erased: BTreeSet<&'a EntryId>,
+    /// The texts of the dossier's own entry when it was printed. Of its network, it has printed only the names.
+    printed_texts: Vec<&'a EntryText>,
 }
 
 #[derive(Default)]
@@ -59,6 +63,8 @@ impl<'a> Replay<'a> {
             own_steps: Vec::new(),
             outdated: BTreeSet::new(),
             printed: BTreeSet::new(),
+            erased: BTreeSet::new(),
+            printed_texts: Vec::new(),
         }
     }
 
@@ -75,6 +81,8 @@ impl<'a> Replay<'a> {
                     state.text = Some(text);
                     self.outdated.remove(id);
                     self.printed.remove(id);
+                    self.erased.remove(id);
+                    self.erased.extend(text.is_erased.then_some(id));
                 } else if state.text.is_some() {
                     self.outdated.insert(id);
                 }
@@ -115,16 +123,32 @@ impl<'a> Replay<'a> {
     pub(crate) fn note_printed(&mut self, named: &BTreeSet<EntryId>) {
         let printed = named.iter().chain([self.entry]).filter(|id| !self.outdated.contains(id));
         self.printed = printed.cloned().collect();
+        self.printed_texts = self.own_texts().collect();
     }
 
     /// The entries whose known texts must not be shown as what a step has led to.
-    pub(crate) const fn outdated(&self) -> &BTreeSet<&'a EntryId> {
-        &self.outdated
+    pub(crate) fn unfit_as_after(&self) -> BTreeSet<&'a EntryId> {
+        self.outdated.iter().copied().chain(self.erased_and_not_printed()).collect()
     }
 
     /// Those of them whose known texts must not be shown as what came before a step, either.
-    pub(crate) fn outdated_and_not_printed(&self) -> BTreeSet<&'a EntryId> {
-        self.outdated.iter().copied().filter(|id| !self.printed.contains(id)).collect()
+    pub(crate) fn unfit_as_before(&self) -> BTreeSet<&'a EntryId> {
+        let outdated = self.outdated.iter().copied().filter(|id| !self.printed.contains(id));
+        outdated.chain(self.erased_and_not_printed()).collect()
+    }
+
+    /// The dossier's proof has the texts of all entries, and a merger can make any of them the dossier's own.
+    fn erased_and_not_printed(&self) -> impl Iterator<Item = &'a EntryId> {
+        let is_printed = |text: &EntryText| self.printed_texts.iter().any(|printed| std::ptr::eq(*printed, text));
+        let has_own = self.own_texts().any(|text| text.is_erased && !is_printed(text));
+        let others = self.erased.iter().copied().filter(|id| !self.printed.contains(id));
+        others.chain(has_own.then_some(self.entry))
+    }
+
+    /// The last known text of the dossier's entry, and of each that was merged into it.
+    fn own_texts(&self) -> impl Iterator<Item = &'a EntryText> {
+        let own = self.entries.get(self.entry).into_iter();
+        own.flat_map(|state| state.text.iter().chain(&state.merged_texts)).copied()
     }
 
     /// The address of the dossier's sender, if a step states it.

@@ -110,13 +110,18 @@ impl Report<'_> {
         let of_proof = format!("the dossier’s own proof, as of publication {}", self.proof.size);
         let latest = self.newer.unwrap_or(self.proof);
         let of_latest = match self.newer {
-            Some(newer) => format!("the list that was given with the dossier, as of publication {}", newer.size),
+            Some(newer) => {
+                format!("the published list with which the dossier was compared, as of publication {}", newer.size)
+            }
             None => of_proof.clone(),
         };
         let has_text = latest.list.after_merges(own).is_some_and(|entry| entry.whole_text().is_some());
         let (with_text, mut source_of_text) = match has_text {
             true => (&latest.list, format!("From {of_latest}.")),
-            false => (&self.proof.list, format!("From {of_proof}. The members have ERASED this text since.")),
+            false => {
+                let erased = latest.list.mergers().survivor(own);
+                (&self.proof.list, format!("From {of_proof}. The members have since ERASED the text of {erased}."))
+            }
         };
         let id = with_text.mergers().survivor(own).clone();
         if id != *own {
@@ -124,10 +129,12 @@ impl Report<'_> {
         }
         let text = with_text.get(&id).and_then(|entry| entry.whole_text());
         let measures = latest.list.after_merges(own).into_iter().flat_map(|entry| &entry.measures);
+        // The network of an older proof would call entries listed that are annulled today.
+        let ties = if has_text { Network::of(with_text).ties_also_if_delisted(&id) } else { Vec::new() };
         ProvenEntry {
             source_of_text,
             text: text.map(|it| Facts::of_whole_entry(it.voted()).with_merged(it.merged_details())).unwrap_or_default(),
-            ties: Network::of(with_text).ties_also_if_delisted(&id).iter().map(tie_row).collect(),
+            ties: ties.iter().map(tie_row).collect(),
             source_of_decisions: format!("The ballots and the measures are from {of_latest}."),
             ballots: ballots(&latest.list, own),
             measures: measures
@@ -186,6 +193,7 @@ fn ballots(list: &PublicList, own: &EntryId) -> Facts {
         let tabled = format!("Tabled by {}{on}, as ballot {}.", state(decided.proposer), decided.ballot);
         facts.add("Ballot", decisions::in_words(publication).into_iter().chain([tabled]));
     }
-    facts.add("Reasons for its end", list.delisting_statement(own));
+    // The report has the accusation even if the list has erased it, so it must have what ended it, too.
+    facts.add("Reasons for its end", list.delisting_statement_also_if_erased(own));
     facts
 }

@@ -51,17 +51,37 @@ fn the_text_is_that_of_the_newer_list_unless_it_is_erased_there() {
     history.amend_text(france(), commander.clone(), text("VEK, Samir", &[]));
     history.decide(france(), Motion::Merge { entry: superior.clone(), into: commander.clone() });
     let merged = report(&then, Some(&history), &files, Verdict::default());
-    for words in [&format!("The text of {commander}"), "From the list that was given", "VEK", "From a merged entry"] {
+    for words in [&format!("The text of {commander}"), "From the published list", "VEK", "From a merged entry"] {
         assert!(merged.contains(words), "{words}: {merged}");
     }
     assert_eq!(merged.matches(&format!("{superior} was merged into {commander} on")).count(), 1);
 
     delist(&mut history, &commander, Ground::CourtAnnulment);
     let annulled = report(&then, Some(&history), &files, Verdict::default());
-    for words in [&format!("The text of {superior}"), "ERASED this text", "ANNULLED (court annulment)", "for its end"] {
+    for words in [
+        &format!("The text of {superior}"),
+        &format!("ERASED the text of {commander}"),
+        "ANNULLED (court annulment)",
+        "for its end",
+    ] {
         assert!(annulled.contains(words), "{words}: {annulled}");
     }
     assert!(!annulled.contains("VEK"));
+}
+
+#[test]
+fn an_erased_accusation_is_never_printed_without_the_reasons_for_its_end_or_with_its_old_network() {
+    let (mut history, [_, commander, superior]) = chain();
+    let then = history.clone();
+    let files = files(&then, &superior, false);
+    delist(&mut history, &superior, Ground::Other);
+    let reasons = proven(&history).list.delisting_statement(&superior).unwrap().to_owned();
+    assert!(report(&then, Some(&history), &files, Verdict::default()).contains(&commander.to_string()));
+    history.decide(france(), Motion::EraseTexts { entry: superior, count: 1 });
+    let erased = report(&then, Some(&history), &files, Verdict::default());
+    assert!(erased.contains("Took part."), "{erased}");
+    assert!(erased.contains(&reasons), "{erased}");
+    assert!(!erased.contains(&commander.to_string()), "{erased}");
 }
 
 #[test]

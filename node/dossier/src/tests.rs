@@ -91,7 +91,7 @@ pub(super) fn read(history: &History, files: &Files) -> Result<Signed, Unproven>
 
 /// A unit, its commander, and his superior.
 pub(super) fn chain() -> (History, [EntryId; 3]) {
-    let mut history = History::new(Federation::new(3));
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
     let unit = history.list_text(france(), text("Brigade Ninety", &[]));
     let commander = history.list_text(france(), text("DARWAN, Samir", &[&unit]));
     let superior = history.list_text(france(), text("QUIBELL, Yusuf", &[&commander]));
@@ -226,6 +226,29 @@ fn a_text_that_an_erased_one_has_replaced_is_not_told_as_a_result() {
     for entry in [gone, other] {
         let told = changes(&then, &history, &entry).concat();
         assert!(told.contains("merged") && !told.to_lowercase().contains("withdrawn"), "{told}");
+    }
+}
+
+#[test]
+fn an_erased_text_of_another_entry_is_not_told_although_the_dossiers_own_proof_has_it() {
+    for is_linked in [false, true] {
+        let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
+        let stays = history.list_text(france(), text("WITHDRAWN, Name", &[]));
+        let links = if is_linked { vec![&stays] } else { Vec::new() };
+        let gone = history.list_text(france(), text("DARWAN, Samir", &links));
+        let then = history.clone();
+        history.decide(france(), Motion::Merge { entry: gone.clone(), into: stays.clone() });
+        assert!(changes(&then, &history, &gone).concat().contains("WITHDRAWN"));
+
+        let mut annulled = history.clone();
+        delist(&mut annulled, &stays, Ground::MistakenIdentity);
+        history.amend_text(france(), stays.clone(), text("QUIBELL, Yusuf", &[]));
+        history.decide(france(), Motion::EraseTexts { entry: stays, count: 1 });
+        for now in [annulled, history] {
+            let told = changes(&then, &now, &gone).concat();
+            assert!(told.contains("merged"), "{told}");
+            assert!(!told.contains("WITHDRAWN"), "{told}");
+        }
     }
 }
 
