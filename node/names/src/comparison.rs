@@ -272,12 +272,14 @@ impl<'a> Comparison<'a> {
         let missing = self.missing & self.listed.core();
         // Relatives differ in the first word.
         let has_first = missing.trailing_zeros() > self.listed.core().trailing_zeros();
+        let surnames = self.listed.surname & self.listed.main;
+        let has_surname = surnames == 0 || surnames & !self.missing != 0;
         let lacks = match missing {
             0 => Lacks::Nothing,
             _ if missing.leading_zeros() == self.listed.core().leading_zeros() => Lacks::Last,
             _ => Lacks::Middle,
         };
-        (is_within && has_first).then_some((cost, lacks))
+        (is_within && has_first && has_surname).then_some((cost, lacks))
     }
 
     /// Of the common words, in bits.

@@ -7,7 +7,7 @@ use rustc_hash::FxHashSet;
 use crate::name::Class;
 
 /// A word of so few letters is mostly a code or an abbreviation.
-const CODE_LETTERS: usize = 3;
+pub(crate) const CODE_LETTERS: usize = 3;
 
 type Words = LazyLock<FxHashSet<&'static [u8]>>;
 
@@ -18,11 +18,6 @@ static PROPER_NOUNS: Words = LazyLock::new(|| read(include_str!("../words/proper
 /// Whether it is one of about 40,000 English words.
 pub(crate) fn is_english(letters: &[u8]) -> bool {
     ENGLISH.contains(letters)
-}
-
-/// Whether it is a word in the name of a well-known place.
-pub(crate) fn is_place(letters: &[u8]) -> bool {
-    PLACES.contains(letters)
 }
 
 /// Whether it is a usual word in the names of listed people.
@@ -43,12 +38,7 @@ pub(crate) fn is_ordinary(letters: &[u8], class: Class) -> bool {
 
 /// Whether it is a word, a place or a name of any of the lists.
 pub(crate) fn is_known(letters: &[u8]) -> bool {
-    is_english(letters) || PLACES.contains(letters) || is_name(letters)
-}
-
-/// Whether it is a well-known proper noun, or usual in the names of listed people.
-pub(crate) fn is_name(letters: &[u8]) -> bool {
-    PROPER_NOUNS.contains(letters) || is_of_people(letters)
+    is_english(letters) || PLACES.contains(letters) || PROPER_NOUNS.contains(letters) || is_of_people(letters)
 }
 
 fn read(words: &str) -> FxHashSet<&[u8]> {

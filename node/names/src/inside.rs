@@ -19,7 +19,7 @@ use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
 use crate::minor_words;
 use crate::name::{Class, Name, Places, Term, WORDS_MAX, merged};
-use crate::phrases::{self, SYLLABLE_LETTERS, is_of_people, is_of_sentences, may_be_in_name};
+use crate::phrases::{self, is_of_people, is_of_sentences, may_be_in_name};
 use crate::verdict::Reason;
 
 /// A long text is read in pieces of [`WORDS_MAX`] words, which begin so far apart.
@@ -28,8 +28,12 @@ const STEP_WORDS: usize = 36;
 const NAME_WORDS_MAX: u32 = (WORDS_MAX - STEP_WORDS) as u32;
 /// A text of so many words is also compared as one name.
 pub(crate) const SHORT_TEXT_WORDS: usize = 6;
+/// A text with fewer letters is a code, such as that of a state.
+pub(crate) const TEXT_LETTERS_MIN: usize = 3;
 /// A text of so many words may be no more than a person's name.
 const PERSON_WORDS: usize = 3;
+/// The longest word that may be one syllable of a name.
+const SYLLABLE_LETTERS: usize = 5;
 /// What the other words of the text take from the score.
 const OTHER_WORDS: u8 = 5;
 
@@ -38,17 +42,13 @@ const PERSON_BITS: f32 = 11.0;
 const OTHER_BITS: f32 = 12.0;
 /// Added if the run may be a part of another person's name.
 const CONTINUED_BITS: f32 = 8.0;
-/// Added if it lacks the last word of the listed name.
-const LAST_WORD_BITS: f32 = 4.0;
 /// Added for the cost of differences above [`SPELLING_COST`].
 const BITS_PER_COST: f32 = 1.5;
 const SPELLING_COST: f32 = 0.75;
 /// A word of this rarity is a person's own.
 const ONE_WORD_BITS: f32 = 9.0;
-const PATRONYMIC_ENDINGS: [&str; 2] = ["vich", "vna"];
 
-/// What is known of the text that is searched. Whatever is found in any text is found in a name without a kind, too,
-/// except for what begins with a middle initial.
+/// What is known of the text that is searched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Sort {
     Text,
@@ -77,28 +77,31 @@ struct Piece<'a> {
     runs: FxHashMap<(usize, usize), Name>,
 }
 
-/// Puts a space between a long number and the letters beside it, as in `RE4471DRAVENNE`, and for the `@` of an e-mail
-/// address.
+/// Puts a space for the `@` of an e-mail address.
 pub(crate) fn set_apart(text: &str) -> String {
-    let text = Vec::from_iter(text.split_inclusive(char::is_whitespace).flat_map(|word| {
-        let is_address =
-            word.split_once('@').is_some_and(|(_, domain)| domain.trim_end_matches([' ', '.']).contains('.'));
-        word.chars().map(move |c| if c == '@' && is_address { ' ' } else { c })
-    }));
-    let mut apart = String::new();
-    for run in text.chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
-        let space = (run.len() > 3 && run.iter().all(char::is_ascii_digit)).then_some(&' ');
-        apart.extend(space.into_iter().chain(run).chain(space));
+    let is_address =
+        |word: &str| word.split_once('@').is_some_and(|(_, domain)| domain.trim_end_matches([' ', '.']).contains('.'));
+    let words = text.split_inclusive(char::is_whitespace);
+    words.map(|word| if is_address(word) { word.replace('@', " ") } else { word.to_owned() }).collect()
+}
+
+/// Puts spaces around all digits, as in `RE4471DRAVENNE` and MT940's `?32IVO HALDEK?34`. `None` if that shows no word.
+pub(crate) fn parted_at_digits(text: &str) -> Option<String> {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let is_glued = text.split_whitespace().any(|word| word.contains(is_digit) && word.contains(char::is_alphabetic));
+    let has_word = || text.split(|c: char| !c.is_alphabetic()).any(|word| word.len() >= TEXT_LETTERS_MIN);
+    if !is_glued || !has_word() {
+        return None;
     }
-    apart
+    let characters: Vec<char> = text.chars().collect();
+    let runs: Vec<String> = characters.chunk_by(|a, b| is_digit(*a) == is_digit(*b)).map(String::from_iter).collect();
+    Some(runs.join(" "))
 }
 
 /// The names of one class in a text.
 pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> {
     let class = names.index.class;
-    // A comma must not keep apart what a name without commas has as one word.
-    let word = |word: &Token| Token { follows_comma: word.follows_comma && word.letters.len() > 2, ..word.clone() };
-    let words = merged(text.iter().map(word).collect(), class);
+    let words = merged(text.to_vec(), class);
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
@@ -110,13 +113,9 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
             }
         }
     }
-    if sort != Sort::NameOfKind {
-        // Here every comma counts.
-        let words = merged(text.to_vec(), class);
-        let mut phrases = phrases::of(&words, class);
-        // A customer `Andrew M Harris` is not `M Harris`. In a text, the first word may as well be a month or a town.
-        phrases.retain(|phrase| sort == Sort::Text || !phrases::is_middle_initial(&words, phrase.start));
-        found.extend(phrases.into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
+    // A name is compared as a whole. Its phrases would be fragments: `Andrew M Harris` is not `M Harris`.
+    if sort == Sort::Text {
+        found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
     }
     found
 }
@@ -139,7 +138,8 @@ fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>) -> Vec<Insid
             Class::Person => comparison.score().min(100 - OTHER_WORDS),
             Class::Organization | Class::Craft => comparison.score().saturating_sub(OTHER_WORDS),
         };
-        let place = names.place(at).filter(|_| score > 0 && !comparison.is_by_chance(Setting::Phrase))?;
+        let is_meant = || !comparison.is_by_chance(Setting::Phrase) && !comparison.takes_legal_form_for_initials();
+        let place = names.place(at).filter(|_| score > 0 && is_meant())?;
         let run = Vec::from_iter(words.iter().map(|word| word.written.as_str())).join(" ");
         Some(Inside {
             place,
@@ -207,12 +207,14 @@ impl Piece<'_> {
         // Many ships have the name of a person.
         let may_be_other_name =
             listed.class == Class::Craft && !is_ship && (!is_craft || self.may_be_person(first, last));
-        // A fleet makes its word frequent among ships, but not in texts: `ALVENNA V`.
-        let is_of_fleet = is_craft && first < last && words.iter().any(is_long_and_rare);
         let run = self.runs.entry((first, last)).or_insert_with(|| self.index.read(plain(words), false));
         let comparison = Comparison::new(run, listed);
         let (cost, lacks) = comparison.cost_of_common_words()?;
         let is_whole = lacks == Lacks::Nothing;
+        // Within a name, a word that is only like a ship's, or has three letters, is mostly a given name.
+        let is_loose_ship = || cost > 0.0 || run.letters(run.main).len() <= dictionary::CODE_LETTERS;
+        let may_be_other_name = may_be_other_name
+            || (listed.class == Class::Craft && !is_ship && self.sort == Sort::Name && is_loose_ship());
         let before = first.checked_sub(1).and_then(|at| self.words.get(at));
         // `Yusuf Abbas` is not the name of `Ibrahim Yusuf Abbas`.
         let after = self.words.get(last + 1).filter(|word| !word.follows_comma);
@@ -230,6 +232,7 @@ impl Piece<'_> {
             && other.is_some_and(|word| may_be_in_name(word) && (self.sort == Sort::NameOfKind || is_of_people(word)));
         let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
             (class, _) if !is_whole && (class != Class::Person || is_continued) => false,
+            _ if lacks == Lacks::Last && self.sort != Sort::Text => false,
             _ if lacks == Lacks::Last && ends_with_only_surname(listed) => false,
             _ if (lacks == Lacks::Last || (!is_whole && is_of_syllables(listed))) && !has_own_word() => false,
             (Class::Person, ..=1) => false,
@@ -238,14 +241,12 @@ impl Piece<'_> {
                 true
             }
             _ if comparison.is_by_chance(Setting::Within { is_ship }) => false,
-            (_, 2..) if is_of_fleet && cost == 0.0 => true,
             (Class::Organization, 2..) if cost == 0.0 && comparison.has_listed_form() => true,
             (_, ..=1) => !may_be_other_name,
             (class, _) => {
                 let is_person = class == Class::Person;
                 let is_doubtful = (is_continued || may_be_one_name) && (is_person || words.iter().all(is_of_people));
-                let added = [(is_doubtful, CONTINUED_BITS), (lacks == Lacks::Last, LAST_WORD_BITS)];
-                let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
+                let added = if is_doubtful { CONTINUED_BITS } else { 0.0 };
                 let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;
                 comparison.rarity_in_text() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
             }
@@ -290,15 +291,7 @@ fn is_of_syllables(name: &Name) -> bool {
 
 /// Whether its last word is the only surname, because a patronymic stands before it.
 fn ends_with_only_surname(name: &Name) -> bool {
-    let is_patronymic =
-        |term: &Term| PATRONYMIC_ENDINGS.iter().any(|ending| term.word.letters.ends_with(ending.as_bytes()));
-    matches!(*Vec::from_iter(name.words(name.core()).map(is_patronymic)), [false, true, false])
-}
-
-fn is_long_and_rare(word: &Token) -> bool {
-    word.letters.len() > SYLLABLE_LETTERS
-        && !word.written.contains(char::is_numeric)
-        && !dictionary::is_ordinary(&word.letters, Class::Craft)
+    matches!(*Vec::from_iter(name.words(name.core()).map(Term::is_patronymic)), [false, true, false])
 }
 
 /// Whether it has Arabic words beside others. Those fit too many Latin spellings to be a part of such a name.

@@ -61,4 +61,4 @@ pub use self::word_counts::WordCounts;
 
 /// Raise it with every change of a released matcher that can change a score, also of the files in `counts`
 /// and `words`.
-pub const MATCHER_VERSION: u32 = 4;
+pub const MATCHER_VERSION: u32 = 5;

@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Subject, SubjectKind};
+use comity_core::subject::{NameKind, Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
 use crate::glued::GluedNames;
@@ -57,10 +57,25 @@ struct Texts {
 struct Text {
     subject: u32,
     position: u32,
-    /// Whether it is the name without its remarks, or under another class than the subject's.
-    is_derived: bool,
+    form: Form,
     written_end: usize,
     lower_case_end: usize,
+}
+
+/// What is known of a name beside its words.
+#[derive(Clone, Copy, Default)]
+struct Form {
+    /// Whether it is the name without its remarks, or under another class than the subject's.
+    is_derived: bool,
+    is_primary: bool,
+    has_remark: bool,
+}
+
+impl Form {
+    fn mark(self, name: &mut Name) {
+        name.is_primary = self.is_primary;
+        name.has_remark = self.has_remark;
+    }
 }
 
 /// The names of one class with their index.
@@ -91,23 +106,31 @@ impl NameIndex {
         let may_be_person = subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID);
         let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);
         self.without_kind.extend((may_be_person || is_of_any_kind).then_some(self.subjects as usize));
+        let class = Class::of(subject.kind);
+        let mut listed = Vec::new();
         for (name, position) in subject.names.iter().zip(0..) {
-            for class in Class::ALL.into_iter().filter(|class| is_of_any_kind && *class != Class::of(subject.kind)) {
-                if class != Class::Person || may_be_of_person(&name.full) {
-                    self.add_text(class, &name.full, position, true);
+            let plain = remarks::names_in(&name.full);
+            let derived = Form { is_derived: true, is_primary: name.kind == NameKind::Primary, has_remark: false };
+            for other in Class::ALL.into_iter().filter(|other| is_of_any_kind && *other != class) {
+                if other != Class::Person || may_be_of_person(&name.full) {
+                    self.add_text(other, &name.full, position, derived);
                 }
             }
-            let plain = remarks::names_in(&name.full);
-            plain.iter().for_each(|plain| self.add_text(Class::of(subject.kind), plain, position, true));
+            plain.iter().for_each(|plain| self.add_text(class, plain, position, derived));
             for text in plain.iter().chain([&name.full]).filter(|text| may_be_person && may_be_of_person(text)) {
-                self.add_text(Class::Person, text, position, true);
+                self.add_text(Class::Person, text, position, derived);
             }
+            listed.push((&name.full, Form { is_derived: false, has_remark: !plain.is_empty(), ..derived }));
         }
-        self.add_names(subject.kind, subject.names.iter().map(|name| &name.full));
+        self.add_forms(class, listed.into_iter());
     }
 
     pub(crate) fn add_names<'a>(&mut self, kind: SubjectKind, names: impl Iterator<Item = &'a String>) {
-        names.zip(0..).for_each(|(name, position)| self.add_text(Class::of(kind), name, position, false));
+        self.add_forms(Class::of(kind), names.map(|name| (name, Form::default())));
+    }
+
+    fn add_forms<'a>(&mut self, class: Class, names: impl Iterator<Item = (&'a String, Form)>) {
+        names.zip(0..).for_each(|((name, form), position)| self.add_text(class, name, position, form));
         self.subjects += 1;
         self.identity = Arc::default();
     }
@@ -117,14 +140,14 @@ impl NameIndex {
         self.classes().for_each(drop);
     }
 
-    fn add_text(&mut self, class: Class, name: &str, position: u32, is_derived: bool) {
+    fn add_text(&mut self, class: Class, name: &str, position: u32, form: Form) {
         if let Some(texts) = self.classes.get_mut(class as usize) {
             texts.indexed.take();
             texts.glued.take();
             texts.written.push_str(name);
             texts.lower_case.extend([&name.to_lowercase(), "\n"]);
             let (written_end, lower_case_end) = (texts.written.len(), texts.lower_case.len());
-            texts.names.push(Text { subject: self.subjects, position, is_derived, written_end, lower_case_end });
+            texts.names.push(Text { subject: self.subjects, position, form, written_end, lower_case_end });
         }
     }
 
@@ -142,7 +165,9 @@ impl NameIndex {
                     by_letters.extend(without_spaces(&tokens).map(|letters| (hash(&letters), at as u32)));
                     tokens
                 });
-                (Index::new(class, names, self.keeps_names), Table::new(by_letters))
+                let mut index = Index::new(class, names, self.keeps_names);
+                index.names.iter_mut().zip(&texts.names).for_each(|(name, text)| text.form.mark(name));
+                (index, Table::new(by_letters))
             });
             Names { texts, index, by_letters }
         })
@@ -179,7 +204,7 @@ impl<'a> Names<'a> {
 
     /// Whether the list does not have it in this form.
     pub(crate) fn is_derived(self, at: usize) -> bool {
-        self.texts.names.get(at).is_some_and(|name| name.is_derived)
+        self.texts.names.get(at).is_some_and(|name| name.form.is_derived)
     }
 
     pub(crate) fn written(self, at: usize) -> &'a str {
@@ -187,7 +212,11 @@ impl<'a> Names<'a> {
     }
 
     pub(crate) fn name(self, at: usize) -> Cow<'a, Name> {
-        let read = || Cow::Owned(Name::new(tokens(self.written(at)), self.index.class));
+        let read = || {
+            let mut name = Name::new(tokens(self.written(at)), self.index.class);
+            self.texts.names.get(at).into_iter().for_each(|text| text.form.mark(&mut name));
+            Cow::Owned(name)
+        };
         self.index.names.get(at).map_or_else(read, Cow::Borrowed)
     }
 

@@ -54,16 +54,11 @@ const SHIPPING_WORDS: &str = "cargo, freight, voyage, voy, vsl, charter, hire, b
     pilotage, towage, drydock, crew, aboard, onboard, imo, schiff, fracht, seefracht, ladung, navire, fret, cargaison, \
     buque, flete";
 
-/// What stands beside the name of somebody who has died, or has a foundation.
-const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
-    succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
-
 /// What stands beside a payee and is in no name. Longer English words are known from the dictionary.
 const PAYEE_WORDS: &str = "for, from, to, by, via, with, of, on, in, mr, mrs, fbo, attn, ref, inv, iban, bic, vat, \
     usd, eur, gbp, chf, rub, aed, cny, jpy, für, fuer, pour, par, para, per, voor, miete, loyer, для, от, за, без, \
     ндс, перевод, оплата, платеж, возврат, إلى, من, عن, دفعة, تحويل, حوالة, تبرع, إيجار, فاتورة";
 
-pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
 static OF_GROUPS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[GROUP_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
@@ -75,6 +70,12 @@ pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[S
 pub(crate) fn is_connective(letters: &[u8]) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CONNECTIVES, "my, no"]));
     WORDS.0.contains_key(letters)
+}
+
+/// As `SA`.
+pub(crate) fn is_legal_form(letters: &[u8]) -> bool {
+    static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS]));
+    WORDS.0.get(letters).is_some_and(|phrases| phrases.iter().any(|words| words.len() == 1))
 }
 
 /// As `Движение`.

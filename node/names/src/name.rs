@@ -59,6 +59,10 @@ pub(crate) struct Name {
     pub(crate) cut: Places,
     pub(crate) is_korean: bool,
     pub(crate) readings: Readings,
+    /// Whether a list has it as a subject's primary name.
+    pub(crate) is_primary: bool,
+    /// Whether it is a listed name with a remark. The index also has it without.
+    pub(crate) has_remark: bool,
     /// Whether it is any text.
     pub(crate) is_text: bool,
     /// Whether an index has read it. That then remembers what its words find.
@@ -77,6 +81,10 @@ pub(crate) struct Term {
 impl Term {
     pub(crate) fn is_joined(&self) -> bool {
         !self.places.is_power_of_two()
+    }
+
+    pub(crate) fn is_patronymic(&self) -> bool {
+        self.word.letters.ends_with(b"vich") || self.word.letters.ends_with(b"vna")
     }
 
     /// Whether a search for this term finds a word, or neighbouring words written together.
@@ -163,6 +171,8 @@ impl Name {
             cut,
             is_korean,
             readings,
+            is_primary: false,
+            has_remark: false,
             is_text: false,
             shares_words: false,
         }

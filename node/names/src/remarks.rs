@@ -1,13 +1,15 @@
 //! Finds the names in a listed name that also has a remark: `Tern Ltd and any successor thereof`.
 
 /// What stands between two names.
-const BEFORE_NAME: [&str; 14] = [
+const BEFORE_NAME: [&str; 16] = [
     "and subordinate entity",
     "affiliated entity",
     "subordinate entity",
     "subordinate institution",
     "also known as",
     "formerly known as",
+    "formerly listed as",
+    "previously listed as",
     "doing business as",
     "trading as",
     "formerly",
@@ -92,6 +94,7 @@ mod tests {
             ("Tern, OOO (f.k.a., Halden OAO)", "Tern, OOO|Halden OAO"),
             ("Department of Energy entity: Halden Earths", "Department of Energy|Halden Earths"),
             ("Ivo Halden [Industry Department (ID) Official] (individual)", "Ivo Halden"),
+            ("Ivo Halden (formerly listed as)", "Ivo Halden"),
             ("Tern Optics (Shanghai) Co., Ltd.", ""),
             ("Tern Foundation: Kenya Branch", ""),
             ("Ivo Aka Halden", ""),

@@ -12,7 +12,7 @@ use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
 use crate::garbled::{is_garbled, is_unreadable};
 use crate::glued::TextLetters;
 use crate::holders::{self, Asked};
-use crate::inside::{SHORT_TEXT_WORDS, Sort};
+use crate::inside::{SHORT_TEXT_WORDS, Sort, TEXT_LETTERS_MIN};
 use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::minor_words::is_title;
@@ -26,8 +26,6 @@ pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
 const OTHER_SPACES_SCORE: u8 = 97;
 /// The score of a name that is found only by its letters.
 const GLUED_SCORE: u8 = 92;
-/// A text with fewer letters is a code, such as that of a state.
-const TEXT_LETTERS_MIN: usize = 3;
 /// The longest text that is searched for names.
 pub const TEXT_MAX_CHARS: usize = 2_000;
 
@@ -105,6 +103,11 @@ impl NameIndex {
             codes::in_text(text).iter().for_each(|code| self.find_number(code, false, &mut found));
             self.find_inside(&Asked { text: text.into(), ..whole }, least, &mut found);
             self.find_glued(text, &mut found);
+            if let Some(parted) = inside::parted_at_digits(text) {
+                let parted = Asked { text: parted.into(), ..whole };
+                self.find_inside(&parted, least, &mut found);
+                self.find_text(&Asked { is_text: true, ..parted }, least, &mut found);
+            }
         }
         if customer.is_text {
             let not_checked = self.find_text(&whole, least, &mut found);
@@ -269,7 +272,8 @@ impl NameIndex {
                 let comparison = Comparison::new(&asked, &listed);
                 let score = comparison.score();
                 may_be_surname |= is_part && comparison.may_be_part_of_name();
-                if score >= least && !comparison.is_by_chance(setting) {
+                let may_be_firm = || class.is_none() && comparison.takes_legal_form_for_initials();
+                if score >= least && !comparison.is_by_chance(setting) && !may_be_firm() {
                     add(place, score, comparison.reasons(), comparison.has_other_syllable());
                 }
             }

@@ -4,8 +4,8 @@ use super::{Comparison, Pair, USUAL_SPELLING};
 use crate::dictionary;
 use crate::distance::{TYPO, between, one_edit};
 use crate::letters::{ARTICLE, Script};
-use crate::minor_words::{are_same_form, is_group_word, is_payee_word};
-use crate::name::{Class, Name, Places};
+use crate::minor_words::{are_same_form, is_group_word, is_legal_form};
+use crate::name::{Class, Name, Places, Term};
 use crate::word::{CLOSE_MAX, Likeness, Word};
 
 /// So many shorter words are alike that only their letters count.
@@ -16,14 +16,12 @@ const OTHER_SCRIPT_LETTERS: usize = 4;
 const WITHOUT_FORM_LETTERS: usize = 7;
 /// A word of this length may differ by more than a spelling or a typing error.
 const LONG_LETTERS: usize = 8;
-/// If it stands apart in a text, a listed word of this length is found with one typing error.
+/// A firm's only word of this length is found with any one typing error.
 const MISTYPED_LETTERS: usize = 6;
 /// In a text, a listed word of this length is found with two typing errors, and without a mark.
 const UNMARKED_LETTERS: usize = 8;
 /// So many Arabic letters say as much, because they leave out the short vowels.
 const UNMARKED_ARABIC_LETTERS: usize = 6;
-/// An asked word of this length needs no mark if it only sounds alike.
-const UNMARKED_SOUND_LETTERS: usize = 10;
 /// In a text, a surname with initials must be so rare. Very many payees are `M. Ali`.
 const INITIALS_BITS: f32 = 9.0;
 /// The most that it may differ, which is one close vowel.
@@ -47,6 +45,10 @@ pub(crate) enum Setting {
 impl Comparison<'_> {
     /// Whether it is no hit, whatever its score.
     pub(crate) fn is_by_chance(&self, setting: Setting) -> bool {
+        // The words of a remark make up for none of the name's own.
+        if self.listed.has_remark && self.missing & self.listed.core() != 0 {
+            return true;
+        }
         // One short word, such as `Rent`, is like too many names to be taken for one because it fills a cell.
         let is_loose = setting == Setting::Text && is_one_short_word(self.asked) && self.score() < ONE_WORD_SCORE;
         let setting = if is_loose { Setting::Phrase } else { setting };
@@ -62,6 +64,18 @@ impl Comparison<'_> {
             }
             _ => false,
         }
+    }
+
+    /// Whether all that agrees beside one word are initials which spell a legal form: `NORTE S.A.`. With a patronymic,
+    /// that is the usual way to write a person's name.
+    pub(crate) fn takes_legal_form_for_initials(&self) -> bool {
+        let is_person = self.asked.class == Class::Person;
+        if !is_person || !self.main_pairs().any(|pair| pair.likeness == Likeness::Shortened) {
+            return false;
+        }
+        let forms = legal_forms(self.asked);
+        self.main_pairs().filter(|pair| pair.asked & forms == 0).count() < 2
+            && !self.listed.words(self.listed.main).any(Term::is_patronymic)
     }
 
     /// Whether a customer's only word may be a part of this person's name. An English word is no misspelt one.
@@ -108,7 +122,7 @@ impl Comparison<'_> {
         let sounds_alike = shorter >= letters_min || !self.has_vowels(only);
         // Arabic leaves out vowels, so its words of three letters are no codes.
         let is_arabic = self.asked.words(only.asked).any(|term| term.word.script == Script::Arabic);
-        let is_ordinary = (!is_arabic && self.has_only_ordinary_words()) || is_payee_word(&asked);
+        let is_ordinary = !is_arabic && self.has_only_ordinary_words();
         let is_near = is_typing_error || (sounds_alike && !is_ordinary);
         if !is_near || self.is_given_as_name(setting) {
             return is_near;
@@ -119,11 +133,10 @@ impl Comparison<'_> {
             false if asked.first() != listed.first() => between(&asked, &listed, TYPO).is_some(),
             false => between(&asked, &listed, 2.0 * TYPO).is_some(),
         };
-        let is_long = (has_most_letters && listed.len() >= UNMARKED_LETTERS) || asked.len() >= UNMARKED_SOUND_LETTERS;
+        let is_long = has_most_letters && listed.len() >= UNMARKED_LETTERS;
         let is_rare = !is_all_ordinary(self.listed, only.listed) && !dictionary::is_of_people(&listed);
         let stands_out = match setting {
             Setting::Phrase if self.asked.class == Class::Person => return false,
-            Setting::Text | Setting::Phrase if self.is_mistyped_firm() => true,
             Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
             Setting::Phrase if is_rare && self.is_firm_in_other_script(only) => true,
             Setting::Phrase | Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
@@ -201,27 +214,24 @@ impl Comparison<'_> {
         setting == Setting::Name || (setting == Setting::Text && self.is_marked(setting))
     }
 
-    /// Whether a legal form or a word of shipping says that the asked words are a name. So does the word for a
-    /// movement, but for a firm's name only in the listed spelling.
+    /// Whether a legal form, a word of shipping or the word for a movement says that the asked words are a name.
     fn is_marked(&self, setting: Setting) -> bool {
-        let is_mark = |word: &[u8]| !is_group_word(word) || !self.listed.has_legal_form() || self.has_listed_spelling();
-        setting == Setting::Within { is_ship: true } || self.asked.marks().any(is_mark)
-    }
-
-    /// Whether the common words are equal, or as equal as Arabic ones can be, with no article that the list lacks.
-    fn has_listed_spelling(&self) -> bool {
-        let lists_article = self.listed.words(self.listed.all()).any(|term| *term.word.letters == *b"al");
-        self.main_pairs().all(|pair| match self.has_vowels(pair) {
-            true => pair.likeness == Likeness::Equal,
-            false => {
-                pair.cost <= USUAL_SPELLING && (lists_article || !self.asked.letters(pair.asked).contains(&ARTICLE))
-            }
-        })
+        setting == Setting::Within { is_ship: true } || self.asked.marks().next().is_some()
     }
 
     /// Of the asked words that the listed name has.
     fn has_only_ordinary_words(&self) -> bool {
-        is_all_ordinary(self.asked, self.asked.main & !self.extra)
+        !self.has_listed_code() && is_all_ordinary(self.asked, self.asked.main & !self.extra)
+    }
+
+    /// Whether it has all of a primary name such as `VTB`. As an alias, three letters abbreviate too much else.
+    fn has_listed_code(&self) -> bool {
+        let letters = self.listed.letters(self.listed.main);
+        self.listed.is_primary
+            && letters.len() == dictionary::CODE_LETTERS
+            && letters == self.asked.letters(self.asked.main & !self.extra)
+            && is_in_latin(self.asked)
+            && !dictionary::is_known(&letters)
     }
 
     /// Whether it has all main words of the listed name, in their spelling and order.
@@ -230,6 +240,17 @@ impl Comparison<'_> {
             && self.main_pairs().all(|pair| pair.likeness == Likeness::Equal)
             && self.order_cost() == 0.0
     }
+}
+
+/// The places of the legal forms after the first word of a person's name, where `S.A.` is two words.
+fn legal_forms(name: &Name) -> Places {
+    let words: Vec<&Term> = name.words(name.all()).collect();
+    let abbreviations = words.chunk_by(|a, b| a.word.letters.len() == 1 && b.word.letters.len() == 1);
+    let places = abbreviations.map(|terms| terms.iter().fold(0, |places, term| places | term.places));
+    // What stood before a comma is at the end.
+    let follows_name = |places: &Places| places & 1 == 0 || name.surname != 0;
+    let forms = places.filter(follows_name).filter(|places| is_legal_form(&name.letters(*places)));
+    if is_in_latin(name) { forms.sum() } else { 0 }
 }
 
 /// A long word may lack a letter.
