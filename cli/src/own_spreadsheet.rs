@@ -17,7 +17,6 @@ use crate::marking::MarkingOptions;
 use crate::output::in_shell;
 use crate::session::Session;
 
-const MAP_MAX_BYTES: u64 = 1024 * 1024;
 const PROBLEMS_SHOWN_MAX: usize = 100;
 
 /// How to read a spreadsheet that comity did not write.
@@ -100,16 +99,8 @@ pub(crate) async fn read(
 }
 
 pub(crate) fn read_map<Map: DeserializeOwned>(file: &Path) -> Result<Map, Failure> {
-    let wrong = |problem: String| Failure::error(format!("{}: not a map of columns: {problem}", file.display()));
-    let bytes = read_bounded(file, MAP_MAX_BYTES)?;
-    if bytes.len() as u64 > MAP_MAX_BYTES {
-        return Err(wrong(format!("more than {MAP_MAX_BYTES} bytes")));
-    }
-    let text = text::decode(&bytes).map_err(|error| wrong(error.to_string()))?;
-    toml::from_str(&text).map_err(|error| {
-        let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-        wrong(format!("line {}: {}", before.matches('\n').count() + 1, error.message()))
-    })
+    let bytes = read_bounded(file, spreadsheet::MAP_MAX_BYTES)?;
+    spreadsheet::parse_map(&bytes).map_err(|error| Failure::error(format!("{}: {error}", file.display())))
 }
 
 fn printed_map(columns: &[Column]) -> String {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
 use crate::proofs::Trust;
-use crate::role::Role;
+use crate::role::{Map, Role, read_map};
 use crate::screening::{self, Screened, Whom};
 
 /// Lists grow old and measures begin while the page is open, so the lists are read again after this time.
@@ -49,6 +49,7 @@ pub(crate) struct Desk {
     agreed: Option<Proven>,
     official: Vec<ListFile>,
     customers: Vec<PathBuf>,
+    map: Map,
     index: Option<(Timestamp, Screening)>,
     progress: Progress,
 }
@@ -79,9 +80,10 @@ impl Desk {
         let mut overview = Overview::default();
         let mut files = Files(Vec::new());
         let mut unusable = Vec::new();
+        let map = given.paths.iter().find_map(|path| read_map(path)?.ok()).unwrap_or_default();
         for path in &given.paths {
             progress(&format!("Reading {}", path.display()), None);
-            let role = Role::of(path);
+            let role = Role::of(path, &map);
             let words = role.as_ref().map_or_else(|problem| format!("NOT CHECKED: {problem}"), Role::in_words);
             let has_customers = role == Ok(Role::Customers);
             overview.files.push(Recognised { words: one_line(&words), is_usable: role.is_ok(), has_customers });
@@ -92,7 +94,7 @@ impl Desk {
         }
         let official = files.0.iter().flat_map(|(_, role)| role.official_lists()).collect();
         let customers = files.all(&[Role::Customers]).into_iter().map(Path::to_owned).collect();
-        let mut desk = Self { overview, agreed: None, official, customers, index: None, progress };
+        let mut desk = Self { overview, agreed: None, official, customers, map, index: None, progress };
         if let Err(card) = desk.prove(&files, &given.compared, now) {
             desk.overview.verdicts.push(card);
             for dossier in files.all(&[Role::Dossier]) {
@@ -105,6 +107,8 @@ impl Desk {
         // INVARIANT: nobody is cleared while a file that may be a list is left out.
         desk.overview.obstacle = if files.0.len() < given.paths.len() {
             Some("First remove the files that are not checked: one of them could be a list.")
+        } else if files.all(&[Role::Map]).len() > 1 {
+            Some("There are several maps. Remove all but one.")
         } else if desk.agreed.is_none() && !files.all(AGREED).is_empty() {
             Some("Nobody is screened against a list that is not proven as today's.")
         } else if desk.agreed.is_none() && desk.official.is_empty() {
@@ -153,7 +157,7 @@ impl Desk {
             None => (now, self.read_lists(now)?),
         };
         let (_, screening) = self.index.insert(index);
-        let mut screened = screening::screen(screening, whom, now, self.progress)?;
+        let mut screened = screening::screen(screening, whom, &self.map, now, self.progress)?;
         // A list in a spreadsheet cannot be told from customers.
         let others = self.customers.iter().filter(|file| !matches!(whom, Whom::File(screened) if screened == *file));
         let unused = |file: &PathBuf| one_line(&format!("{} {NO_LIST}", file.display()));

@@ -1,14 +1,15 @@
 //! Recognises a dropped file or folder.
 
+use std::collections::BTreeMap;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use comity_core::export::{ListExport, StartingPoint};
 use comity_core::genesis::Genesis;
 use comity_dossier::{PROOF, STATEMENT, is_zipped_dossier};
-use comity_import::spreadsheet::ColumnMap;
+use comity_import::spreadsheet::{ColumnMap, MAP_MAX_BYTES, parse_map};
 use comity_import::{Format, Hints, Progress, ofac_csv};
-use comity_screen::{CustomerFile, CustomersError, ListFile, ListFormat, SPREADSHEET_ADVICE};
+use comity_screen::{CustomerFile, CustomersError, ListFile, ListFormat, PartyField, SPREADSHEET_ADVICE};
 use comity_system::fs::{self, File};
 use comity_system::gzip;
 
@@ -35,11 +36,15 @@ pub(crate) enum Role {
     /// It is read with the main file of its set.
     PartOfSet(&'static str),
     Customers,
+    /// It says what the columns of the customers have.
+    Map,
 }
+
+pub(crate) type Map = ColumnMap<PartyField>;
 
 impl Role {
     /// The error says why it is of no use, and what to do.
-    pub(crate) fn of(path: &Path) -> Result<Self, String> {
+    pub(crate) fn of(path: &Path, map: &Map) -> Result<Self, String> {
         if fs::is_dir(path) {
             return of_folder(path);
         }
@@ -50,13 +55,16 @@ impl Role {
         if let Some(role) = of_own_file(path).map_err(|error| format!("it cannot be read: {error}"))? {
             return Ok(role);
         }
+        if let Some(read) = read_map(path) {
+            return read.map(|_| Self::Map);
+        }
         match (ofac_csv::main_name(path), Format::of_file(path).map_err(|error| error.to_string())?) {
             (Some(main), None) if main_files(path).iter().any(|it| it != path && is_named(it, main)) => {
                 Ok(Self::PartOfSet(main))
             }
             (main, Some(format)) if format == Format::OFAC_CSV => of_set(path, main),
             (_, Some(format)) => Ok(Self::Official(format, vec![path.to_owned()])),
-            (_, None) => of_customers(path),
+            (_, None) => of_customers(path, map),
         }
     }
 
@@ -71,6 +79,7 @@ impl Role {
             Self::Official(format, _) => format!("A list without a proof: {}", format.title()),
             Self::PartOfSet(main) => format!("A part of OFAC's list, which is read with {main}"),
             Self::Customers => "Customers to screen".to_owned(),
+            Self::Map => "A map. It says what the columns of every file of customers have".to_owned(),
         }
     }
 
@@ -150,18 +159,32 @@ fn is_named(file: &Path, name: &str) -> bool {
     file.file_name().is_some_and(|found| found.eq_ignore_ascii_case(name))
 }
 
-fn of_customers(path: &Path) -> Result<Role, String> {
-    ensure_size(path, CUSTOMERS_MAX_BYTES)?;
-    match open_customers(path, &Progress::default()).and_then(CustomerFile::ensure_names) {
-        Ok(()) => Ok(Role::Customers),
-        Err(error) => {
-            Err(format!("it is no known list or dossier. If it has customers, {SPREADSHEET_ADVICE} ({error})"))
-        }
+/// `None` unless the file is a map, or is named like one.
+pub(crate) fn read_map(path: &Path) -> Option<Result<Map, String>> {
+    let mut bytes = Vec::new();
+    File::open(path).ok()?.take(MAP_MAX_BYTES + 1).read_to_end(&mut bytes).ok()?;
+    let is_named_so = path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("toml"));
+    match parse_map::<BTreeMap<String, PartyField>>(&bytes) {
+        Ok(lines) if !lines.is_empty() => Some(Ok(lines.into())),
+        Err(error) if is_named_so => Some(Err(error.to_string())),
+        _ => None,
     }
 }
 
-pub(crate) fn open_customers(path: &Path, progress: &Progress) -> Result<CustomerFile, CustomersError> {
-    CustomerFile::open(path, &[], &ColumnMap::default(), &Hints::default(), progress)
+fn of_customers(path: &Path, map: &Map) -> Result<Role, String> {
+    ensure_size(path, CUSTOMERS_MAX_BYTES)?;
+    let Err(error) = open_customers(path, map, &Progress::default()).and_then(CustomerFile::ensure_names) else {
+        return Ok(Role::Customers);
+    };
+    let advice = match map.lines().next() {
+        Some(_) => "correct the map, or remove it".to_owned(),
+        None => format!("{SPREADSHEET_ADVICE}, or add a map of its columns"),
+    };
+    Err(format!("it is no known list or dossier. If it has customers, {advice} ({error})"))
+}
+
+pub(crate) fn open_customers(path: &Path, map: &Map, progress: &Progress) -> Result<CustomerFile, CustomersError> {
+    CustomerFile::open(path, &[], map, &Hints::default(), progress)
 }
 
 fn ensure_size(file: &Path, max_bytes: u64) -> Result<(), String> {

@@ -13,7 +13,7 @@ use comity_system::fs;
 use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress, Tone};
-use crate::role::open_customers;
+use crate::role::{Map, open_customers};
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -58,6 +58,7 @@ impl Results {
 pub(crate) fn screen(
     screening: &Screening,
     whom: &Whom,
+    map: &Map,
     now: Timestamp,
     progress: Progress,
 ) -> Result<Screened, String> {
@@ -70,7 +71,7 @@ pub(crate) fn screen(
         }
         Whom::File(path) => {
             let read = comity_import::Progress::default();
-            let file = open_customers(path, &read).map_err(|error| error.to_string())?;
+            let file = open_customers(path, map, &read).map_err(|error| error.to_string())?;
             let all_bytes = fs::metadata(path).map_or(0, |file| file.len()).max(1) as f64;
             progress("Screening", Some(0.0));
             let ended = screening.of_file(file, |answers| {

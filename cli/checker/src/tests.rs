@@ -144,3 +144,18 @@ fn a_file_that_was_not_used_is_named_with_the_result() {
     let unused = Vec::from_iter(card.warnings.iter().filter(|warning| warning.ends_with(NO_LIST)));
     assert!(matches!(unused[..], [only] if only.contains("own-list.csv")), "{unused:?}");
 }
+
+#[test]
+fn one_map_says_what_the_columns_of_the_customers_have() {
+    let home = files();
+    write(&home, "customers.csv", "Nr,Wer\n1,Ada Tern\n");
+    write(&home, "map.txt", "Wer = 'name'");
+    write(&home, "wrong.toml", "Wer = 'boss'");
+    copy(&home, "map.txt", "other.toml");
+    let customers = Whom::File(home.path().join("customers.csv"));
+    let csv = desk(&home, &[OFAC, "customers.csv", "map.txt"]).screen(&customers, Timestamp::MAX).csv;
+    assert!(csv.unwrap().contains("\"Ada Tern\",\"nothing found\""));
+    assert!(desk(&home, &["wrong.toml"]).overview.files[0].words.contains("not a map of columns: line 1"));
+    assert!(!screens(desk(&home, &[OFAC, "customers.csv"])));
+    assert!(!screens(desk(&home, &[OFAC, "customers.csv", "map.txt", "other.toml"])));
+}

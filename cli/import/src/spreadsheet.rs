@@ -17,7 +17,7 @@ use self::cells::{Cells, ReadColumn};
 pub use self::cells::{known, subject_kind};
 pub use self::correction::corrected;
 pub use self::field::{ColumnField, Field, header_key};
-pub use self::map::{Column, ColumnMap};
+pub use self::map::{Column, ColumnMap, InvalidMap, MAP_MAX_BYTES, parse_map};
 pub use self::problem::{CellProblem, SpreadsheetError};
 pub use self::row::whole_name;
 use crate::grid::Grid;

@@ -62,6 +62,9 @@ pub struct Answer<'a> {
     pub(crate) cells: Vec<FurtherCell>,
     #[serde(skip)]
     pub(crate) kind: RowKind,
+    /// The answer for the row as an earlier matcher read it, if that differs and there is something to decide.
+    #[serde(skip)]
+    pub(crate) earlier: Option<Box<Answer<'a>>>,
 }
 
 impl Answer<'_> {
@@ -70,9 +73,21 @@ impl Answer<'_> {
         self.not_checked.is_some() && self.not_checked_dismissal.is_none()
     }
 
-    /// Whether it is known again in another screening, so that it can be dismissed. A customer needs an id for that.
-    pub fn is_identified(&self) -> bool {
-        self.own_id.is_some() || self.kind != RowKind::Customer
+    /// Whether a hit is known again in another screening, so that it can be dismissed. A customer's row needs an id
+    /// for that, or the party of the hit an account.
+    pub(crate) fn identifies(&self, hit: &ListHit<'_>) -> bool {
+        self.own_id.is_some() || self.kind != RowKind::Customer || self.party_with_account(hit).is_some()
+    }
+
+    /// The party of a hit, if it has an account.
+    pub(crate) fn party_with_account(&self, hit: &ListHit<'_>) -> Option<&Party> {
+        self.parties.get(hit.party.position).filter(|party| !party.accounts.is_empty())
+    }
+
+    /// All of the name or the cell in which a hit was found.
+    pub(crate) fn text_of(&self, hit: &ListHit<'_>) -> Option<&str> {
+        let name = self.parties.get(hit.party.position).map(|party| &party.customer.name);
+        name.or_else(|| Some(&self.cell_of(hit)?.text)).map(String::as_str)
     }
 
     /// The further cell in which a hit was found.
@@ -118,7 +133,7 @@ pub struct ListHit<'a> {
     /// From 0 to 1.
     pub score: f64,
     pub reasons: Vec<Reason>,
-    /// Only in a screening with a receipt, for a customer with an id.
+    /// Only in a screening with a receipt, for a customer with an id or a party with an account.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alert: Option<Alert>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -35,6 +35,8 @@ pub(crate) enum Reading {
     Company,
     /// Its header says that it names a ship or an aircraft.
     Craft,
+    /// Its header says that it may have a ship's name, perhaps with more. The cell has another reading, too.
+    Ship,
     /// Numbered columns, one after the other.
     Lines,
     /// Columns near each other, which may have the parts of a person's name.

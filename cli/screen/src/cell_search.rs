@@ -18,6 +18,8 @@ const OVERLAP_CHARS: usize = 600;
 const NEIGHBOURS_MIN_SCORE: u8 = 92;
 /// Names with this score differ at most in their spaces, or in a legal form.
 const EQUAL_MIN_SCORE: u8 = 97;
+/// So many words before the number of a voyage are tried as the name of a ship.
+const SHIP_WORDS_MAX: usize = 5;
 
 /// What the parties of a row have found.
 #[derive(Default)]
@@ -62,6 +64,10 @@ impl PartyFindings {
         let is_known = |number: &Reason| self.numbers.iter().any(|it| it.0 == hit.subject && it.1 == *number);
         let says_more = has_new_name || !numbers(hit).all(is_known);
         match cell.reading {
+            Reading::Ship => {
+                let text = without_spaces(&cell.text);
+                !self.subjects.contains(&hit.subject) && !self.in_texts.contains(&(hit.subject, text))
+            }
             Reading::Company => !self.subjects.contains(&hit.subject),
             Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Craft => says_more,
             Reading::Lines | Reading::Neighbours => {
@@ -112,6 +118,7 @@ impl CellSearch {
         };
         let hits = match cell.reading {
             Reading::Craft => screener.screen(&as_name(SubjectKind::Vessel), min_score).hits,
+            Reading::Ship => ships(screener, &cell.text, min_score),
             Reading::Neighbours => {
                 let person = Customer { is_text: true, ..as_name(SubjectKind::Person) };
                 screener.screen(&person, min_score.max(NEIGHBOURS_MIN_SCORE)).hits
@@ -133,6 +140,23 @@ impl CellSearch {
         }
         hits
     }
+}
+
+/// The ships in a cell that may have one, as if `M/V` stood before its text.
+fn ships(screener: &Screener, text: &str, min_score: u8) -> Vec<Hit> {
+    let mut hits = screener.screen(&Party::text(format!("M/V {text}")).customer, min_score).hits;
+    // A name can run into the number of its voyage: the letters of `TERN I V.012W` are read as one word.
+    for (end, _) in text.match_indices([' ', '/']).take(SHIP_WORDS_MAX) {
+        let (name, rest) = text.split_at(end);
+        if rest.contains(char::is_numeric) {
+            let ship = Customer { name: name.to_owned(), kind: Some(SubjectKind::Vessel), ..Customer::default() };
+            hits.extend(screener.screen(&ship, min_score.max(EQUAL_MIN_SCORE)).hits);
+        }
+    }
+    let mut seen = BTreeSet::new();
+    let is_ship = |hit: &Hit| screener.subject(hit.subject).is_some_and(|it| it.kind == SubjectKind::Vessel);
+    hits.retain(|hit| is_ship(hit) && seen.insert(hit.subject));
+    hits
 }
 
 /// Screens a party or a text. A text that is only a country, such as `Hong Kong`, needs an equal name.

@@ -28,13 +28,15 @@ pub enum CustomerField {
     BirthDate,
     Country,
     Identifier,
+    /// The bank account of a party. With it, that party is known again in another payment.
+    Account,
     /// Any text in which names may stand, such as the reference of a payment.
     Text,
     Ignore,
 }
 
 impl CustomerField {
-    pub(crate) const ALL: [Self; 11] = [
+    pub(crate) const ALL: [Self; 12] = [
         Self::Id,
         Self::Name,
         Self::GivenNames,
@@ -44,6 +46,7 @@ impl CustomerField {
         Self::BirthDate,
         Self::Country,
         Self::Identifier,
+        Self::Account,
         Self::Text,
         Self::Ignore,
     ];
@@ -71,6 +74,7 @@ impl CustomerField {
             Self::BirthDate => "birth_date",
             Self::Country => "country",
             Self::Identifier => "identifier",
+            Self::Account => "account",
             Self::Text => "text",
             Self::Ignore => "ignore",
         }
@@ -135,6 +139,15 @@ pub(crate) fn has_word_for_name(header: &str) -> bool {
 fn halves(key: &str) -> impl Iterator<Item = (&str, &str)> {
     let halves = key.char_indices().take(HEADER_MAX_BYTES).map(|(at, _)| key.split_at(at));
     halves.flat_map(|(first, second)| [(first, second), (second, first)])
+}
+
+/// The words of a header in lower case, also those of `shipName` and `SHIP_NAME`.
+pub(crate) fn header_words(header: &str) -> Vec<String> {
+    let characters: Vec<char> = header.chars().take(HEADER_MAX_BYTES).collect();
+    let is_one_word =
+        |a: &char, b: &char| a.is_alphabetic() && b.is_alphabetic() && !(a.is_lowercase() && b.is_uppercase());
+    let runs = characters.chunk_by(is_one_word).map(|run| run.iter().collect::<String>().to_lowercase());
+    runs.filter(|run| run.starts_with(char::is_alphabetic)).collect()
 }
 
 /// The field of a header, given as its [`header_key`].

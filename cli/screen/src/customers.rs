@@ -3,6 +3,7 @@
 mod doubts;
 mod further;
 mod headers;
+mod ids;
 mod looks;
 mod parties;
 mod table;
@@ -12,7 +13,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_import::spreadsheet::{Column, ColumnMap, SpreadsheetError};
-use comity_import::{Grid, GridRow, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables, letters};
+use comity_import::{
+    Grid, GridRow, Headers as _, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables, letters,
+};
 use comity_names::{Customer, MATCHER_VERSION};
 
 use self::headers::CustomerHeaders;
@@ -94,13 +97,31 @@ pub struct FileRow {
     shape: Shape,
     short_rows: usize,
     is_doubtful: bool,
+    earlier: Option<EarlierReading>,
+}
+
+/// How the last matcher without accounts read a table's rows, if that differs.
+#[derive(Debug, Clone)]
+struct EarlierReading {
+    table: Arc<Table>,
+    kind: RowKind,
 }
 
 impl FileRow {
+    /// The row as the last matcher without accounts read it, if that differs.
+    pub(crate) fn as_read_earlier(&self) -> Option<CustomerRow> {
+        let EarlierReading { table, kind } = self.earlier.as_ref()?;
+        Some(self.read(table, *kind))
+    }
+
     /// Reads its parties and its further cells.
     pub fn customer(&self) -> CustomerRow {
-        let Self { table, row, kind, .. } = self;
-        let place = CustomerRow { sheet: self.sheet.clone(), row: Some(row.number), kind: *kind, ..Default::default() };
+        self.read(&self.table, self.kind)
+    }
+
+    fn read(&self, table: &Table, kind: RowKind) -> CustomerRow {
+        let row = &self.row;
+        let place = CustomerRow { sheet: self.sheet.clone(), row: Some(row.number), kind, ..Default::default() };
         match kind {
             RowKind::SheetName => {
                 let cell =
@@ -128,7 +149,12 @@ impl FileRow {
             }
             RowKind::Customer => {
                 let mut unread = Vec::new();
-                let parties = table.parties(row, &mut unread);
+                let mut parties = table.parties(row, &mut unread);
+                let doubt = self.doubt(table);
+                if doubt.is_some() {
+                    // The account's column may have something else in this row.
+                    parties.iter_mut().for_each(|party| party.accounts.clear());
+                }
                 let cells = table.further_cells(row, &parties);
                 CustomerRow {
                     id: table.id(row),
@@ -136,18 +162,18 @@ impl FileRow {
                     parties,
                     cells,
                     unread,
-                    doubt: self.doubt(),
+                    doubt,
                     ..place
                 }
             }
         }
     }
 
-    fn doubt(&self) -> Option<Unchecked> {
+    fn doubt(&self, table: &Table) -> Option<Unchecked> {
         if self.shape == Shape::Broken {
             return Some(Unchecked::BrokenRow);
         }
-        let is_doubtful = self.is_doubtful || doubts::is_doubtful(&self.table, &self.row, self.shape, self.short_rows);
+        let is_doubtful = self.is_doubtful || doubts::is_doubtful(table, &self.row, self.shape, self.short_rows);
         is_doubtful.then_some(Unchecked::DoubtfulRow)
     }
 }
@@ -181,6 +207,8 @@ pub struct CustomerFile {
     present: Option<Present>,
     /// How the rows are read that are below no header with names.
     without_names: Arc<Table>,
+    /// Of the last table.
+    earlier: Option<EarlierReading>,
     has_customers: bool,
     /// Why the first table without names has none.
     refused: Option<CustomersError>,
@@ -223,7 +251,7 @@ impl CustomerFile {
         hints: &Hints,
         progress: &Progress,
     ) -> Result<Self, CustomersError> {
-        let headers = CustomerHeaders { map: map.clone(), matcher };
+        let headers = CustomerHeaders::new(map, matcher);
         let open = |progress: &Progress| Tables::open(path, sheets, hints, headers.clone(), progress);
         let tables = open(progress)?;
         let mut failure = None;
@@ -243,6 +271,7 @@ impl CustomerFile {
             first_sheet: None,
             present: None,
             without_names: Arc::default(),
+            earlier: None,
             has_customers: false,
             refused: None,
             summary: FileSummary::default(),
@@ -289,8 +318,7 @@ impl CustomerFile {
 
     fn begin_table(&mut self, sample: Grid, short_rows: usize) -> Arc<Table> {
         let columns = self.headers.columns(&sample);
-        let mapped = columns.iter().filter_map(|it| Some((it.header.clone(), it.field?.with_reference_as_id())));
-        self.summary.map_with_ids.extend(mapped);
+        self.earlier = self.earlier_reading(&sample, &columns);
         let table = Table::new(sample, &columns, &self.hints);
         for column in columns.iter().filter(|column| further::is_ignored(column)) {
             self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);
@@ -317,6 +345,27 @@ impl CustomerFile {
         table
     }
 
+    /// Also notes the map that reads a table as it was read while its references were ids.
+    fn earlier_reading(&mut self, sample: &Grid, columns_now: &[Column<PartyField>]) -> Option<EarlierReading> {
+        let headers = self.headers.earlier()?;
+        let columns = headers.columns(sample);
+        let mapped = columns.iter().filter_map(|it| Some((it.header.clone(), it.field?.with_reference_as_id())));
+        self.summary.map_with_ids.extend(mapped);
+        if self.present.is_none() && !headers.is_header(&sample.header, None) {
+            return Some(EarlierReading { table: Arc::default(), kind: RowKind::Other });
+        }
+        if columns == columns_now {
+            return None;
+        }
+        let table = Table::new(sample.clone(), &columns, &self.hints);
+        Some(match table.has_names() {
+            true => EarlierReading { table: Arc::new(table), kind: RowKind::Customer },
+            false => {
+                EarlierReading { table: Arc::new(table.without_parties(columns, &self.hints)), kind: RowKind::Other }
+            }
+        })
+    }
+
     fn row(&mut self, StreamedRow { mut row, shape, is_above_header }: StreamedRow) -> FileRow {
         let Some(Present { table, short_rows, above, is_outdated }) = &mut self.present else {
             if row.cells.len() > 1 && !is_above_header {
@@ -334,7 +383,9 @@ impl CustomerFile {
         if is_above_header && is_title && table.names().all(|it| it.at > 0) {
             return self.file_row(Arc::default(), row, RowKind::Other);
         }
-        *is_outdated |= headers::may_be_header(&row.cells, &above.cells);
+        // A map of places also fits a file whose first row is a header.
+        let may_be_own_header = self.headers.are_absent() && above.cells.is_empty();
+        *is_outdated |= !may_be_own_header && headers::may_be_header(&row.cells, &above.cells);
         let is_doubtful = fill_dittos(table, &mut row, above) || *is_outdated;
         above.clone_from(&row);
         let short_rows = *short_rows;
@@ -344,7 +395,8 @@ impl CustomerFile {
 
     fn file_row(&self, table: Arc<Table>, row: GridRow, kind: RowKind) -> FileRow {
         let sheet = self.sheet.clone().map(|sheet| (sheet, self.sheet != self.first_sheet));
-        FileRow { table, sheet, row, kind, shape: Shape::Whole, short_rows: 0, is_doubtful: false }
+        let earlier = self.earlier.clone().filter(|_| matches!(kind, RowKind::Customer | RowKind::Other));
+        FileRow { table, sheet, row, kind, shape: Shape::Whole, short_rows: 0, is_doubtful: false, earlier }
     }
 
     fn end_sheet(&mut self) {
@@ -353,6 +405,7 @@ impl CustomerFile {
         }
         self.present = None;
         self.without_names = Arc::default();
+        self.earlier = None;
         self.is_sheet_read = false;
     }
 

@@ -11,7 +11,7 @@ use sha2::Sha256;
 
 use crate::alert::Alert;
 use crate::answer::{Answer, Unchecked};
-use crate::cell::{Reading, RowKind};
+use crate::cell::{FurtherCell, Reading, RowKind};
 use crate::party::{Party, Role};
 
 const PREFIX: &str = "comity-screening-key-";
@@ -49,10 +49,10 @@ impl ReceiptKey {
     pub(crate) fn customer(&self, id: Option<&str>, answer: &Answer<'_>) -> Hex32 {
         if answer.kind != RowKind::Customer {
             // Without an id, only all its cells tell a row from another one with the same name.
-            let cells = answer.cells.iter().filter(|_| id.is_none()).map(|cell| &cell.text);
+            let cells = cells(answer).filter(|_| id.is_none()).map(|cell| &cell.text);
             return self.hash("row", &(&answer.sheet, id, Vec::from_iter(cells)));
         }
-        let mut parties = answer.parties.iter().map(|Party { role, customer }| {
+        let mut parties = answer.parties.iter().map(|Party { role, customer, .. }| {
             let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
             (role, name, aliases, kind, birth_dates, countries, identifiers)
         });
@@ -70,7 +70,8 @@ impl ReceiptKey {
     ///
     /// INVARIANT: it changes with the customer, the party, the entry's text and the verdict, so a dismissal covers only
     /// what a person has seen. Measures are left out: they do not say who the subject is. A further cell changes the
-    /// codes of its own hits, and no others.
+    /// codes of its own hits, and no others. A party with an account is the same in every row, so its hits rest on
+    /// nothing else of the row.
     pub(crate) fn alerts<'a>(&'a self, customer: Hex32, answer: &'a Answer<'_>) -> impl Iterator<Item = Alert> {
         answer.hits.iter().map(move |hit| {
             let (entry, party) = (hit.entry, &hit.party);
@@ -81,6 +82,13 @@ impl ReceiptKey {
                 subject.identifiers.retain(|it| it.scheme.as_deref() != Some(NOTED_SCHEME));
             }
             let listed = (&entry.list, &entry.record, entry.former, entry.other_text, subject);
+            if let Some(Party { customer, accounts, .. }) = answer.party_with_account(hit) {
+                let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
+                let whole_party = (name, aliases, kind, birth_dates, countries, identifiers);
+                return Alert::of(
+                    self.hash("account alert", &(accounts, whole_party, &party.name, listed, hit.verdict)),
+                );
+            }
             // Earlier versions had no hits in further cells, and none by a number in a text.
             let of_parties = answer.hits.iter().filter(|other| {
                 other.party.column.is_none() && (other.party.role != Role::Text || other.matched_name.is_some())
@@ -100,11 +108,16 @@ impl ReceiptKey {
     pub(crate) fn not_checked_alert(&self, customer: Hex32, answer: &Answer<'_>) -> Option<Alert> {
         let cause = answer.not_checked?;
         let is_doubtful = !matches!(cause, Unchecked::Name(_));
-        let cells = answer.cells.iter().filter(|cell| is_doubtful || cell.reading == Reading::UnreadableName);
+        let cells = cells(answer).filter(|cell| is_doubtful || cell.reading == Reading::UnreadableName);
         Some(Alert::of(self.hash("not checked", &(customer, cause, Vec::from_iter(cells.map(|cell| &cell.text))))))
     }
 
     pub(crate) fn hash(&self, purpose: &str, data: &impl Serialize) -> Hex32 {
         Hex32(self.0.clone().chain_update(canonical::to_vec(&(purpose, data))).finalize().into_bytes().into())
     }
+}
+
+/// The cells on which codes rest. The reading as a ship is left out, because released versions lack it.
+fn cells<'a>(answer: &'a Answer<'_>) -> impl Iterator<Item = &'a FurtherCell> {
+    answer.cells.iter().filter(|cell| cell.reading != Reading::Ship)
 }

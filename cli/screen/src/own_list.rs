@@ -13,6 +13,7 @@ use crate::answer::Unchecked;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError};
 use crate::list_version::{Content, FileTimes};
 use crate::lists::{Entry, List, ListFile, ListFormat, ListInfo, StateMeasure, digest};
+use crate::party::FIRST_WITH_ACCOUNTS;
 
 impl List {
     /// Reads an official list, or a firm's own.
@@ -29,7 +30,11 @@ impl List {
 
 fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let before = FileTimes::of(&file.files());
-    let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &Hints::default(), &Progress::default())?;
+    // A list has no payments. With their headers, a column `Creditor` would list people whom nobody meant to list.
+    let matcher = FIRST_WITH_ACCOUNTS - 1;
+    let map = ColumnMap::default();
+    let mut rows =
+        CustomerFile::open_for_matcher(matcher, &file.path, &[], &map, &Hints::default(), &Progress::default())?;
     let (mut subjects, mut problems, mut left_out) = (Vec::new(), BTreeMap::new(), 0);
     let without_lists = Screener::new(Vec::new());
     for row in rows.by_ref() {

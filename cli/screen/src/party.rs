@@ -4,6 +4,7 @@
 
 use std::fmt;
 use std::str::FromStr;
+use std::sync::LazyLock;
 
 use comity_core::canonical;
 use comity_import::spreadsheet::{ColumnField, header_key};
@@ -30,33 +31,35 @@ pub enum Role {
 
 /// Each role, its text in a map, and the keys of the headers that name such a party.
 const ROLES: [(Role, &str, &[&str]); 6] = [
-    (Role::Holder, "holder", &HOLDERS),
+    (Role::Holder, "holder", &PLAIN_HOLDERS),
     (Role::Company, "company", &["company", "organisation", "organization", "business", "firma", "société"]),
     (Role::Owner, "owner", &["ultimatebeneficialowner", "beneficialowner", "owner", "ubo", "shareholder"]),
     (Role::Director, "director", &["managingdirector", "director", "ceo", "geschäftsführer", "dirigeant", "gérant"]),
     (Role::Consignee, "consignee", &["ultimateconsignee", "intermediateconsignee", "consignee", "shipto", "deliverto"]),
     (Role::EndUser, "end_user", &["enduser", "endcustomer", "endverwender", "utilisateurfinal"]),
 ];
-const HOLDERS: [&str; 16] = [
-    "accountholder",
-    "holder",
-    "customer",
-    "client",
-    "kontoinhaber",
-    "titulaire",
-    "soldto",
-    "billto",
-    "buyer",
-    "supplier",
-    "vendor",
-    "counterparty",
-    "payee",
-    "payer",
-    "beneficiary",
-    "empfänger",
+/// The words for the party whose columns need no such word.
+const PLAIN_HOLDERS: [&str; 6] = ["accountholder", "holder", "customer", "client", "kontoinhaber", "titulaire"];
+/// The words for a holder in trade, each with the first version of the matcher that knows it.
+const IN_TRADE: [(&str, u32); 2] = [("soldto billto buyer supplier vendor", 1), ("shipper", FIRST_WITH_ACCOUNTS)];
+/// The same for a party to a payment.
+const IN_PAYMENTS: [(&str, u32); 2] = [
+    ("counterparty payee payer beneficiary empfänger", 1),
+    (
+        "creditor debtor empfaenger zahlungsempfänger zahlungsempfaenger begünstigter beguenstigter zahler \
+         zahlungspflichtiger gläubiger schuldner gegenpartei bénéficiaire beneficiaire payeur créancier creancier \
+         débiteur debiteur contrepartie beneficiario beneficiário ordenante ordinante pagador acreedor deudor \
+         creditore debitore contraparte controparte begunstigde tegenpartij получатель плательщик",
+        FIRST_WITH_ACCOUNTS,
+    ),
 ];
-/// So many of [`HOLDERS`] mean the party whose columns need no such word.
-const PLAIN_HOLDERS: usize = 6;
+/// What a header calls an account, before or after the word for its party.
+const ACCOUNTS: &str = "iban account accountno accountnumber accountiban acct acctno bankaccount konto kontonummer \
+    kontonr compte cuenta conto счет счёт";
+
+/// The first version of the matcher that reads accounts, and tells a payer's number from an id.
+pub(crate) const FIRST_WITH_ACCOUNTS: u32 = 5;
+
 /// What stands before a role in place of a number after it.
 const ORDINALS: [(u8, &[&str]); 3] =
     [(1, &["first", "1st", "primary", "main"]), (2, &["second", "2nd", "joint", "co"]), (3, &["third", "3rd"])];
@@ -73,12 +76,15 @@ impl Role {
 pub struct Party {
     pub role: Role,
     pub customer: Customer,
+    /// Its bank accounts, in capitals and digits. They are not screened as its identifiers.
+    pub accounts: Vec<String>,
 }
 
 impl Party {
     /// A text in which names may stand.
     pub fn text(text: String) -> Self {
-        Self { role: Role::Text, customer: Customer { name: text, is_text: true, ..Customer::default() } }
+        let customer = Customer { name: text, is_text: true, ..Customer::default() };
+        Self { role: Role::Text, customer, accounts: Vec::new() }
     }
 
     /// All that it is screened by as a name.
@@ -120,7 +126,12 @@ impl PartyField {
         };
         let rest = after.trim_start_matches(|c: char| c.is_ascii_digit());
         let number = ordinal.or_else(|| after.strip_suffix(rest)?.parse().ok());
+        // A plain holder's account is often that of the bank's own customer, beside the name of somebody else.
+        let is_account = |key: &str| {
+            ACCOUNTS.split(' ').any(|account| account == key) && named_holders().any(|(named, _)| named == word)
+        };
         let field = match (before, rest) {
+            ("", key) | (key, "") if is_account(key) => CustomerField::Account,
             ("", "" | "s") => CustomerField::Name,
             ("", rest) => customer_field::of_key(rest).or_else(|| customer_field::of_key(rest.strip_prefix('s')?))?,
             (before, "") => customer_field::of_key(before)?,
@@ -130,8 +141,14 @@ impl PartyField {
     }
 
     fn of_party(role: Role, word: &'static str, number: Option<u8>, field: CustomerField) -> Self {
-        let is_plain = word == role.as_str() || HOLDERS.iter().take(PLAIN_HOLDERS).any(|plain| *plain == word);
+        let is_plain = word == role.as_str() || PLAIN_HOLDERS.contains(&word);
         Self { role: Some(role), word: if is_plain { "" } else { word }, number, field }
+    }
+
+    /// Whether this version of the matcher knows it.
+    pub(crate) fn is_known_to(self, matcher: u32) -> bool {
+        let is_later_word = || named_holders().any(|(word, first)| word == self.word && first > matcher);
+        matcher >= FIRST_WITH_ACCOUNTS || !(self.field == CustomerField::Account || is_later_word())
     }
 
     /// The same, if a reference is the customer's own number.
@@ -140,17 +157,36 @@ impl PartyField {
     }
 }
 
+/// Every word for a party, in the order in which headers are searched for them.
 fn role_words() -> impl Iterator<Item = (Role, &'static str)> {
-    ROLES.iter().flat_map(|(role, _, words)| words.iter().map(move |word| (*role, *word)))
+    static WORDS: LazyLock<Vec<(Role, &str)>> = LazyLock::new(|| {
+        let listed = ROLES.iter().flat_map(|(role, _, words)| words.iter().map(move |word| (*role, *word)));
+        let (plain, others): (Vec<_>, Vec<_>) = listed.partition(|(role, _)| *role == Role::Holder);
+        plain.into_iter().chain(named_holders().map(|(word, _)| (Role::Holder, word))).chain(others).collect()
+    });
+    WORDS.iter().copied()
+}
+
+/// The words for a holder that tell it from others, each with the first version of the matcher that knows it.
+fn named_holders() -> impl Iterator<Item = (&'static str, u32)> {
+    let groups = IN_TRADE.into_iter().chain(IN_PAYMENTS);
+    groups.flat_map(|(words, first)| words.split(' ').map(move |word| (word, first)))
+}
+
+/// Whether a word in lower case means somebody who pays or is paid.
+pub(crate) fn is_word_of_payments(word: &str) -> bool {
+    IN_PAYMENTS.iter().flat_map(|(words, _)| words.split(' ')).any(|known| known == word)
 }
 
 impl ColumnField for PartyField {
     const IGNORE: Self = Self { role: None, word: "", number: None, field: CustomerField::Ignore };
 
     fn of_header(header: &str) -> Option<Self> {
-        let key = (header.len() <= HEADER_MAX_BYTES).then(|| header_key(header))?;
+        // Every cell of a file is tried as a header, and many are numbers or dates.
+        let key =
+            (header.len() <= HEADER_MAX_BYTES && header.contains(char::is_alphabetic)).then(|| header_key(header))?;
         customer_field::of_key(&key).map(Self::from).or_else(|| {
-            role_words().find_map(|(role, word)| {
+            role_words().filter(|(_, word)| word.len() <= key.len()).find_map(|(role, word)| {
                 let (before, after) = key.contains(word).then(|| key.split_once(word))??;
                 Self::around(role, word, before, after)
             })
@@ -228,6 +264,13 @@ mod tests {
             ("UBO 3 - Date of birth", Some("ubo3.birth_date")),
             ("Director's surname", Some("director.family_name")),
             ("Director(s)", Some("director.name")),
+            ("Creditor Name", Some("creditor.name")),
+            ("Beneficiary IBAN", Some("beneficiary.account")),
+            ("IBAN Zahlungsempfänger", Some("zahlungsempfänger.account")),
+            ("Account of the payee", Some("payee.account")),
+            ("IBAN", None),
+            ("Customer IBAN", None),
+            ("Account Owner", None),
             ("Company phone", None),
             ("Ownership", None),
         ] {

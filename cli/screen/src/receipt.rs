@@ -4,6 +4,7 @@
 //! INVARIANT: a receipt names neither a customer nor an entry. The entry of a hit would tell the customer's name.
 
 mod baseline;
+mod earlier;
 mod folder;
 mod lines;
 mod losses;

@@ -92,7 +92,7 @@ impl Screening {
         let mut unchecked = Vec::new();
         let mut namesakes = Vec::new();
         let mut findings = PartyFindings::default();
-        for (position, Party { role, customer }) in parties.iter_mut().enumerate() {
+        for (position, Party { role, customer, .. }) in parties.iter_mut().enumerate() {
             if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
                 unread.push(CustomerField::BirthDate);
             }
@@ -162,7 +162,16 @@ impl Screening {
             parties,
             cells,
             kind,
+            earlier: None,
         }
+    }
+
+    fn answer_of_row(&self, row: &FileRow) -> Answer<'_> {
+        let mut answer = self.answer(row.customer());
+        if !answer.hits.is_empty() || answer.not_checked.is_some() {
+            answer.earlier = row.as_read_earlier().map(|earlier| Box::new(self.answer(earlier)));
+        }
+        answer
     }
 
     fn list_hit(&self, party: PartyName, hit: Hit) -> Option<ListHit<'_>> {
@@ -215,7 +224,7 @@ impl Screening {
 
     /// Screens rows of a file on all processors, and keeps their order. A row that is no customer needs a hit.
     pub fn answers(&self, rows: &[FileRow]) -> Vec<Answer<'_>> {
-        let Ok(mut answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(row.customer())));
+        let Ok(mut answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer_of_row(row)));
         answers.retain(|answer| answer.kind == RowKind::Customer || !answer.hits.is_empty());
         answers
     }

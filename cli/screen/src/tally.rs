@@ -97,7 +97,7 @@ impl Tally {
         {
             self.dismissed_certain.insert(dismissal.alert, format!("id {}: {}", answer.id, dismissal.in_words()));
         }
-        self.has_hits_without_id |= !answer.is_identified() && !answer.hits.is_empty();
+        self.has_hits_without_id |= answer.hits.iter().any(|hit| hit.alert.is_none());
         if let Some(words) = answer.namesakes_in_words() {
             self.namesakes.get_or_insert_with(|| (0, one_line(&format!("id {}, {words}", answer.id)))).0 += 1;
         }
@@ -145,7 +145,8 @@ impl Tally {
             let (field, customers) = (field.as_str(), counted(count, "customer"));
             format!("{field}: a value of {customers} is not usable and was left out, first at id {first}")
         });
-        let no_id = "hits of customers without an id cannot be dismissed, and always count as new: give each an id";
+        let no_id = "hits of customers without an id cannot be dismissed, and always count as new: give each an id, \
+            or a party to a payment its account, under a header such as `Beneficiary IBAN`";
         let no_id = (receipt.is_some() && self.has_hits_without_id).then(|| no_id.to_owned());
         let since = receipt.and_then(|it| it.changes.as_ref()).map(|it| it.warnings.clone()).unwrap_or_default();
         unread.chain(no_id).chain(since).collect()
@@ -187,8 +188,8 @@ impl Tally {
 /// Says that decisions have lapsed, and gives the lines of the map that keeps them.
 fn lapsed(decisions: u64, file: &FileSummary) -> Vec<String> {
     let said = format!(
-        "LAPSED: {}, because a reference identifies no customer. If it is your own number for each customer, \
-         --map FILE with these lines keeps them, but never for payments:",
+        "LAPSED: {}, because a reference identifies no customer, and a customer's number no payment. If it is your \
+         own number for each row, --map FILE with these lines keeps them, but never for payments:",
         counted(decisions, "earlier decision")
     );
     // A string of JSON is one of TOML, too.

@@ -1,6 +1,7 @@
 //! A customer's values as people write them, in a file, an option or a request.
 
 use comity_core::edtf::DateRange;
+use comity_core::subject::{is_filler, is_rounded};
 use comity_import::text::number_as_issued;
 use comity_import::{DayOrder, Grid, is_formula_error};
 use comity_names::Screener;
@@ -9,6 +10,8 @@ use crate::customer_field::CustomerField;
 
 /// The most values of one field that are read for a party.
 pub(crate) const VALUES_MAX: usize = 50;
+/// Fewer digits are the end of a number, as in `ending 4471`.
+const ACCOUNT_DIGITS_MIN: usize = 5;
 
 /// Reads a date of birth. `07/02/1961` gives both of its readings. `None` if it is no date.
 pub(crate) fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
@@ -26,6 +29,20 @@ pub(crate) fn dates_in(table: &Grid, order: Option<DayOrder>, text: &str) -> Opt
 
 pub(crate) fn identifier(text: &str) -> Option<String> {
     Some(number_as_issued(text).into_owned()).filter(|it| Screener::compares_identifier(it))
+}
+
+/// The capitals and digits of an account. `None` if several accounts can have this text: it is masked, rounded or a
+/// filler.
+pub(crate) fn account(text: &str) -> Option<String> {
+    let issued = number_as_issued(text);
+    let plain: String = issued.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect();
+    let has_only_separators = issued.chars().all(|c| c.is_alphanumeric() || c.is_whitespace() || "-/.".contains(c));
+    let is_masked = !has_only_separators || plain.contains("XX") || ["..", "--"].iter().any(|it| issued.contains(it));
+    // The check digits of an IBAN fit a filler, too: `DE36 0000 0000`.
+    let after_check_digits = plain.trim_start_matches(char::is_alphabetic).get(2..).unwrap_or_default();
+    let has_number = after_check_digits.contains(|c| matches!(c, '1'..='9'));
+    let is_long_enough = plain.matches(|c: char| c.is_ascii_digit()).count() >= ACCOUNT_DIGITS_MIN;
+    (!is_masked && has_number && is_long_enough && !is_filler(&issued) && !is_rounded(&issued)).then_some(plain)
 }
 
 /// The values that can be read. If there are others, their field is added to `unread`.

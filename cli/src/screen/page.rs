@@ -13,6 +13,7 @@ use axum::http::StatusCode;
 use axum::middleware::from_fn_with_state;
 use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::get;
+use comity_import::spreadsheet::parse_map;
 use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, FormPage};
 use comity_screen::{FileSettings, Heading, SPREADSHEET_ADVICE, TypedCustomer};
@@ -67,27 +68,31 @@ impl Page {
     }
 
     fn answer(&self, form: &Form) -> Result<String, Failure> {
-        let (settings, unseen) = (FileSettings::default(), &mut Output::captured().0);
         let Some((name, bytes)) = &form.file else {
             let one = TypedCustomer::of_form(&form.typed).map_err(Failure::usage)?;
-            return self.report(Customers::One(one.row()), one.in_words());
+            return self.report(Customers::One(one.row()), one.in_words(), FileSettings::default());
         };
+        let parse = |(name, bytes): &(String, Vec<u8>)| {
+            parse_map(bytes).map_err(|error| Failure::error(format!("{name}: {error}.")))
+        };
+        let settings = FileSettings { map: form.map.as_ref().map(parse).transpose()?, ..FileSettings::default() };
+        let unseen = &mut Output::captured().0;
         // The readers open a file several times. Only this user can read it, and it is deleted on return.
         let file = NamedTempFile::new().and_then(|mut file| file.write_all(bytes).map(|()| file));
         let file = file.map_err(Failure::unwritable(&std::env::temp_dir()))?;
         let mut open = || open_file(file.path(), &settings, MATCHER_VERSION, unseen);
         let customers = open().and_then(Customers::ensure_names).and_then(|()| open()).map_err(|failure| {
             let problem = failure.message().replace(&file.path().display().to_string(), name);
-            Failure::error(format!("{problem}. Please {SPREADSHEET_ADVICE}."))
+            let advice = if form.map.is_some() { "correct the map or the file" } else { SPREADSHEET_ADVICE };
+            Failure::error(format!("{problem}. Please {advice}."))
         })?;
-        self.report(customers, name.clone())
+        self.report(customers, name.clone(), settings)
     }
 
-    fn report(&self, customers: Customers, screened: String) -> Result<String, Failure> {
+    fn report(&self, customers: Customers, screened: String, settings: FileSettings) -> Result<String, Failure> {
         let Served { service, warnings, .. } = self.served.borrow().clone();
         let at = comity_system::now();
-        let receipt =
-            self.receipts.as_ref().map(|it| it.begin(service.screening(), None, (at, FileSettings::default())));
+        let receipt = self.receipts.as_ref().map(|it| it.begin(service.screening(), None, (at, settings)));
         let too_old = service.screening().lists().iter().filter_map(|list| list.overage(&[], at)).collect();
         let heading = Heading { at, screened, warnings, too_old };
         let (mut output, written) = Output::captured();

@@ -3,6 +3,7 @@ mod dead_data;
 mod older_lists;
 mod own_list;
 mod page;
+mod payments;
 mod receipts;
 mod service;
 

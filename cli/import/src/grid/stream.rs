@@ -22,6 +22,9 @@ pub trait Headers {
 
     /// Whether a row begins a table. `present` is the header above it in its sheet.
     fn is_header(&self, cells: &[String], present: Option<&[String]>) -> bool;
+
+    /// Whether each sheet is one table without a header.
+    fn are_absent(&self) -> bool;
 }
 
 /// A row that is not blank, and no header.
@@ -84,6 +87,7 @@ impl<H: Headers> Tables<H> {
         headers: H,
         progress: &Progress,
     ) -> Result<Self, ImportError> {
+        let mut ready = VecDeque::new();
         let source = if workbook::looks_like(Input::open(path, &Progress::default())?.peek()?) {
             let open =
                 |progress: &Progress| workbook::rows(path, progress)?.ok_or_else(|| malformed(path, 1, NO_TABLE));
@@ -92,10 +96,15 @@ impl<H: Headers> Tables<H> {
             }
             Source::Workbook(open(progress)?, sheets.to_vec())
         } else {
-            let (rows, ..) = of_table::open(path, hints, &|cell| headers.is_known(cell), progress)?;
-            Source::Table(Box::new(StreamedTable::new(rows)))
+            let (rows, _, columns) = of_table::open(path, hints, &|cell| headers.is_known(cell), progress)?;
+            let mut table = StreamedTable::new(rows);
+            if headers.are_absent() {
+                table.begin_without_header(columns);
+                ready.push_back(Line::Header(GridRow::default()));
+            }
+            Source::Table(Box::new(table))
         };
-        let (ready, hidden_columns) = Default::default();
+        let hidden_columns = BTreeSet::new();
         Ok(Self { path: path.to_owned(), headers, source, ready, header: None, hidden_columns, is_from_1904: false })
     }
 
@@ -163,6 +172,9 @@ impl<H: Headers> Tables<H> {
             let part = part.map_err(|error| in_sheet(error, &name.name))?.flatten().unwrap_or_default();
             (self.header, self.hidden_columns, self.is_from_1904) = (None, part.hidden_columns, sheets.is_from_1904());
             self.ready.push_back(Line::Sheet(name.name, is_wanted));
+            if self.headers.are_absent() && !part.rows.is_empty() {
+                self.ready.push_back(Line::Header(GridRow::default()));
+            }
             for row in part.rows {
                 match self.is_header(&row) {
                     true => self.push_header(row),

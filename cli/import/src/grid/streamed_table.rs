@@ -58,6 +58,12 @@ impl StreamedTable {
         self.rows.set_columns(self.columns);
     }
 
+    /// Takes all rows as one table with so many columns.
+    pub(super) fn begin_without_header(&mut self, columns: usize) {
+        self.columns = columns;
+        self.rows.set_columns(columns);
+    }
+
     /// Fits the row that was read last to its header.
     pub(super) fn fit(&mut self, row: &mut GridRow) -> Shape {
         // In a file with one column, nobody quotes a comma.

@@ -4,12 +4,36 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use super::field::{ColumnField, Field};
 use super::problem::SpreadsheetError;
 use crate::grid::Grid;
-use crate::text::title;
+use crate::text::{decode, title};
 use crate::workbook::letters;
+
+/// The largest file of a map.
+pub const MAP_MAX_BYTES: u64 = 1024 * 1024;
+
+/// Why a file is no map.
+#[derive(Debug, thiserror::Error)]
+#[error("not a map of columns: {0}")]
+pub struct InvalidMap(String);
+
+/// Reads the file of a map, which is TOML.
+///
+/// # Errors
+/// It is too large or no text, or a line is wrong.
+pub fn parse_map<Map: DeserializeOwned>(bytes: &[u8]) -> Result<Map, InvalidMap> {
+    if bytes.len() as u64 > MAP_MAX_BYTES {
+        return Err(InvalidMap(format!("more than {MAP_MAX_BYTES} bytes")));
+    }
+    let text = decode(bytes).map_err(|error| InvalidMap(error.to_string()))?;
+    toml::from_str(&text).map_err(|error| {
+        let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+        InvalidMap(format!("line {}: {}", before.matches('\n').count() + 1, error.message()))
+    })
+}
 
 /// Fields by the headers of their columns. A column without a header is called `column F`. The default recognises the usual headers.
 #[derive(Debug, Clone, Deserialize)]
@@ -35,6 +59,11 @@ impl<F: ColumnField> ColumnMap<F> {
             Some(fields) => fields.get(&comparable(header)).map(|(_, field)| *field),
             None => F::of_header(header),
         }
+    }
+
+    /// The field of each line, with whether the line has a header, and not a place such as `column F`.
+    pub fn lines(&self) -> impl Iterator<Item = (F, bool)> {
+        self.0.iter().flatten().map(|(key, (_, field))| (*field, !is_place(key)))
     }
 
     /// The columns that have a header or a cell.
@@ -96,6 +125,12 @@ impl<F> fmt::Display for Column<F> {
         let place = format!("column {}", letters(self.at));
         if self.header == place { f.write_str(&place) } else { write!(f, "{place} ({})", self.header) }
     }
+}
+
+/// Whether a [`comparable`] header is that of a column without one.
+fn is_place(key: &str) -> bool {
+    let is_column = |letters: &str| letters.len() <= 3 && letters.bytes().all(|letter| letter.is_ascii_lowercase());
+    key.strip_prefix("column ").is_some_and(is_column)
 }
 
 fn comparable(header: &str) -> String {

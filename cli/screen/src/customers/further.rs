@@ -13,7 +13,7 @@ use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
 use super::looks::is_other_header;
 use crate::cell::{ColumnName, FurtherCell, Reading};
-use crate::customer_field::{CustomerField as Field, as_name_part, has_word_for_name};
+use crate::customer_field::{CustomerField as Field, as_name_part, has_word_for_name, header_words};
 use crate::party::{Party, PartyField, Role};
 
 /// A given name or a surname has no more words.
@@ -34,6 +34,7 @@ struct FurtherColumn {
     name: Arc<ColumnName>,
     field: Option<PartyField>,
     is_of_craft: bool,
+    has_ships: bool,
     has_names: bool,
 }
 
@@ -48,7 +49,9 @@ impl FurtherColumns {
         let further = columns.iter().map(|column| {
             let is_of_craft = is_of_craft(&column.header);
             let has_names = is_of_craft || has_names(column, &name_parts);
-            (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft, has_names })
+            let has_ships = has_ships(&column.header) && !is_ignored(column);
+            let name = Arc::new(name(column));
+            (column.at, FurtherColumn { name, field: column.field, is_of_craft, has_ships, has_names })
         });
         let numbered = numbered(columns).into_iter().map(|lines| {
             let names = Vec::from_iter(lines.iter().copied().map(name));
@@ -91,6 +94,7 @@ impl FurtherColumns {
             } else if is_company && !has_kind {
                 cells.push(cell(Reading::Company));
             }
+            cells.extend(column.filter(|it| it.has_ships).map(|_| cell(Reading::Ship)));
         }
         cells.extend(self.lines(row).chain(self.neighbours(row)));
         cells.extend(self.name_parts.iter().filter_map(|places| self.filled(row, places.iter().copied())));
@@ -159,6 +163,14 @@ pub(super) fn is_of_craft(header: &str) -> bool {
     matches!(spreadsheet::subject_kind(word), Ok(SubjectKind::Vessel | SubjectKind::Aircraft))
 }
 
+/// Whether a column's cells may be ships: `Ocean Vessel`, `Vessel / Voyage` and `Name of ship`, but not `Ship City`.
+fn has_ships(header: &str) -> bool {
+    let mut words = header_words(header);
+    words.retain(|word| word != "of" && word != "the" && word != "s");
+    let is_name_of_ship = |pair: &[String]| pair == ["ship", "name"] || pair == ["name", "ship"];
+    is_of_craft(header) || words.iter().any(|word| word == "vessel") || words.windows(2).any(is_name_of_ship)
+}
+
 /// Whether the header or a map says that a column has names of people or firms.
 fn has_names(column: &Column<PartyField>, name_parts: &BTreeSet<Vec<usize>>) -> bool {
     if let Some(known) = column.field {
@@ -182,7 +194,7 @@ fn is_covered(field: Field, text: &str, parties: &[Party]) -> bool {
         Field::Name | Field::GivenNames | Field::FamilyName => is_in_a_name(text),
         Field::Aliases => text.split([';', '\n']).map(str::trim).all(is_in_a_name),
         Field::Country => CountryCode::of_text(text).is_some(),
-        Field::Id | Field::Reference | Field::Kind | Field::BirthDate | Field::Identifier => false,
+        Field::Id | Field::Reference | Field::Kind | Field::BirthDate | Field::Identifier | Field::Account => false,
     }
 }
 
@@ -194,9 +206,8 @@ fn may_be_name_part(text: &str) -> bool {
 /// The groups of columns whose headers differ only in their numbers, each in the order of these.
 fn numbered(columns: &[Column<PartyField>]) -> Vec<Vec<&Column<PartyField>>> {
     let mut groups = BTreeMap::<String, Vec<(u32, &Column<PartyField>)>>::new();
-    for column in
-        columns.iter().filter(|column| column.field.is_none_or(|it| it.field == Field::Text || it.field.is_id()))
-    {
+    let may_be_text = |field: Field| matches!(field, Field::Text | Field::Account) || field.is_id();
+    for column in columns.iter().filter(|column| column.field.is_none_or(|it| may_be_text(it.field))) {
         let (digits, letters): (String, String) = header_key(&column.header).chars().partition(char::is_ascii_digit);
         groups.entry(letters).or_default().push((digits.parse().unwrap_or(0), column));
     }

@@ -91,6 +91,9 @@ fn party_number(name: &ReadColumn, data: &[ReadColumn]) -> u8 {
 fn owners(column: &DataColumn, said: &[DataColumn], parties: &[PartyColumns]) -> Vec<usize> {
     let field = column.column.of.field;
     let mut possible = column.parties.clone();
+    if field == Field::Account {
+        return possible;
+    }
     // Beside `Owner DOB`, a plain `DOB` is not the owner's.
     let has_own_column = |party: &usize| said.iter().any(|it| it.column.of.field == field && it.parties == [*party]);
     narrow(&mut possible, |party| !has_own_column(party));
@@ -143,7 +146,12 @@ fn said_to_have(column: &ReadColumn, parties: &[PartyColumns]) -> Vec<usize> {
     let mut possible: Vec<usize> = (0..parties.len()).collect();
     if let Some(role) = column.of.role {
         possible.retain(|party| first(party).is_some_and(|name| name.group().0 == role));
-        narrow(&mut possible, |party| first(party).is_some_and(|name| name.group() == column.group()));
+        let has_word = |party: &usize| first(party).is_some_and(|name| name.group() == column.group());
+        // The payer's account must never be taken for the payee's.
+        match column.of.field {
+            Field::Account => possible.retain(has_word),
+            _ => narrow(&mut possible, has_word),
+        }
     }
     let is_numbered = |party: &usize| {
         let is_it = |name: &ReadColumn| name.number().or(column.of.number.and(Some(1))) == column.number();

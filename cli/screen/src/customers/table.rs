@@ -30,16 +30,8 @@ pub(super) struct Table {
 
 impl Table {
     pub(super) fn new(sample: Grid, columns: &[Column<PartyField>], hints: &Hints) -> Self {
-        // `Customer` can have codes, `Owner` the names of accounts, and `Director` answers.
-        let is_as_named = |column: &ReadColumn| {
-            let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(column.at)?));
-            let is_code = |cell: &str| cell.contains(char::is_numeric) || cell.starts_with(char::is_lowercase);
-            let is_name = |cell: &&str| may_be_name(cell) && (cell.contains(' ') || !is_code(cell));
-            let is_guess = column.of.role.is_some() && column.of.field.is_name();
-            !is_guess || cells().filter(is_name).count() * 10 >= cells().count()
-        };
-        let read = columns.iter().filter_map(ReadColumn::of).filter(is_as_named);
-        let (texts, read) = read.partition(|column| column.of.field == Field::Text);
+        let read = read_columns(&sample, columns);
+        let (texts, read) = read.into_iter().partition(|column| column.of.field == Field::Text);
         let (parties, mut data) = parties::assign(read);
         data.retain(|it| !it.parties.is_empty() || (it.column.of.field.is_id() && it.column.of.role.is_none()));
         let order =
@@ -138,11 +130,17 @@ impl Table {
                 customer.kind =
                     customer.kind.or(Some(SubjectKind::Organization)).filter(|it| *it != SubjectKind::Person);
             }
-            Party { role: party.role, customer }
+            Party { role: party.role, customer, accounts: self.accounts(row, at) }
         };
         let mut parties: Vec<Party> = present.into_iter().map(read).collect();
         parties.extend(cells(row, &self.texts, Field::Text).map(|text| Party::text(text.to_owned())));
         parties
+    }
+
+    /// The accounts that can be no other party's.
+    fn accounts(&self, row: &GridRow, party: usize) -> Vec<String> {
+        let own = self.data.iter().filter(|it| it.parties == [party]).map(|it| &it.column);
+        cells(row, own, Field::Account).filter_map(typed::account).collect()
     }
 
     /// Whether the nearest name before a column without a role is in a column without a party.
@@ -192,6 +190,24 @@ impl Table {
         customer.identifiers = typed::usable(&of(Field::Identifier), Field::Identifier, unread, typed::identifier);
         customer
     }
+}
+
+/// The columns with a field that their cells bear out. `Customer` can have codes, `Owner` the names of accounts, and
+/// `Director` answers.
+pub(super) fn read_columns(sample: &Grid, columns: &[Column<PartyField>]) -> Vec<ReadColumn> {
+    let is_as_named = |column: &ReadColumn| {
+        let is_guess = column.of.role.is_some() && column.of.field.is_name();
+        !is_guess || has_some_names(sample, column.at)
+    };
+    columns.iter().filter_map(ReadColumn::of).filter(is_as_named).collect()
+}
+
+/// Whether a tenth of a column's filled cells may be names.
+pub(super) fn has_some_names(sample: &Grid, at: usize) -> bool {
+    let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(at)?));
+    let is_code = |cell: &str| cell.contains(char::is_numeric) || cell.starts_with(char::is_lowercase);
+    let is_name = |cell: &&str| may_be_name(cell) && (cell.contains(' ') || !is_code(cell));
+    cells().filter(is_name).count() * 10 >= cells().count()
 }
 
 /// The values of a cell, without a `née` before them.

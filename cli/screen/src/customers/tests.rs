@@ -1,5 +1,6 @@
 mod every_cell;
 mod more_is_never_less;
+mod payments;
 
 use std::collections::BTreeMap;
 
@@ -45,7 +46,7 @@ fn names(rows: &[CustomerRow]) -> Vec<String> {
 
 /// Each party with what is known of it. A date that it shares has a `?`.
 fn parties(row: &CustomerRow) -> String {
-    let party = |Party { role, customer }: &Party| {
+    let party = |Party { role, customer, .. }: &Party| {
         let dates =
             customer.birth_dates.iter().map(|it| format!("{it}{}", if customer.shares_dates { "?" } else { "" }));
         let kind = customer.kind.filter(|_| *role != Role::Company).map(|kind| kind.as_str().to_owned());

@@ -8,6 +8,7 @@ use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
 use serde::Serialize;
 
+use super::earlier::EarlierCodes;
 use super::lines::{CustomerLine, HitLine, Run};
 use super::losses::Extent;
 use super::reader::{InvalidReceipt, Receipt};
@@ -86,31 +87,33 @@ impl Baseline {
 
     /// Gives each hit that is not dismissed its status. `line` is what the new receipt says of this answer.
     ///
-    /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without an id it is always
-    /// new, because it may be another customer of that name.
-    pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine) {
-        let is_identified = answer.is_identified();
+    /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without a code it is
+    /// always new, because it may be another customer of that name.
+    pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &EarlierCodes) {
         self.checked += u64::from(line.is_checked_customer());
         if !line.not_checked {
             self.absent.remove(&line.customer);
         }
-        for (hit, now) in answer.hits.iter_mut().zip(&mut line.hits) {
-            self.missing.remove(&now.alert);
+        for (at, (hit, now)) in answer.hits.iter_mut().zip(&mut line.hits).enumerate() {
+            // The earlier screening may have been an earlier matcher's.
+            let as_earlier = earlier.hit(at).filter(|then| self.hits.contains_key(&then.alert));
+            let HitLine { alert, measures, undone, .. } = *as_earlier.unwrap_or(now);
+            self.missing.remove(&alert);
             if now.dismissed {
                 continue;
             }
             let is_same = |(then, rows): &mut (HitLine, i64)| {
                 *rows -= 1;
-                *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (now.measures, now.undone)
+                *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (measures, undone)
             };
-            let (status, count) = match is_identified && self.hits.get_mut(&now.alert).is_some_and(is_same) {
+            let (status, count) = match hit.alert.is_some() && self.hits.get_mut(&alert).is_some_and(is_same) {
                 true => (AlertStatus::StillOpen, &mut self.still_open),
                 false => (AlertStatus::New, &mut self.new),
             };
             hit.status = Some(status);
             *count += 1;
             if status == AlertStatus::StillOpen {
-                let since = self.hits.get(&now.alert).and_then(|(then, _)| then.open_since).unwrap_or(self.run.at);
+                let since = self.hits.get(&alert).and_then(|(then, _)| then.open_since).unwrap_or(self.run.at);
                 now.open_since = Some(since);
                 hit.open_since = Some(since);
                 self.oldest_open = self.oldest_open.into_iter().chain([since]).min();

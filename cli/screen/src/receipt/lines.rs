@@ -67,7 +67,7 @@ pub(super) struct CustomerLine {
     pub(super) hits: Vec<HitLine>,
 }
 
-#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct HitLine {
     pub(super) alert: Alert,
@@ -88,7 +88,12 @@ pub(super) struct HitLine {
 impl CustomerLine {
     /// Its hits have the order of the answer's, and none is dismissed.
     pub(super) fn of(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
-        let customer = key.customer(answer.own_id.as_deref(), answer);
+        Self::with_id(key, answer, answer.own_id.as_deref())
+    }
+
+    /// The same, as if the row had this id.
+    pub(super) fn with_id(key: &ReceiptKey, answer: &Answer<'_>, id: Option<&str>) -> Self {
+        let customer = key.customer(id, answer);
         let hits = answer.hits.iter().zip(key.alerts(customer, answer)).map(|(hit, alert)| HitLine {
             alert,
             certain: hit.verdict == Verdict::Certain,
@@ -102,7 +107,7 @@ impl CustomerLine {
             customer,
             not_checked: answer.not_checked.is_some(),
             no_customer: answer.kind != RowKind::Customer,
-            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| answer.own_id.is_some()),
+            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| id.is_some()),
             not_checked_dismissed: false,
             hits: hits.collect(),
         }

@@ -12,9 +12,11 @@ use comity_system::file::{NewFile, ORDINARY};
 use serde::Serialize;
 
 use super::baseline::{Baseline, Changes};
+use super::earlier::EarlierCodes;
 use super::folder::NAME_START;
 use super::lines::{CustomerLine, EndLine, FORMAT, FileSettings, Run, Seal};
-use crate::answer::Answer;
+use crate::alert::Alert;
+use crate::answer::{Answer, ListHit};
 use crate::decisions::{DecisionKind, Decisions};
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
@@ -40,7 +42,7 @@ pub struct WrittenReceipt {
     pub sha256: Hex32,
     /// Set if the screening was compared with an earlier one.
     pub changes: Option<Changes>,
-    /// How many decisions would count if the references of the file were ids.
+    /// How many decisions would count if the references and customers' numbers of the file were ids.
     pub(crate) lapsed: u64,
 }
 
@@ -93,40 +95,60 @@ impl ReceiptWriter {
     /// Records an answer, gives its hits their codes, decisions and status, and moves the dismissed ones out of them.
     pub fn add(&mut self, answer: &mut Answer<'_>) -> io::Result<()> {
         let mut line = CustomerLine::of(&self.key, answer);
-        // INVARIANT: only a customer with an id has dismissals. Otherwise one namesake would clear the listed person, too.
-        if answer.is_identified() {
-            for (hit, recorded) in answer.hits.iter_mut().zip(&mut line.hits) {
-                let decision = |kind| self.decisions.get(kind, recorded.alert).cloned();
-                (hit.alert, hit.confirmation) = (Some(recorded.alert), decision(DecisionKind::Confirmation));
-                // 0.4.0 dismisses an alert without knowing that it is confirmed.
-                hit.dismissal = decision(DecisionKind::Dismissal).filter(|_| hit.confirmation.is_none());
-                recorded.dismissed = hit.dismissal.is_some();
-                recorded.undone = self.decisions.undone_dismissals(recorded.alert);
-            }
-        }
-        answer.not_checked_alert = line.not_checked_alert;
-        let dismissal = line.not_checked_alert.and_then(|alert| self.decisions.get(DecisionKind::Dismissal, alert));
+        let mut earlier = EarlierCodes::still_valid(&self.key, answer);
+        self.decide_hits(answer, &mut line, &mut earlier);
+        answer.not_checked_alert = self.decided_code(line.not_checked_alert, earlier.not_checked);
+        let dismissal = answer.not_checked_alert.and_then(|alert| self.decisions.get(DecisionKind::Dismissal, alert));
         answer.not_checked_dismissal = dismissal.cloned();
         line.not_checked_dismissed = dismissal.is_some();
         self.lapsed += self.lapsed_decisions(answer);
-        self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &mut line));
+        self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &mut line, &earlier));
         answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
         answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
         self.write(&line)
     }
 
-    /// The decisions that were made while a reference counted as an id, and that nobody has made again.
+    /// INVARIANT: only a hit that is known again has decisions. Otherwise one namesake would clear the listed person,
+    /// too.
+    fn decide_hits(&self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &mut EarlierCodes) {
+        for then in earlier.hits.iter_mut().flatten() {
+            then.undone = self.decisions.undone_dismissals(then.alert);
+        }
+        let are_identified: Vec<bool> = answer.hits.iter().map(|hit| answer.identifies(hit)).collect();
+        for (at, (hit, recorded)) in answer.hits.iter_mut().zip(&mut line.hits).enumerate() {
+            let present = (are_identified.get(at) == Some(&true)).then_some(recorded.alert);
+            hit.alert = self.decided_code(present, earlier.hit(at).map(|then| then.alert));
+            let Some(alert) = hit.alert else { continue };
+            let decision = |kind| self.decisions.get(kind, alert).cloned();
+            hit.confirmation = decision(DecisionKind::Confirmation);
+            // 0.4.0 dismisses an alert without knowing that it is confirmed.
+            hit.dismissal = decision(DecisionKind::Dismissal).filter(|_| hit.confirmation.is_none());
+            recorded.dismissed = hit.dismissal.is_some();
+            recorded.undone = self.decisions.undone_dismissals(recorded.alert);
+        }
+    }
+
+    /// The code that people are shown. It is the earlier one while a decision has that, so that `--undo` finds it.
+    ///
+    /// INVARIANT: a confirmation under either code outweighs a dismissal under the other.
+    fn decided_code(&self, present: Option<Alert>, earlier: Option<Alert>) -> Option<Alert> {
+        let with = |kind| [present, earlier].into_iter().flatten().find(|it| self.decisions.get(kind, *it).is_some());
+        with(DecisionKind::Confirmation).or_else(|| with(DecisionKind::Dismissal)).or(present)
+    }
+
+    /// The decisions that rested on something that is no id any more, and that nobody has made again.
     fn lapsed_decisions(&self, answer: &Answer<'_>) -> u64 {
-        if !answer.has_reference || (answer.hits.is_empty() && answer.not_checked.is_none()) {
+        if answer.hits.is_empty() && answer.not_checked.is_none() {
             return 0;
         }
-        let customer = self.key.customer(Some(&answer.id), answer);
-        let hits = answer.hits.iter().zip(self.key.alerts(customer, answer));
-        let undecided = hits.filter(|(hit, _)| hit.dismissal.is_none() && hit.confirmation.is_none());
-        let not_checked = self.key.not_checked_alert(customer, answer).filter(|_| answer.is_unchecked());
-        let alerts = undecided.map(|(_, alert)| alert).chain(not_checked);
-        let kinds = [DecisionKind::Dismissal, DecisionKind::Confirmation];
-        alerts.filter(|alert| kinds.iter().any(|kind| self.decisions.get(*kind, *alert).is_some())).count() as u64
+        let lapsed = EarlierCodes::lapsed(&self.key, answer);
+        let is_decided = |alert: Option<Alert>| self.decided_code(None, alert).is_some();
+        let is_lapsed = |(at, hit): &(usize, &ListHit<'_>)| {
+            let was_decided = lapsed.iter().any(|codes| is_decided(codes.hit(*at).map(|then| then.alert)));
+            was_decided && hit.dismissal.is_none() && hit.confirmation.is_none()
+        };
+        let not_checked = answer.is_unchecked() && lapsed.iter().any(|codes| is_decided(codes.not_checked));
+        answer.hits.iter().enumerate().filter(is_lapsed).count() as u64 + u64::from(not_checked)
     }
 
     /// Seals the receipt, and gives it its name.

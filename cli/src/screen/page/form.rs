@@ -5,11 +5,13 @@ use std::time::Duration;
 
 use axum::extract::Request;
 use axum::http::{StatusCode, header};
+use comity_import::spreadsheet::MAP_MAX_BYTES;
 use multer::{Constraints, Multipart, SizeLimit};
 
 pub(super) const FILE_MAX_MB: usize = 10;
 const FILE: &str = "customers";
-const FIELDS: [&str; 7] = [FILE, "name", "kind", "birth_date", "country", "identifier", "id"];
+const MAP: &str = "map";
+const FIELDS: [&str; 8] = [FILE, MAP, "name", "kind", "birth_date", "country", "identifier", "id"];
 const TEXT_MAX_BYTES: u64 = 8 << 10;
 /// A file that is too large is read up to this size. A browser may not show an answer that comes before its end.
 const READ_MAX_BYTES: u64 = 100 << 20;
@@ -21,6 +23,8 @@ pub(super) struct Form {
     pub(super) typed: BTreeMap<String, String>,
     /// Its name and contents.
     pub(super) file: Option<(String, Vec<u8>)>,
+    /// The same for the map of its columns.
+    pub(super) map: Option<(String, Vec<u8>)>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -55,6 +59,7 @@ impl Form {
         let boundary = multer::parse_boundary(content_type.unwrap_or_default())?;
         let sizes =
             SizeLimit::new().whole_stream(READ_MAX_BYTES).per_field(TEXT_MAX_BYTES).for_field(FILE, READ_MAX_BYTES);
+        let sizes = sizes.for_field(MAP, MAP_MAX_BYTES);
         let limits = Constraints::new().allowed_fields(FIELDS.to_vec()).size_limit(sizes);
         let parts = Multipart::with_constraints(request.into_body().into_data_stream(), boundary, limits);
         tokio::time::timeout(TIMEOUT, Self::of(parts)).await.unwrap_or(Err(FormError::Incomplete))
@@ -64,6 +69,12 @@ impl Form {
         let mut form = Self::default();
         while let Some(mut part) = parts.next_field().await? {
             let field = part.name().unwrap_or_default().to_owned();
+            if field == MAP && form.map.is_none() {
+                let name = part.file_name().unwrap_or(MAP).to_owned();
+                // A browser also sends the field if no file was chosen.
+                form.map = Some((name, part.bytes().await?.to_vec())).filter(|(_, bytes)| !bytes.is_empty());
+                continue;
+            }
             // One of two names or files would go unscreened.
             if form.file.is_some() || form.typed.contains_key(&field) || (field == FILE && !form.typed.is_empty()) {
                 return Err(FormError::Incomplete);

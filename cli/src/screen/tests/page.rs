@@ -48,6 +48,9 @@ async fn a_form_gets_a_report_with_the_decisions_of_the_moment_or_the_cause_of_i
             (&[("name", "Ada Tern"), ("country", "")], 200, "SHA-256"),
             (&[("name", "Ada Tern"), ("country", "Atlantis")], 422, "value=\"Atlantis\""),
             (&[("customers", "a,b\n1,2\n")], 422, "ours.csv"),
+            (&[("customers", "a,b\n1,Oskar Dravenne\n"), ("map", "b = 'name'")], 200, "1 customer to review"),
+            (&[("customers", TWO), ("map", "")], 200, "1 dismissed"),
+            (&[("customers", TWO), ("map", "b = 'boss'")], 422, "not a map of columns: line 1"),
             (&[("customers", TWO), ("customers", TWO)], 400, "Nobody was screened"),
             (&[("customers", &"a".repeat((10 << 20) + 1))], 413, "more than 10 MB"),
         ] {

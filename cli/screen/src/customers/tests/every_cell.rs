@@ -173,7 +173,7 @@ fn a_row_that_is_no_customer_keeps_its_code_while_all_its_cells_stay() {
     let key: ReceiptKey = ReceiptKey::file_text([7; 32]).parse().unwrap();
     let code = |rows: &str| {
         let answer = answers(format!("{rows}\nid,name\n1,Helga Brandt").as_bytes(), &[]).remove(0);
-        assert!(answer.is_identified());
+        assert!(answer.identifies(&answer.hits[0]));
         key.alerts(key.customer(answer.own_id.as_deref(), &answer), &answer).next().unwrap()
     };
     assert_eq!(code("B1,Homs\nB2,Oskar Dravenne"), code("B2,Oskar Dravenne"));

@@ -1,0 +1,124 @@
+//! Accounts, the numbers that identify a row, columns of ships, and maps that say little.
+
+use super::more_is_never_less::SCREENING;
+use super::*;
+
+/// The accounts of each party of the only row.
+fn accounts(file: &str, map: &[(&str, &str)]) -> Vec<String> {
+    let rows = read_with(file.as_bytes(), &[], map).unwrap().0;
+    rows[0].parties.iter().map(|party| party.accounts.join(" ")).collect()
+}
+
+#[test]
+fn an_account_is_a_partys_only_if_a_header_or_a_map_says_so() {
+    const IBAN: &str = "DE89370400440532013000";
+    for (header, expected) in [
+        ("Payer,Beneficiary,Beneficiary IBAN", ["", IBAN]),
+        ("Debtor,Creditor Name,Debtor Account", [IBAN, ""]),
+        ("Zahler,Empfänger,IBAN Empfänger", ["", IBAN]),
+        ("Payer,Beneficiary,IBAN", ["", ""]),
+        ("Buyer,Beneficiary,Payer IBAN", ["", ""]),
+        ("Name,Beneficiary,Customer IBAN", ["", ""]),
+    ] {
+        let file = format!("{header}\nAda Tern,Ivo Halden,de89 3704 0044 0532 0130 00");
+        assert_eq!(accounts(&file, &[]), expected, "{header}");
+    }
+    assert_eq!(accounts(&format!("Payee,Konto\nAda Tern,{IBAN}"), &[("Konto", "account")]), [IBAN]);
+    let two = format!("Payer,Payee,Konto\nAda Tern,Ivo Halden,{IBAN}");
+    assert_eq!(accounts(&two, &[("Konto", "account")]), ["", ""]);
+    assert_eq!(accounts(&two, &[("Konto", "payee.account")]), ["", IBAN]);
+}
+
+#[test]
+fn a_masked_number_or_a_filler_is_no_account() {
+    for number in [
+        "NOTPROVIDED",
+        "DE89 **** **** 3000",
+        "DE89XXXXXXXX013000",
+        "4111 11•• •••• 1111",
+        "DE89...013000",
+        "ending 4471",
+        "0000000000",
+        "DE36000000000000000000",
+        "123456789",
+        "5.32013E+17",
+    ] {
+        assert_eq!(accounts(&format!("Payee,Payee Account\nAda Tern,{number}"), &[]), [""], "{number}");
+    }
+}
+
+#[test]
+fn a_number_is_an_id_only_if_it_identifies_the_row() {
+    for (header, is_id) in [
+        ("Customer No,Name,Agent", true),
+        ("Customer No,Beneficiary,Agent", false),
+        ("Kundennummer,Name,Empfänger", false),
+        ("Client ID,Creditor,Agent", false),
+        ("Customer No,Name,Beguenstigter/Zahlungspflichtiger", false),
+        ("Payer ID,Payer,Payee", false),
+        ("Payee ID,Payee,Agent", true),
+        ("ID,Payer,Payee", true),
+        ("Vendor No,Vendor Name,Agent", true),
+        ("Supplier No.,Name,Agent", true),
+        ("Vendor No,Vendor Name,Director", false),
+        ("Vendor No,Customer Name,Agent", false),
+        ("Supplier No,Payee,Agent", false),
+    ] {
+        let row = read(&format!("{header}\nK17,Ada Tern,Ivo Halden")).remove(0);
+        assert_eq!(row.id.as_deref(), is_id.then_some("K17"), "{header}");
+    }
+    assert_eq!(read("Vendor No,ID,Vendor\nV1,K17,Ada Tern")[0].id.as_deref(), Some("K17"));
+    assert_eq!(read("Customer No,Name,Debtor\nK17,Ada Tern,yes")[0].id.as_deref(), Some("K17"));
+}
+
+#[test]
+fn a_ship_is_found_under_a_header_for_ships_also_with_its_voyage() {
+    let mut ship = comity_core::subject::Subject::new(SubjectKind::Vessel);
+    let names = ["Meridian", "Argo I"].map(|name| serde_json::json!({ "full": name, "kind": "alias" }));
+    ship.names = names.map(|name| serde_json::from_value(name).unwrap()).into();
+    let screener = comity_names::Screener::new(vec![(ship, false)]);
+    for (header, cell, expected) in [
+        ("Ocean Vessel", "MERIDIAN", 1),
+        ("Vessel / Voyage", "MERIDIAN / 012W", 1),
+        ("oceanVessel", "ARGO I V.012W", 1),
+        ("Ship", "MERIDIAN V.12", 1),
+        ("Name of the ship", "MERIDIAN", 1),
+        ("Vessel", "MERIDIAN", 1),
+        ("Ship City", "MERIDIAN", 0),
+        ("Ownership", "MERIDIAN", 0),
+    ] {
+        let row = read(&format!("Consignee,{header}\nNordlicht GmbH,{cell}")).remove(0);
+        let search = crate::cell_search::CellSearch::default();
+        let hits = search.hits(&screener, (&row.parties, &row.cells), Default::default(), 80);
+        assert_eq!(hits.len(), expected, "{header}: {cell}");
+    }
+}
+
+#[test]
+fn a_map_of_places_needs_no_header() {
+    let map = [("column A", "id"), ("column B", "name")];
+    let rows = "K1;Ada Tern;12\nK2;Ivo Halden;7";
+    let saved = workbook(&[("One", &rows.replace(';', ","))]);
+    for file in [rows.as_bytes(), &saved] {
+        let rows = read_with(file, &[], &map).unwrap().0;
+        assert_eq!(names(&rows), ["Ada Tern", "Ivo Halden"]);
+        assert_eq!(rows[0].id.as_deref(), Some("K1"));
+    }
+    let with_header = read_with(b"Nr,Name\nK1,Ada Tern", &[], &map).unwrap().0;
+    assert_eq!(names(&with_header).last().unwrap(), "Ada Tern");
+    let partly = read_with(b"Nr,\nK1,Ada Tern", &[], &[("Nr", "id"), ("column B", "name")]).unwrap().0;
+    assert_eq!(names(&partly), ["Ada Tern"]);
+    let error = read_with(rows.as_bytes(), &[], &[("column F", "name")]).unwrap_err();
+    assert!(error.to_string().contains("column F"), "{error}");
+}
+
+#[test]
+fn a_map_without_names_leaves_the_usual_headers_as_they_are() {
+    let map = [("Txn", "id")];
+    let row = read_with(b"Customer No,Txn,Name\nK1,T7,Ada Tern", &[], &map).unwrap().0.remove(0);
+    assert_eq!((row.id.as_deref(), first(&row).name.as_str()), (Some("T7"), "Ada Tern"));
+
+    let (rows, summary) = open(b"Txn,Wer\nT7,Oskar Dravenne", &[], &map).unwrap();
+    assert!(matches!(summary.no_names, Some(CustomersError::Table(SpreadsheetError::NoNames))));
+    assert_eq!(SCREENING.answers(&rows)[0].id, "T7");
+}
