@@ -76,7 +76,12 @@ impl Answer<'_> {
     /// Whether a hit is known again in another screening, so that it can be dismissed. A customer's row needs an id
     /// for that, or the party of the hit an account.
     pub(crate) fn identifies(&self, hit: &ListHit<'_>) -> bool {
-        self.own_id.is_some() || self.kind != RowKind::Customer || self.party_with_account(hit).is_some()
+        self.is_identified() || self.party_with_account(hit).is_some()
+    }
+
+    /// Whether the row itself is known again.
+    pub(crate) fn is_identified(&self) -> bool {
+        self.own_id.is_some() || self.kind != RowKind::Customer
     }
 
     /// The party of a hit, if it has an account.

@@ -53,6 +53,10 @@ const IN_PAYMENTS: [(&str, u32); 2] = [
         FIRST_WITH_ACCOUNTS,
     ),
 ];
+/// How further words for such a party begin. Their columns are searched as texts.
+const STEMS_OF_PAYMENTS: &str = "beneficiar counterpart recipient remit cdtr dbtr begünstig beguenstig auftraggeber \
+    zahlungsbeteiligt zahlungspflichtig destinata получател odbiorc płatnik příjemc alıcı mottag modtag saaja δικαιούχ \
+    المستفيد 收款 付款";
 /// What a header calls an account, before or after the word for its party.
 const ACCOUNTS: &str = "iban account accountno accountnumber accountiban acct acctno bankaccount konto kontonummer \
     kontonr compte cuenta conto счет счёт";
@@ -173,9 +177,10 @@ fn named_holders() -> impl Iterator<Item = (&'static str, u32)> {
     groups.flat_map(|(words, first)| words.split(' ').map(move |word| (word, first)))
 }
 
-/// Whether a word in lower case means somebody who pays or is paid.
+/// Whether a word in lower case, with any ending, means somebody who pays or is paid.
 pub(crate) fn is_word_of_payments(word: &str) -> bool {
-    IN_PAYMENTS.iter().flat_map(|(words, _)| words.split(' ')).any(|known| known == word)
+    let known = IN_PAYMENTS.iter().flat_map(|(words, _)| words.split(' '));
+    known.chain(STEMS_OF_PAYMENTS.split(' ')).any(|known| word.starts_with(known))
 }
 
 impl ColumnField for PartyField {

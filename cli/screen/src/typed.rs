@@ -11,7 +11,7 @@ use crate::customer_field::CustomerField;
 /// The most values of one field that are read for a party.
 pub(crate) const VALUES_MAX: usize = 50;
 /// Fewer digits are the end of a number, as in `ending 4471`.
-const ACCOUNT_DIGITS_MIN: usize = 5;
+const ACCOUNT_DIGITS_MIN: usize = 6;
 
 /// Reads a date of birth. `07/02/1961` gives both of its readings. `None` if it is no date.
 pub(crate) fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
@@ -35,14 +35,17 @@ pub(crate) fn identifier(text: &str) -> Option<String> {
 /// filler.
 pub(crate) fn account(text: &str) -> Option<String> {
     let issued = number_as_issued(text);
-    let plain: String = issued.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect();
-    let has_only_separators = issued.chars().all(|c| c.is_alphanumeric() || c.is_whitespace() || "-/.".contains(c));
-    let is_masked = !has_only_separators || plain.contains("XX") || ["..", "--"].iter().any(|it| issued.contains(it));
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || c.is_whitespace() || "-/.".contains(c);
+    let plain: String = issued.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_uppercase()).collect();
+    let is_masked = !issued.chars().all(is_plain)
+        || issued.starts_with(['x', 'X', '-'])
+        || plain.contains("XX")
+        || ["..", "--"].iter().any(|gap| issued.contains(gap));
+    let digits: String = plain.matches(|c: char| c.is_ascii_digit()).collect();
+    let is_number = digits.len() >= ACCOUNT_DIGITS_MIN && 2 * digits.len() > plain.len();
     // The check digits of an IBAN fit a filler, too: `DE36 0000 0000`.
-    let after_check_digits = plain.trim_start_matches(char::is_alphabetic).get(2..).unwrap_or_default();
-    let has_number = after_check_digits.contains(|c| matches!(c, '1'..='9'));
-    let is_long_enough = plain.matches(|c: char| c.is_ascii_digit()).count() >= ACCOUNT_DIGITS_MIN;
-    (!is_masked && has_number && is_long_enough && !is_filler(&issued) && !is_rounded(&issued)).then_some(plain)
+    let is_filled = is_filler(&digits) || digits.get(2..).is_some_and(is_filler);
+    (is_number && !is_masked && !is_filled && !is_rounded(&issued)).then_some(plain)
 }
 
 /// The values that can be read. If there are others, their field is added to `unread`.

@@ -113,15 +113,14 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
             }
         }
     }
-    // A name is compared as a whole. Its phrases would be fragments: `Andrew M Harris` is not `M Harris`.
-    if sort == Sort::Text {
-        found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase)));
+    if sort != Sort::NameOfKind {
+        found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase, sort)));
     }
     found
 }
 
 /// The names that are like a phrase of a text.
-fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>) -> Vec<Inside> {
+fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>, sort: Sort) -> Vec<Inside> {
     let Some(words) = text.get(phrase).filter(|words| words.len() < text.len()) else { return Vec::new() };
     // Only a comma within the phrase says which word is the surname.
     let word = |(word, at): (&Token, u32)| Token {
@@ -129,7 +128,13 @@ fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>) -> Vec<Insid
         follows_comma: word.follows_comma && at > 0,
         ..word.clone()
     };
-    let asked = names.index.read(words.iter().zip(0..).map(word).collect(), false);
+    let tokens: Vec<Token> = words.iter().zip(0..).map(word).collect();
+    // A name is compared as a whole, so a part of it must be all of a listed one: `Andrew M Harris` is not `M Harris`.
+    let equal: Option<Vec<usize>> = (sort != Sort::Text).then(|| names.equal_to(&tokens).collect());
+    if equal.as_ref().is_some_and(Vec::is_empty) {
+        return Vec::new();
+    }
+    let asked = names.index.read(tokens, false);
     let inside = |at: usize| {
         let listed = names.name(at);
         let comparison = Comparison::new(&asked, &listed);
@@ -149,7 +154,7 @@ fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>) -> Vec<Insid
             other_words: (text.len() - words.len()) as u32,
         })
     };
-    names.index.candidates(&asked).into_iter().filter_map(inside).collect()
+    equal.unwrap_or_else(|| names.index.candidates(&asked)).into_iter().filter_map(inside).collect()
 }
 
 fn places(first: usize, last: usize) -> Places {

@@ -3,7 +3,7 @@
 use comity_import::Grid;
 use comity_import::spreadsheet::{Column, header_key};
 
-use super::looks::is_full_name;
+use super::looks::{is_other_header, may_be_name};
 use super::parties::{self, PartyColumns};
 use super::table::{has_some_names, read_columns};
 use crate::customer_field::{CustomerField as Field, header_words};
@@ -15,8 +15,12 @@ const NUMBERS: [&str; 4] = ["no", "nr", "num", "number"];
 /// Corrects the fields that the usual headers have given to columns. `is_mapped` tells those of a map, which stay.
 pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapped: impl Fn(&str) -> bool) {
     let (parties, _) = parties::assign(read_columns(sample, columns));
+    let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
     let only_party = only_party(&parties);
-    if columns.iter().any(|column| names_party_to_payment(sample, column)) {
+    if !of_payments.is_empty() {
+        let only_party = only_party.filter(|party| {
+            of_payments.iter().all(|column| column.field.is_some_and(|field| field.word == party.word))
+        });
         // INVARIANT: the number of one party identifies no payment. One dismissal would cover all its later ones.
         for column in columns.iter_mut().filter(|column| !is_mapped(&column.header)) {
             if is_number_of_another_party(column, only_party) {
@@ -50,16 +54,15 @@ fn only_party(parties: &[PartyColumns]) -> Option<PartyField> {
 }
 
 /// Also under a header that is no party's, such as `Payee/Payer`: a hit in its cell can be dismissed as well.
-fn names_party_to_payment(sample: &Grid, column: &Column<PartyField>) -> bool {
-    let is_said = match column.field {
-        Some(known) => known.field.is_name() && is_word_of_payments(known.word),
-        None => header_words(&column.header).iter().any(|word| is_word_of_payments(word)),
+fn is_of_party_to_payment(sample: &Grid, column: &Column<PartyField>) -> bool {
+    let Some(known) = column.field else {
+        let mut cells = sample.rows.iter().filter_map(|row| row.cells.get(column.at));
+        return header_words(&column.header).iter().any(|word| is_word_of_payments(word))
+            && !is_other_header(&column.header)
+            && cells.any(|cell| cell.contains(' ') && may_be_name(cell));
     };
-    let has_names = || match column.field {
-        Some(_) => has_some_names(sample, column.at),
-        None => sample.rows.iter().filter_map(|row| row.cells.get(column.at)).any(|cell| is_full_name(cell)),
-    };
-    is_said && has_names()
+    let has_names = known.field.is_name() && has_some_names(sample, column.at);
+    is_word_of_payments(known.word) && (has_names || known.field == Field::Account)
 }
 
 /// Whether an id is a customer's number, or that of a party which is not the only one.

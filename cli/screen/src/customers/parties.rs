@@ -3,7 +3,7 @@
 use comity_import::spreadsheet::{Column, header_key};
 
 use crate::customer_field::CustomerField as Field;
-use crate::party::{PartyField, Role};
+use crate::party::{FIRST_WITH_ACCOUNTS, PartyField, Role};
 
 /// A column that is read.
 #[derive(Debug, Clone)]
@@ -69,7 +69,9 @@ fn parties_of(names: Vec<ReadColumn>, data: &[ReadColumn]) -> Vec<PartyColumns> 
         }
     }
     let is_plain_holder = |group: &[ReadColumn]| group.iter().any(|name| name.group() == (Role::Holder, ""));
-    groups.sort_by_key(|group| !is_plain_holder(group));
+    // The first party gives the row its name and its id, so a word that a later matcher has learnt does not displace it.
+    let is_new = |group: &[ReadColumn]| group.iter().any(|name| !name.of.is_known_to(FIRST_WITH_ACCOUNTS - 1));
+    groups.sort_by_key(|group| (!is_plain_holder(group), is_new(group)));
     let party = |names: Vec<ReadColumn>| {
         let role = names.first().map_or(Role::Holder, |name| name.group().0);
         PartyColumns { role, names }

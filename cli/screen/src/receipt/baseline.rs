@@ -21,6 +21,8 @@ pub struct Baseline {
     run: Run,
     /// Each hit, and in how many rows it has yet to come. Customers can share a placeholder as their id.
     hits: BTreeMap<Alert, (HitLine, i64)>,
+    /// Each alert with each row that had it. The code of a party with an account is the same in all its payments.
+    rows: BTreeSet<(Alert, Hex32)>,
     /// The open alerts that were not found again, with their customers.
     missing: BTreeMap<Alert, Hex32>,
     /// The customers with a hit that were not checked again with the same data.
@@ -64,9 +66,11 @@ pub struct Gone {
 impl Baseline {
     pub fn read(mut receipt: Receipt, accepts_losses: bool) -> Result<Self, InvalidReceipt> {
         let (mut hits, mut missing, mut checked_before) = (BTreeMap::new(), BTreeMap::new(), 0);
+        let mut rows = BTreeSet::new();
         while let Some(line) = receipt.next_customer()? {
             checked_before += u64::from(line.is_checked_customer());
             missing.extend(line.hits.iter().filter(|hit| !hit.dismissed).map(|hit| (hit.alert, line.customer)));
+            rows.extend(line.hits.iter().map(|hit| (hit.alert, line.customer)));
             line.hits.into_iter().for_each(|hit| hits.entry(hit.alert).or_insert((hit, 0)).1 += 1);
         }
         let absent = missing.values().copied().collect();
@@ -74,6 +78,7 @@ impl Baseline {
         Ok(Self {
             run: receipt.run,
             hits,
+            rows,
             missing,
             absent,
             due,
@@ -87,9 +92,10 @@ impl Baseline {
 
     /// Gives each hit that is not dismissed its status. `line` is what the new receipt says of this answer.
     ///
-    /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without a code it is
-    /// always new, because it may be another customer of that name.
+    /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without an id it is always
+    /// new, because it may be another customer of that name, or another payment.
     pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &EarlierCodes) {
+        let is_identified = answer.is_identified();
         self.checked += u64::from(line.is_checked_customer());
         if !line.not_checked {
             self.absent.remove(&line.customer);
@@ -106,7 +112,8 @@ impl Baseline {
                 *rows -= 1;
                 *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (measures, undone)
             };
-            let (status, count) = match hit.alert.is_some() && self.hits.get_mut(&alert).is_some_and(is_same) {
+            let is_same_row = as_earlier.is_some() || (is_identified && self.rows.contains(&(alert, line.customer)));
+            let (status, count) = match is_same_row && self.hits.get_mut(&alert).is_some_and(is_same) {
                 true => (AlertStatus::StillOpen, &mut self.still_open),
                 false => (AlertStatus::New, &mut self.new),
             };

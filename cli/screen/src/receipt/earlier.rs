@@ -55,7 +55,12 @@ fn has_lost_id(answer: &Answer<'_>, earlier: &Answer<'_>) -> bool {
 /// a cell's, and a name may have been a part of a text.
 fn same_hit(answer: &Answer<'_>, hit: &ListHit<'_>, earlier: &Answer<'_>) -> Option<usize> {
     let alike_in = |other: &Answer<'_>| -> Vec<usize> {
-        let is_alike = |it: &ListHit<'_>| std::ptr::eq(it.entry, hit.entry) && other.text_of(it) == answer.text_of(hit);
+        let is_alike = |it: &ListHit<'_>| {
+            let Some((then, now)) = other.text_of(it).zip(answer.text_of(hit)) else { return false };
+            // A party's name can be made of several cells.
+            let may_be_part = it.party.column.is_some() && hit.party.column.is_none();
+            std::ptr::eq(it.entry, hit.entry) && (then == now || (may_be_part && now.contains(then)))
+        };
         other.hits.iter().enumerate().filter(|(_, it)| is_alike(it)).map(|(at, _)| at).collect()
     };
     let candidates = alike_in(earlier);

@@ -512,6 +512,8 @@ fn a_fragment_of_a_customers_name_is_no_hit() {
         (Person, "Neil Christopher Dravenne", "ORMSKEL NEIL CHRISTOPHER", false),
         (Vessel, "Theodoros", "ORMSKEL THEODOURUS G M", false),
         (Person, "DRAVENNE, Oskar", "Dravenne O.", true),
+        (Person, "Zulvarnaen", "Zulvarnaen, Jakarta", true),
+        (Person, "ZAKIR, Qari", "QARI ZAKIR, Main Road 12, Peshawar", true),
         (Person, "DRAVENNE, Oskar", "Ormskel GmbH Oskar Dravenne", true),
     ] {
         assert_eq!(is_hit(listed(kind, &[name]), customer, false), expected, "{customer}");
