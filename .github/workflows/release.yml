@@ -33,20 +33,75 @@ jobs:
             target/dist/*.cdx.json
             target/dist/comity-checker.html
             target/dist/SHA256SUMS
+      - run: apt-get update -qq && apt-get install -y -qq zstd
+      - run: tests/small/prepare target/release/comity inputs && tar -cf inputs.tar inputs
+      - uses: actions/upload-artifact@v4
+        with:
+          name: inputs
+          if-no-files-found: error
+          path: inputs.tar
+
+  # The small program screens a file, and verifies a folder with its site that the full one has published on Linux.
+  small:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # The oldest runner, because the program needs the C library of its builder, or a later one.
+          - { runner: ubuntu-22.04, built: comity, name: comity-small-linux-x86_64, flags: "" }
+          # With the C runtime inside, it needs nothing installed.
+          - { runner: windows-2022, built: comity.exe, name: comity.exe, flags: -C target-feature=+crt-static }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: bash
+    env:
+      # Even if it is empty, it replaces the flags that .cargo/config.toml has for the simulation.
+      RUSTFLAGS: ${{ matrix.flags }}
+      CARGO_PROFILE_RELEASE_LTO: thin
+      CARGO_PROFILE_RELEASE_DEBUG: "false"
+      LC_ALL: C.UTF-8
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install 1.95.0 --profile minimal
+      - run: cargo +1.95.0 build --release --locked -p comity --no-default-features
+      - run: mkdir dist && cp target/release/${{ matrix.built }} dist/${{ matrix.name }}
+      - uses: actions/download-artifact@v4
+        with:
+          name: inputs
+      - run: tar -xf inputs.tar && cd inputs && ../tests/small/jobs ../dist/${{ matrix.name }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-${{ matrix.runner }}
+          if-no-files-found: error
+          path: dist/
 
   # Only this job may write, and it runs no code of any dependency.
   attach:
-    needs: build
+    needs: [build, small]
+    # A small program that has failed is left out, and does not hold back the package.
+    if: ${{ !cancelled() && needs.build.result == 'success' }}
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      id-token: write
+      attestations: write
     env:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
       - uses: actions/download-artifact@v4
         with:
-          name: release
+          pattern: release*
+          merge-multiple: true
       - run: sha256sum --check SHA256SUMS
+      - run: find . \( -name 'comity-small-*' -o -name comity.exe \) -printf '%P\0' | xargs -0 -r sha256sum >>SHA256SUMS
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-checksums: SHA256SUMS
       - run: gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md."
       - run: gh release upload "$GITHUB_REF_NAME" ./*

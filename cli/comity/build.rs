@@ -12,7 +12,9 @@ const PACK: &str = "-Wl,-z,pack-relative-relocs";
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     let is_release = env::var("PROFILE").is_ok_and(|profile| profile == "release");
-    if is_release && env::var("HOST") == env::var("TARGET") && links_and_runs() == Some(true) {
+    // Microsoft's linker only warns of an option that it does not know.
+    let is_for_linux = env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "linux");
+    if is_release && is_for_linux && env::var("HOST") == env::var("TARGET") && links_and_runs() == Some(true) {
         println!("cargo::rustc-link-arg-bins={PACK}");
     }
 }

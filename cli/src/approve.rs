@@ -27,15 +27,16 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::reason::Reason;
 use comity_identity::SigningKeyFile;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, clean};
 
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
 pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
-use crate::exit::Exit;
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::links;
-use crate::page::{Page, clean};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{tabled_page, typed};
@@ -208,12 +209,12 @@ pub(crate) async fn deferred(
 ) -> Result<(), Failure> {
     warnings::warn(session, &approval);
     let approval = match node.signing_key() {
-        Some(key) if let Some(waiting) = approval.to_sign(node)? => {
+        Some(key) if let Some(waiting) = approval.to_sign(node).explained()? => {
             if !is_asked(&waiting.command) {
                 return Err(status::not_requested(&approval.id, &waiting.in_words()));
             }
-            waiting.ensure_text()?;
-            let key = signing::load(key)?;
+            waiting.ensure_text().explained()?;
+            let key = signing::load(key).explained()?;
             ask_to_sign(session, &waiting, &key, false)?;
             add_signature(node, &approval.id, &signing::sign(&waiting.command, &key)).await?
         }
@@ -233,7 +234,7 @@ async fn show(
     number: u32,
     refused: Option<&(DelistingRequest, String)>,
 ) -> Result<(), Failure> {
-    let to_sign = view.to_sign(node)?;
+    let to_sign = view.to_sign(node).explained()?;
     seen::remember(session, &view);
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
@@ -335,8 +336,11 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
         let message = format!("approval {id} is not a set, so there is nothing to strike; nothing was approved");
         return Err(Failure::usage(message).next(format!("comity approve show {id}")));
     }
-    let signature =
-        approval.to_sign(&node)?.map(|waiting| confirm_and_sign(session, &node, &waiting, yes)).transpose()?;
+    let signature = approval
+        .to_sign(&node)
+        .explained()?
+        .map(|waiting| confirm_and_sign(session, &node, &waiting, yes))
+        .transpose()?;
     let approved = Approval::approve(&node, &id, &approval.etag, signature.as_ref()).await;
     report_decided(session, approved.map_err(|error| not_approved(&id, error))?)
 }
@@ -349,7 +353,7 @@ async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Fa
         let node = session.node_for_long().await?;
         return set_signing::sign(session, &node, &approval, yes).await;
     }
-    let waiting = approval.to_sign(&node)?.ok_or_else(|| status::nothing_to_sign(id))?;
+    let waiting = approval.to_sign(&node).explained()?.ok_or_else(|| status::nothing_to_sign(id))?;
     let signature = confirm_and_sign(session, &node, &waiting, yes)?;
     let approval = add_signature(&node, id, &signature).await?;
     status::report_pending(session, &approval, &approval)
@@ -363,8 +367,8 @@ fn confirm_and_sign(
     yes: bool,
 ) -> Result<EnvelopeSignature, Failure> {
     let path = key_file(node)?;
-    waiting.ensure_text()?;
-    let key = signing::load(path)?;
+    waiting.ensure_text().explained()?;
+    let key = signing::load(path).explained()?;
     ask_to_sign(session, waiting, &key, yes)?;
     Ok(signing::sign(&waiting.command, &key))
 }

@@ -31,11 +31,11 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use comity_offline::failure::Failure;
 
 use self::filter::{Period, Person};
 use self::summary::By;
 use self::trust::TrustOptions;
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The subcommands of `comity audit`.

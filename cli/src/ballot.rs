@@ -15,9 +15,10 @@ use comity_client::{BallotAction, Node, signing};
 use comity_core::MemberId;
 use comity_core::list::{BallotAnswer, Choice};
 use comity_core::reason::Reason;
+use comity_offline::failure::Failure;
 
 use self::chosen::{ManyBallots, Named};
-use crate::failure::Failure;
+use crate::client_errors::{Explain as _, Explained as _};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, consequences, typed, wire};
@@ -273,13 +274,13 @@ fn asked(ballot: &Ballot) -> Asked {
 async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
     Ballot::find(node, digits).await.map_err(|error| match error {
         BallotError::Call(error) => Asked::about(format!("ballot {digits}"), "comity ballot list").refused(error),
-        BallotError::Wrong(error) => error.into(),
+        BallotError::Wrong(error) => error.explain(),
     })
 }
 
 /// Shows a ballot, after checking its motion and text against its id.
 async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
-    let tabled = ballot.tabled(node)?;
+    let tabled = ballot.tabled(node).explained()?;
     session.output.show(ballot, |style| show::page(style, ballot, &tabled))?;
     crate::merger::show_entries(session, node, ballot.is_open().then(|| tabled.motion())).await?;
     if ballot.is_open() {
@@ -297,15 +298,15 @@ async fn acknowledge(session: &mut Session<'_>, digits: &str) -> Result<(), Fail
     if let (Err(error), Some(path)) = (&answer, node.signing_key())
         && error.reason() == Some(Reason::SignatureMissing)
     {
-        let key = signing::load(path)?;
-        let tabled = ballot.tabled(&node)?;
-        tabled.ensure_text(ballot.id)?;
+        let key = signing::load(path).explained()?;
+        let tabled = ballot.tabled(&node).explained()?;
+        tabled.ensure_text(ballot.id).explained()?;
         session.output.note(&format!(
             "signing with key {}: acknowledgement of {}",
             signing::key_id(&key),
             tabled.in_words()
         ));
-        answer = Ballot::acknowledge_signed(&node, ballot.id, signing::command_id()?, &key).await;
+        answer = Ballot::acknowledge_signed(&node, ballot.id, signing::command_id().explained()?, &key).await;
     }
     show(session, &node, &answer.map_err(|error| asked(&ballot).refused(error))?).await
 }

@@ -8,11 +8,11 @@ use clap::Args;
 use comity_client::CallError;
 use comity_client::answer::RecordFeed;
 use comity_core::reason::Reason;
+use comity_offline::failure::Failure;
+use comity_offline::output::json_line;
+use comity_offline::page::clean;
 
-use crate::failure::Failure;
 use crate::following::{ConnectionState, Ended, Feed, follow, retry_or_fail, retry_or_refuse, save_cursor};
-use crate::output::json_line;
-use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
 

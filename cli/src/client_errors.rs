@@ -3,14 +3,28 @@
 use comity_client::answer::{InvalidPublication, WrongBallot};
 use comity_client::signing::{InvalidToSign, NoRandomBytes};
 use comity_client::{
-    ContextError, InvalidRow, InvalidTabled, MissingText, NotConnected, RosterFileError, Unreachable, UnreachableCause,
-    Unreadable, WrongRow,
+    ContextError, InvalidRow, InvalidTabled, MissingText, NotConnected, Unreachable, UnreachableCause, WrongRow,
 };
 use comity_core::{MemberId, SpiffeId};
 use comity_identity::SigningKeyError;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
+/// An error of the client. `From` cannot convert it, because neither it nor [`Failure`] is a type of this crate.
+pub(crate) trait Explain {
+    fn explain(self) -> Failure;
+}
+
+/// A result with such an error.
+pub(crate) trait Explained<T> {
+    fn explained(self) -> Result<T, Failure>;
+}
+
+impl<T, E: Explain> Explained<T> for Result<T, E> {
+    fn explained(self) -> Result<T, Failure> {
+        self.map_err(Explain::explain)
+    }
+}
 
 /// The command that issues a new certificate to a person.
 pub(crate) fn issue_command(holder: &SpiffeId, member: Option<MemberId>) -> String {
@@ -18,82 +32,61 @@ pub(crate) fn issue_command(holder: &SpiffeId, member: Option<MemberId>) -> Stri
     format!("comity pki issue --member {member} --role {} --name {} --force", holder.role(), holder.name())
 }
 
-impl From<Unreadable> for Failure {
-    fn from(error: Unreadable) -> Self {
-        Self::error(error)
-    }
-}
-
-impl From<ContextError> for Failure {
-    fn from(error: ContextError) -> Self {
-        let next = match &error {
-            ContextError::NoFile { .. } => {
+impl Explain for ContextError {
+    fn explain(self) -> Failure {
+        let next = match &self {
+            Self::NoFile { .. } => {
                 "comity context add NAME --endpoint HOST:PORT --certificate FILE --key FILE --genesis FILE"
             }
-            ContextError::NoneChosen { .. } => "comity context use NAME",
-            ContextError::Unknown { .. } | ContextError::Exists { .. } => "comity context list",
-            _ => return Self::error(error),
+            Self::NoneChosen { .. } => "comity context use NAME",
+            Self::Unknown { .. } | Self::Exists { .. } => "comity context list",
+            _ => return Failure::error(self),
         };
-        Self::error(error).next(next)
+        Failure::error(self).next(next)
     }
 }
 
-impl From<RosterFileError> for Failure {
-    fn from(error: RosterFileError) -> Self {
-        let failure = Self::error(&error);
-        match error {
-            RosterFileError::Unreadable(_) => failure,
-            RosterFileError::Genesis { violations, .. } => {
-                failure.fields(&violations).next("comity member genesis --help")
-            }
-            RosterFileError::Row { problem, .. } => {
-                failure.field(problem.path, problem.problem).next("comity pki init --member CODE")
-            }
-        }
-    }
-}
-
-impl From<WrongRow> for Failure {
-    fn from(error: WrongRow) -> Self {
-        let next = match error {
-            WrongRow::File(error) => return error.into(),
-            WrongRow::OtherTrustDomain { .. } => "comity context show",
-            WrongRow::NoMember { .. } => "comity context add NAME --member FILE ...",
+impl Explain for WrongRow {
+    fn explain(self) -> Failure {
+        let next = match self {
+            Self::File(cause) => return cause.into(),
+            Self::OtherTrustDomain { .. } => "comity context show",
+            Self::NoMember { .. } => "comity context add NAME --member FILE ...",
         };
-        Self::new(Exit::NotAuthenticated, error).next(next)
+        Failure::new(Exit::NotAuthenticated, self).next(next)
     }
 }
 
-impl From<InvalidRow> for Failure {
-    fn from(error: InvalidRow) -> Self {
-        Self::error(error)
+impl Explain for InvalidRow {
+    fn explain(self) -> Failure {
+        Failure::error(self)
     }
 }
 
-impl From<NotConnected> for Failure {
-    fn from(error: NotConnected) -> Self {
-        match error {
-            NotConnected::Genesis(error) => error.into(),
-            NotConnected::Row(error) => error.into(),
-            NotConnected::Authority(error) => error.into(),
-            NotConnected::Unreachable(error) => error.into(),
-            NotConnected::Credentials(_) => Self::new(Exit::NotAuthenticated, error).next("comity context show"),
-            NotConnected::CertificateEnded { ref holder, member, .. } => {
+impl Explain for NotConnected {
+    fn explain(self) -> Failure {
+        match self {
+            Self::Genesis(cause) => cause.into(),
+            Self::Row(cause) => cause.explain(),
+            Self::Authority(cause) => cause.explain(),
+            Self::Unreachable(cause) => cause.explain(),
+            Self::Credentials(_) => Failure::new(Exit::NotAuthenticated, self).next("comity context show"),
+            Self::CertificateEnded { ref holder, member, .. } => {
                 let next = issue_command(holder, member);
-                Self::new(Exit::NotAuthenticated, error).next(next)
+                Failure::new(Exit::NotAuthenticated, self).next(next)
             }
-            NotConnected::Trust { .. } => Self::new(Exit::NotAuthenticated, error),
-            NotConnected::Tls(_) => Self::error(error),
-            NotConnected::Endpoint { .. } | NotConnected::Dial { .. } => Self::error(error).next("comity context show"),
+            Self::Trust { .. } => Failure::new(Exit::NotAuthenticated, self),
+            Self::Tls(_) => Failure::error(self),
+            Self::Endpoint { .. } | Self::Dial { .. } => Failure::error(self).next("comity context show"),
         }
     }
 }
 
-impl From<Unreachable> for Failure {
-    fn from(error: Unreachable) -> Self {
-        let next = match error.cause {
+impl Explain for Unreachable {
+    fn explain(self) -> Failure {
+        let next = match self.cause {
             UnreachableCause::Network | UnreachableCause::CutShort => {
-                return Self::error(error).next("comity context show");
+                return Failure::error(self).next("comity context show");
             }
             UnreachableCause::NodeCertificateEnded => {
                 "comity-node status --config FILE on the node's own machine, which answers without a certificate; a new one of \
@@ -107,58 +100,58 @@ impl From<Unreachable> for Failure {
                  member.json (comity context add NAME --member FILE ...)"
             }
         };
-        Self::new(Exit::NotAuthenticated, error).next(next)
+        Failure::new(Exit::NotAuthenticated, self).next(next)
     }
 }
 
-impl From<InvalidTabled> for Failure {
-    fn from(error: InvalidTabled) -> Self {
-        let next = format!("comity ballot show {}", error.ballot);
-        Self::new(Exit::VerificationFailed, error).next(next)
+impl Explain for InvalidTabled {
+    fn explain(self) -> Failure {
+        let next = format!("comity ballot show {}", self.ballot);
+        Failure::new(Exit::VerificationFailed, self).next(next)
     }
 }
 
-impl From<MissingText> for Failure {
-    fn from(error: MissingText) -> Self {
-        let next = format!("comity ballot show {}", error.ballot);
-        Self::new(Exit::Conflict, error).next(next)
+impl Explain for MissingText {
+    fn explain(self) -> Failure {
+        let next = format!("comity ballot show {}", self.ballot);
+        Failure::new(Exit::Conflict, self).next(next)
     }
 }
 
-impl From<InvalidToSign> for Failure {
-    fn from(error: InvalidToSign) -> Self {
-        match error {
-            InvalidToSign::Tabled(error) => error.into(),
-            InvalidToSign::Command(_) => Self::new(Exit::VerificationFailed, error).next("comity node status"),
+impl Explain for InvalidToSign {
+    fn explain(self) -> Failure {
+        match self {
+            Self::Tabled(cause) => cause.explain(),
+            Self::Command(_) => Failure::new(Exit::VerificationFailed, self).next("comity node status"),
         }
     }
 }
 
-impl From<SigningKeyError> for Failure {
-    fn from(error: SigningKeyError) -> Self {
-        Self::error(error).next("comity pki person --name NAME -O FILE")
+impl Explain for SigningKeyError {
+    fn explain(self) -> Failure {
+        Failure::error(self).next("comity pki person --name NAME -O FILE")
     }
 }
 
-impl From<NoRandomBytes> for Failure {
-    fn from(error: NoRandomBytes) -> Self {
-        Self::error(error)
+impl Explain for NoRandomBytes {
+    fn explain(self) -> Failure {
+        Failure::error(self)
     }
 }
 
-impl From<WrongBallot> for Failure {
-    fn from(error: WrongBallot) -> Self {
-        let next = match error {
-            WrongBallot::Tabled(error) => return error.into(),
-            WrongBallot::OtherBallot { .. } => "comity ballot list",
-            WrongBallot::OtherThing { .. } => "comity node status",
+impl Explain for WrongBallot {
+    fn explain(self) -> Failure {
+        let next = match self {
+            Self::Tabled(cause) => return cause.explain(),
+            Self::OtherBallot { .. } => "comity ballot list",
+            Self::OtherThing { .. } => "comity node status",
         };
-        Self::new(Exit::VerificationFailed, error).next(next)
+        Failure::new(Exit::VerificationFailed, self).next(next)
     }
 }
 
-impl From<InvalidPublication> for Failure {
-    fn from(error: InvalidPublication) -> Self {
-        Self::new(Exit::VerificationFailed, error).next("comity node status")
+impl Explain for InvalidPublication {
+    fn explain(self) -> Failure {
+        Failure::new(Exit::VerificationFailed, self).next("comity node status")
     }
 }

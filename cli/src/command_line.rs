@@ -6,15 +6,16 @@ use std::path::PathBuf;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use clap_complete::Shell;
+use comity_offline::EXIT_CODES;
+use comity_offline::failure::Failure;
+use comity_offline::output::Output;
 
 use crate::demonstration::{DemoOptions, Demonstration};
-use crate::failure::Failure;
-use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, help, importing, intake, list,
-    matching, measure, member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
+    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, help, importing, list, matching,
+    measure, member, node_status, personal_data, pki, policy, recall, records, release, tasks, typed,
 };
 
 const FIRST_STEPS: &str = "First steps:
@@ -24,9 +25,6 @@ const FIRST_STEPS: &str = "First steps:
     comity screen --name 'Oskar Dravenne' --list un-xml:consolidated.xml
   To set up your member's node, as root on a server with the Debian package:
     comity-node setup";
-const EXIT_CODES: &str = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not visible, 4 not authenticated,
-5 permission denied, 6 conflict, 7 no quorum, 8 verification failed, 9 different,
-10 a screening has a hit, 11 a strict screening left something out";
 
 /// Share cases, agree on sanctions, and screen customers against the proven list
 ///
@@ -79,9 +77,6 @@ pub(crate) enum Noun {
     /// References to evidence that is kept outside the node: hash, custody, links
     #[command(subcommand)]
     Evidence(records::evidence::EvidenceCommand),
-    /// Check a delivery of evidence, or pack one; needs no node
-    #[command(subcommand)]
-    Intake(intake::IntakeCommand),
     /// Give this member's evidence on an entry to a prosecutor, or verify such a dossier
     #[command(subcommand)]
     Dossier(dossier::DossierCommand),
@@ -114,9 +109,8 @@ pub(crate) enum Noun {
     /// The agreed list: show, follow, compare, export, verify offline
     #[command(subcommand)]
     List(list::ListCommand),
-    /// Check whether customers are on the agreed list or on official lists, offline
-    #[command(after_long_help = screen::HELP)]
-    Screen(Box<screen::ScreenOptions>),
+    #[command(flatten)]
+    Offline(comity_offline::Noun),
     /// Requests for assistance: ask partners for records, answer, decline
     #[command(subcommand)]
     Inquiry(records::inquiry::InquiryCommand),
@@ -174,15 +168,8 @@ pub(crate) async fn run(
     output: &mut Output,
     demonstration: Demonstration,
 ) -> Result<(), Failure> {
-    if matches!(command_line.options.output, Format::Jsonl | Format::Csv | Format::Html)
-        && !matches!(&command_line.noun, Noun::Screen(options) if options.has_rows())
-    {
-        return Err(
-            Failure::usage("only a screening is written as html, jsonl or csv").next("repeat this with -o json")
-        );
-    }
-    let mut session = Session::new(command_line.options, output);
-    let session = &mut session;
+    let has_rows = matches!(&command_line.noun, Noun::Offline(noun) if noun.has_rows());
+    let session = &mut Session::new(comity_offline::session::Session::new(command_line.options, has_rows, output)?);
     let result = carry_out(command_line.noun, session, demonstration).await;
     session.report_age();
     session.warn_of_damage();
@@ -211,8 +198,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Delisting(command) => Box::pin(delisting::run(command, session)).await,
         Noun::List(command) => Box::pin(list::run(command, session)).await,
         Noun::Dossier(command) => Box::pin(dossier::run(command, session)).await,
-        Noun::Intake(command) => intake::run(&command, session.output),
-        Noun::Screen(options) => screen::run(&options, session).await,
+        Noun::Offline(noun) => Box::pin(noun.run(session)).await,
         Noun::Policy(command) => Box::pin(policy::run(command, session)).await,
         Noun::Audit(command) => Box::pin(audit::run(command, session)).await,
         Noun::Measure(command) => Box::pin(measure::run(command, session)).await,

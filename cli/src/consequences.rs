@@ -4,8 +4,8 @@ use comity_client::Coded;
 use comity_client::answer::{Ballot, Consequences};
 use comity_core::counted;
 use comity_core::list::{BallotAnswer, BallotOutcome, Consequence};
+use comity_offline::page::Page;
 
-use crate::page::Page;
 use crate::when::local_core;
 
 /// Adds what happens without an answer, and with each answer that this member can give.

@@ -5,9 +5,9 @@ use std::process::Stdio;
 
 use clap::Args;
 use comity_console::{Console, ConsoleSettings, Link, Person, read_emblem};
+use comity_offline::failure::Failure;
 use serde::Serialize;
 
-use crate::failure::Failure;
 use crate::node_process::stopped;
 use crate::session::Session;
 

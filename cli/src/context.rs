@@ -7,13 +7,14 @@ use comity_client::answer::NodeStatus;
 use comity_client::{Context, ContextError, ContextsFile};
 use comity_identity::certificate::Leaf;
 use comity_identity::key_file;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, table};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, table};
+use crate::client_errors::{Explain as _, Explained as _};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;
@@ -70,8 +71,8 @@ pub(crate) async fn run(command: ContextCommand, session: &mut Session<'_>) -> R
     match command {
         ContextCommand::List => list(session),
         ContextCommand::Use { name } => {
-            let mut file = ContextsFile::read(&session.contexts_path()?)?;
-            file.use_context(&name)?;
+            let mut file = ContextsFile::read(&session.contexts_path()?).explained()?;
+            file.use_context(&name).explained()?;
             session.output.note(&format!("{}: the current context is {name}", file.path().display()));
             Ok(())
         }
@@ -100,7 +101,7 @@ pub(crate) async fn run(command: ContextCommand, session: &mut Session<'_>) -> R
 fn choose(session: &Session<'_>, name: Option<String>) -> Result<(String, Context), Failure> {
     match name {
         None => session.context(),
-        Some(name) => Ok(ContextsFile::read(&session.contexts_path()?)?.choose(Some(&name))?),
+        Some(name) => Ok(ContextsFile::read(&session.contexts_path()?).explained()?.choose(Some(&name)).explained()?),
     }
 }
 
@@ -112,13 +113,13 @@ fn absolute(path: &Path) -> Result<PathBuf, Failure> {
 fn add(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), Failure> {
     // Check the files before anything is written, so that they do not fail at the first call.
     let credentials = comity_identity::Credentials::load(&context.certificate, &context.key).map_err(Failure::error)?;
-    let genesis = comity_client::read_genesis(&context.genesis)?;
-    comity_client::own_row(&genesis, context, credentials.id())?;
+    let genesis = comity_system::roster_files::read_genesis(&context.genesis)?;
+    comity_client::own_row(&genesis, context, credentials.id()).explained()?;
     if let Some(path) = &context.signing_key {
         comity_identity::SigningKeyFile::load(path).map_err(Failure::error)?;
     }
-    let mut file = ContextsFile::read_or_new(&session.contexts_path()?)?;
-    file.add(name, context)?;
+    let mut file = ContextsFile::read_or_new(&session.contexts_path()?).explained()?;
+    file.add(name, context).explained()?;
     session.output.note(&format!(
         "{}: context {name} added; the current one is {}",
         file.path().display(),
@@ -133,15 +134,15 @@ fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     let file = match ContextsFile::read(&path) {
         // A missing file gives an empty list, also in JSON.
         Err(error @ ContextError::NoFile { .. }) => {
-            let failure = Failure::from(error);
+            let failure = error.explain();
             session.output.note(&format!(
                 "{}\nnext:  {}",
                 failure.message(),
                 failure.next_command().unwrap_or_default()
             ));
-            ContextsFile::read_or_new(&path)?
+            ContextsFile::read_or_new(&path).explained()?
         }
-        other => other?,
+        other => other.explained()?,
     };
     let in_use = session.context_name()?;
     let contexts = file.contexts().map(|(name, context)| ContextView::new(name, &context, in_use.as_deref()));

@@ -8,12 +8,12 @@ use comity_core::RecordId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use jiff::civil::Date;
 use serde::Serialize;
 
 use crate::approve;
-use crate::failure::Failure;
-use crate::page::table;
 use crate::records::warn_if_hidden_from;
 use crate::refusal::Asked;
 use crate::selection::Selection;

@@ -5,9 +5,8 @@ use std::path::PathBuf;
 use std::pin::Pin;
 
 use clap::Args;
-
-use crate::failure::Failure;
-use crate::output::Output;
+use comity_offline::failure::Failure;
+use comity_offline::output::Output;
 
 /// Runs the demonstration.
 pub type Demonstration = for<'a> fn(DemoOptions, &'a mut Output) -> Demonstrating<'a>;

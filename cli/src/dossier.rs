@@ -1,7 +1,6 @@
 //! `comity dossier`: this member's evidence on an entry, for a prosecutor.
 
 mod list;
-mod verify;
 mod write;
 
 use std::path::PathBuf;
@@ -13,8 +12,8 @@ use comity_core::approval::ApprovalId;
 use comity_core::document::IntendedUse;
 use comity_core::dossier::Addressee;
 use comity_core::list::EntryId;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, typed};
@@ -70,11 +69,8 @@ pub(crate) enum DossierCommand {
         /// Only those on this entry
         entry: Option<EntryId>,
     },
-    /// Check every file of a dossier against its signature, and the entry's proof; needs no node
-    ///
-    /// The exit code is 8 if it is not proven.
-    #[command(after_long_help = "Examples:\n  comity dossier verify dossier --genesis genesis.json --list list")]
-    Verify(verify::VerifyOptions),
+    #[command(flatten)]
+    Offline(comity_offline::dossier::DossierCommand),
 }
 
 fn omission(text: &str) -> Result<(RecordId, String), &'static str> {
@@ -106,6 +102,6 @@ pub(crate) async fn run(command: DossierCommand, session: &mut Session<'_>) -> R
             Box::pin(write::run(session, &approval, &dir, material.as_deref())).await
         }
         DossierCommand::List { entry } => list::run(session, entry.as_ref()).await,
-        DossierCommand::Verify(options) => verify::run(session, &options),
+        DossierCommand::Offline(command) => comity_offline::dossier::run(&command, session),
     }
 }

@@ -18,8 +18,8 @@ mod saving;
 mod selection;
 
 use clap::Subcommand;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Subcommand)]

@@ -2,9 +2,9 @@
 
 use comity_client::Node;
 use comity_client::answer::{Draft, Filtered, NeedsItsId};
+use comity_offline::failure::Failure;
+use comity_offline::page::one_line;
 
-use crate::failure::Failure;
-use crate::page::one_line;
 use crate::refusal::Asked;
 use crate::session::Session;
 

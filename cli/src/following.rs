@@ -3,11 +3,12 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use comity_client::{CallError, StatusCode, write_whole};
+use comity_client::{CallError, StatusCode};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::clean;
+use comity_system::file::write_whole;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -11,9 +11,9 @@ mod scope;
 
 use clap::{Args, Subcommand, ValueEnum};
 use comity_core::subject::SourceRecord;
+use comity_offline::failure::Failure;
 
 use self::options::{DismissOptions, DraftOptions, FilterOptions, JudgeOptions};
-use crate::failure::Failure;
 use crate::marking::MarkingOptions;
 use crate::selection::Selection;
 use crate::session::Session;

@@ -3,11 +3,11 @@
 use std::io::Read as _;
 use std::path::Path;
 
-use comity_client::read_bounded;
 use comity_import::text;
+use comity_offline::failure::Failure;
+use comity_system::file::read_bounded;
 
 use crate::draft_file::name_of;
-use crate::failure::Failure;
 
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
 /// The most invalid lines that an error names.

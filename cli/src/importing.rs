@@ -13,9 +13,9 @@ use std::path::PathBuf;
 use clap::{ArgMatches, Args as _, Command, FromArgMatches, Subcommand};
 use comity_core::subject::{Slug, SourceRecord};
 use comity_import::Format;
+use comity_offline::failure::Failure;
 
 use self::storing::ListOptions;
-use crate::failure::Failure;
 use crate::selection::Limit;
 use crate::session::Session;
 

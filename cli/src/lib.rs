@@ -2,7 +2,8 @@
 //!
 //! Parses a command line, calls a node through `comity-client`, and shows the answer. Drafts, exports and checkpoints
 //! are checked locally with `comity-core`, without trusting a node. This crate does not link the node: the program
-//! passes in the function that runs `comity demo`. All output goes through [`Output`]: data to stdout, everything else
+//! passes in the function that runs `comity demo`. The commands that need no node are in `comity-offline`.
+//! All output goes through [`Output`]: data to stdout, everything else
 //! to stderr.
 
 mod approve;
@@ -20,31 +21,23 @@ mod documents;
 mod dossier;
 pub mod draft_file;
 mod drafts;
-mod exit;
-mod failure;
 mod filtered_drafts;
 mod following;
 mod gaps;
 mod help;
-mod hints;
 mod id_file;
 mod importing;
-mod intake;
-mod known_voters;
 mod links;
 mod list;
 mod marking;
 mod matching;
 mod measure;
 mod member;
-mod member_codes;
 mod merger;
 mod motions;
 mod node_process;
 mod node_status;
-mod output;
 mod own_spreadsheet;
-mod page;
 mod party_groups;
 mod personal_data;
 mod pki;
@@ -56,7 +49,6 @@ mod records;
 mod refusal;
 mod release;
 mod remains;
-mod screen;
 mod selection;
 mod session;
 mod sets;
@@ -64,7 +56,6 @@ mod short_ids;
 mod tabled_page;
 mod tasks;
 mod typed;
-mod verdicts;
 mod when;
 mod wire;
 
@@ -72,12 +63,12 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::CommandFactory as _;
+pub use comity_offline::exit::Exit;
+pub use comity_offline::failure::Failure;
+pub use comity_offline::output::{Captured, Format, Output, in_shell};
 
 pub use crate::demonstration::{DemoOptions, Demonstrating, Demonstration};
-pub use crate::exit::Exit;
-pub use crate::failure::Failure;
 pub use crate::node_process::{NODE_PROCESS, stopped};
-pub use crate::output::{Captured, Format, Output, in_shell};
 
 /// Every command with its arguments and options, as clap describes them.
 pub fn command_line() -> clap::Command {
@@ -112,20 +103,8 @@ where
             Ok(read_again) => command_line = read_again,
             Err(error) => return output.command_line_error(&error),
         },
-        Err(failure) => return ended(Err(failure), output),
+        Err(failure) => return output.end(Err(failure)),
     }
-    let result = Box::pin(command_line::run(command_line, output, demonstration)).await.and_then(|()| output.flush());
-    ended(result, output)
-}
-
-fn ended(result: Result<(), Failure>, output: &mut Output) -> Exit {
-    match result {
-        Ok(()) => Exit::Ok,
-        Err(failure) => {
-            // Flush first, to keep the order if stdout and stderr go to the same place.
-            let _ = output.flush();
-            output.failure(&failure);
-            failure.exit()
-        }
-    }
+    let result = Box::pin(command_line::run(command_line, output, demonstration)).await;
+    output.end(result)
 }

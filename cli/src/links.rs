@@ -3,34 +3,16 @@
 use comity_client::Node;
 use comity_client::answer::Entry;
 use comity_core::list::EntryId;
-use comity_core::network::{End, EndStatus, Relation, Tie};
 use comity_core::subject::Link;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::Page;
+pub(crate) use comity_offline::subject_page::{end, relation, tie};
 use serde::{Deserialize as _, Serialize};
 use serde_json::Value;
 
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
-
-pub(crate) fn relation(relation: &Relation) -> String {
-    let [english, ..] = relation.words();
-    english.to_lowercase()
-}
-
-pub(crate) fn end(End { status, name, entry }: &End) -> String {
-    match (entry, status) {
-        (None, _) | (_, EndStatus::NameOnly) => format!("{name} (no entry is linked)"),
-        (Some(id), EndStatus::Listed) => format!("{name} ({id})"),
-        (Some(id), EndStatus::Delisted) => format!("{name} ({id}, no longer listed)"),
-        (Some(id), EndStatus::Annulled) => format!("{id} (annulled)"),
-    }
-}
-
-pub(crate) fn tie(tie: &Tie) -> String {
-    format!("{}: {}{}", relation(&tie.relation), end(&tie.end), tie.period.suffix())
-}
 
 /// Says below a page who the entries are that its texts link to. The texts themselves are shown as they are stored and signed.
 pub(crate) async fn show_ends(

@@ -5,19 +5,18 @@ mod catalog;
 mod chosen;
 mod delist;
 mod diff;
-mod editions;
 mod entries;
 mod erase_texts;
 pub(crate) mod export;
 mod history;
 mod knowledge;
 mod network;
-mod proven;
 mod publication;
 mod publish;
 mod review;
 mod serve;
-mod verify;
+#[cfg(test)]
+mod tests;
 mod watch;
 
 use std::path::PathBuf;
@@ -25,16 +24,12 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use comity_client::answer::{EntryFilter, ListStatus};
 use comity_core::list::{EntryId, Motion};
+use comity_offline::failure::Failure;
+pub(crate) use comity_offline::list::proven::{proven, proven_file};
+use comity_offline::member_codes::joined;
+use comity_offline::page::Page;
 
 pub(crate) use self::entries::get as entry;
-pub(crate) use self::proven::{ProvenEntries, proven, proven_file};
-pub(crate) use self::publish::stable_path;
-pub(crate) use self::verify::accept_as_current;
-
-use crate::failure::Failure;
-use crate::known_voters::ComparedOption;
-use crate::member_codes::joined;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{motions, when};
@@ -210,46 +205,14 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
         listen: std::net::SocketAddr,
     },
-    /// Verify an exported list or a published folder offline, with only the genesis
-    ///
-    /// Needs no node and no context. Each publication is checked against the signed log entries, with the members
-    /// and keys that the genesis and earlier publications name. The whole list is checked against the members'
-    /// cosignatures. If the file includes the commands, they are also replayed. In a folder, every other file is
-    /// compared with what the verified list says it must contain. The exit code is 8 if verification fails.
-    ///
-    /// In a folder of an older edition, the data files are proven. Its pages are only compared with pages.sha256, and the
-    /// first line says that they are not proven. This machine remembers the editions that it has verified. It refuses an
-    /// older edition of the same list at the same or a later position, except edition 7 without pages.
-    #[command(
-        after_long_help = "Examples:\n  comity list verify list.json --genesis genesis.json\n  comity list verify ./list --genesis genesis.json\n  comity list verify ./list --genesis genesis.json --require-pages"
-    )]
-    Verify {
-        /// The exported list, or the folder
-        file: PathBuf,
-        /// The federation's genesis file, which is the only thing that is trusted
-        #[arg(long, value_name = "FILE")]
-        genesis: PathBuf,
-        /// Show every entry and its whole subject, however many there are
-        #[arg(long)]
-        all: bool,
-        /// Exit with code 8 unless the folder has a site whose pages are proven
-        #[arg(long)]
-        require_pages: bool,
-        #[command(flatten)]
-        compared: ComparedOption,
-    },
     /// Write the current position of the list into a small file, to hand out with the genesis
     ///
     /// A new reader who keeps it beside the genesis asks for the cosignatures of today's members, and not only for
     /// those of the founders.
     #[command(after_long_help = "Examples:\n  comity list starting-point")]
     StartingPoint(knowledge::StartingPointOptions),
-    /// Forget what this machine has verified after a position; needs no node
-    ///
-    /// Use it if this machine has taken a forged list, and now refuses the true one.
-    #[command(after_long_help = "Examples:\n  comity list forget --genesis genesis.json \\\n    \
-        --after 14:5d1e77a05d1e77a05d1e77a05d1e77a05d1e77a05d1e77a05d1e77a05d1e77a0")]
-    Forget(knowledge::ForgetOptions),
+    #[command(flatten)]
+    Offline(comity_offline::list::ListCommand),
 }
 
 pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -280,10 +243,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Publish(options) => publish::run(session, options).await,
         ListCommand::Serve { dir, listen } => serve::run(session, &dir, listen).await,
         ListCommand::StartingPoint(options) => knowledge::write(session, &options).await,
-        ListCommand::Forget(options) => knowledge::forget(session, &options),
-        ListCommand::Verify { file, genesis, all, require_pages, compared } => {
-            verify::run(session, &file, &genesis, &compared, all, require_pages)
-        }
+        ListCommand::Offline(command) => comity_offline::list::run(&command, session),
     }
 }
 

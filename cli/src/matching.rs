@@ -11,6 +11,8 @@ use clap::{Args, Subcommand};
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision};
 use comity_client::{Node, StatusCode};
 use comity_core::subject::SourceRecord;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, table};
 use serde::Serialize;
 
 pub(crate) use self::candidates::undecided;
@@ -18,8 +20,6 @@ use self::candidates::{CandidateOptions, candidates, decided, refused};
 use self::different::{mixed_in_words, mixed_texts};
 use self::set::SetOptions;
 use self::transfer::ImportOptions;
-use crate::failure::Failure;
-use crate::page::{Page, table};
 use crate::refusal::Asked;
 use crate::selection::Limit;
 use crate::session::Session;

@@ -9,12 +9,12 @@ use comity_client::answer;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
 use comity_core::subject::Slug;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::Serialize;
 
 use crate::approve;
-use crate::failure::Failure;
 use crate::list::entry;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::typed;
@@ -147,14 +147,14 @@ fn checked(measure: Measure) -> Result<Measure, Failure> {
 async fn attach(session: &mut Session<'_>, entry: &EntryId, measure: Measure) -> Result<(), Failure> {
     let node = session.node().await?;
     let approval =
-        answer::Measure::attach(&node, entry, &measure).await.map_err(|error| asked(entry).refused(error))?;
+        answer::measure::attach(&node, entry, &measure).await.map_err(|error| asked(entry).refused(error))?;
     let is_asked = |c: &Command| matches!(c, Command::AttachMeasure(attach) if attach.entry == *entry && attach.measure == measure);
     approve::deferred(session, &node, approval, is_asked).await
 }
 
 async fn end(session: &mut Session<'_>, entry: &EntryId, id: &MeasureId, ended: PartialDate) -> Result<(), Failure> {
     let node = session.node().await?;
-    let approval = answer::Measure::end(&node, entry, id, ended).await.map_err(|error| asked(entry).refused(error))?;
+    let approval = answer::measure::end(&node, entry, id, ended).await.map_err(|error| asked(entry).refused(error))?;
     let is_asked = |c: &Command| matches!(c, Command::EndMeasure(end) if end.entry == *entry && end.measure == *id && end.ended == ended);
     approve::deferred(session, &node, approval, is_asked).await
 }

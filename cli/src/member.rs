@@ -17,13 +17,13 @@ mod submit;
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use comity_client::read_genesis;
 use comity_core::MemberId;
 use comity_core::list::{Motion, ReplacedKeys};
 use comity_core::rule::{BallotKind, Rule};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::roster_files::read_genesis;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::motions;
 use crate::session::Session;
 

@@ -3,10 +3,10 @@
 use comity_client::Node;
 use comity_client::answer::Entry;
 use comity_core::list::Motion;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
 
 use crate::documents;
-use crate::failure::Failure;
-use crate::output::Format;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -3,9 +3,9 @@
 use comity_client::answer::Ballot;
 use comity_core::MemberId;
 use comity_core::list::{Motion, Statement};
+use comity_offline::failure::Failure;
 
 use crate::approve;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use crate::failure::Failure;
+use comity_offline::failure::Failure;
 
 /// The first argument that makes this executable run as a node. It starts nodes as its own child processes.
 pub const NODE_PROCESS: &str = "node-process";

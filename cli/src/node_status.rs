@@ -10,11 +10,11 @@ use comity_client::answer::{
 };
 use comity_core::counted;
 use comity_core::disk_usage::ByteSize;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::{When, span};

@@ -4,17 +4,16 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::read_bounded;
 use comity_core::subject::SubjectKind;
 use comity_core::{Violations, counted};
 use comity_import::spreadsheet::{self, Column, ColumnMap, Field, NewDraft, SpreadsheetError};
 use comity_import::text::{self, CodePage};
-use comity_import::{DayOrder, Grid, Hints, ImportError};
-use serde::de::DeserializeOwned;
+use comity_import::{DayOrder, Grid, Hints};
+use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
+pub(crate) use comity_offline::spreadsheets::{read_map, unreadable};
 
-use crate::failure::Failure;
 use crate::marking::MarkingOptions;
-use crate::output::in_shell;
 use crate::session::Session;
 
 const PROBLEMS_SHOWN_MAX: usize = 100;
@@ -98,11 +97,6 @@ pub(crate) async fn read(
     drafts.map(Some).map_err(|error| refused(file, sheet, error))
 }
 
-pub(crate) fn read_map<Map: DeserializeOwned>(file: &Path) -> Result<Map, Failure> {
-    let bytes = read_bounded(file, spreadsheet::MAP_MAX_BYTES)?;
-    spreadsheet::parse_map(&bytes).map_err(|error| Failure::error(format!("{}: {error}", file.display())))
-}
-
 fn printed_map(columns: &[Column]) -> String {
     let mut lines =
         vec!["# Each line says which field a column has. Several columns can have the same. The fields:".to_owned()];
@@ -123,13 +117,6 @@ fn note_columns(session: &mut Session<'_>, grid: &Grid, columns: &[Column]) {
             Some(field) => format!("{column}: {field}"),
             None => format!("{column}: not mapped, so not imported"),
         });
-    }
-}
-
-pub(crate) fn unreadable(error: ImportError) -> Failure {
-    match &error {
-        ImportError::Unclear { options, .. } => Failure::error(&error).next(format!("repeat this with {options}")),
-        _ => Failure::error(error),
     }
 }
 

@@ -5,12 +5,12 @@ use comity_client::{CallError, StatusCode};
 use comity_core::document::Document;
 use comity_core::party_group::{Expansion, GroupName, InvalidPartyOrGroup, PartyGroup, PartyOrGroup, UnusableGroup};
 use comity_core::{MemberId, RecordKind, VersionId};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::joined;
 use serde::de::DeserializeOwned;
 
 use crate::draft_file::{DraftFileError, DraftText, Versioned};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::member_codes::joined;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::typed::{self, PartyList};

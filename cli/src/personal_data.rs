@@ -5,8 +5,8 @@ mod erase;
 mod search;
 
 use clap::Subcommand;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The verbs of `comity personal-data`.

@@ -30,6 +30,7 @@ mod submit_crl;
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use comity_offline::failure::Failure;
 
 pub(crate) use self::authority::{has_own_pki, open_authority};
 pub(crate) use self::certificates::record_issued;
@@ -41,7 +42,6 @@ pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
 pub(crate) use self::person_folder::{NodeAccess, address_for_people};
 pub(crate) use self::revoked::{Revoked, Standing};
 pub(crate) use self::roots::{read_roots, read_usable_row};
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The verbs of `comity pki`.

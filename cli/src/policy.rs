@@ -13,12 +13,12 @@ use comity_client::answer::{Policy, PolicyCheck, Simulation};
 use comity_core::counted;
 use comity_core::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId};
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, clean, table};
 use serde::Serialize;
 
 use self::file::{COMMENT, read_policy};
 use crate::draft_file::{Versioned, with_version_line, without_version_line};
-use crate::failure::Failure;
-use crate::page::{Page, clean, table};
 use crate::party_groups::{self, party_or_group};
 use crate::refusal::Asked;
 use crate::session::Session;

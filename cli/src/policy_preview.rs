@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use comity_core::policy_preview::{GainedRecords, PolicyPreview};
 use comity_core::release::Action;
 use comity_core::{MemberId, RecordId, counted};
+use comity_offline::member_codes::joined;
+use comity_offline::page::Page;
 
-use crate::member_codes::joined;
-use crate::page::Page;
 use crate::wire;
 
 /// Partners for which the same happens share a line, and those that lose something come first. Adds nothing if there are none.
@@ -90,15 +90,15 @@ fn in_words(preview: &PolicyPreview) -> String {
 #[cfg(test)]
 mod tests {
     use comity_core::canonical::Hex32;
+    use comity_offline::page::Style;
 
     use super::*;
-    use crate::page::Style;
 
     #[test]
     fn forty_partners_fit_a_few_lines_with_losses_first() {
         let sha256 = Some(Hex32([0xab; 32]));
         let same = |party| PolicyPreview { party, replaces: 2, sha256, is_unchanged: false, gained: 3, lost: 0 };
-        let mut previews: Vec<_> = crate::member_codes::forty().into_iter().map(same).collect();
+        let mut previews: Vec<_> = comity_core::testing::forty().into_iter().map(same).collect();
         previews[39].lost = 1;
         (previews[1].replaces, previews[1].sha256) = (0, None);
         let mut page = Page::new(&Style { colour: false, is_terminal: false });

@@ -1,8 +1,8 @@
 //! The lines about reachable nodes and agreement in `node status` and `list status`.
 
 use comity_client::answer::Quorum;
+use comity_offline::page::Page;
 
-use crate::page::Page;
 use crate::when;
 
 pub(crate) fn add_lines(page: &mut Page, quorum: Option<&Quorum>) {

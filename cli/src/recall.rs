@@ -6,10 +6,10 @@ mod one_party;
 use clap::{Subcommand, ValueEnum};
 use comity_client::answer::{ListedRecall, Recall, RecallAnswer, RecallPartyState, ReceivedRecall, RetainedCopy};
 use comity_core::{MemberId, RecordId, counted};
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::page::{Page, Style, table};
 use crate::records::asked;
 use crate::refusal::Asked;
 use crate::selection::{Limit, Selection};

@@ -18,21 +18,21 @@ use comity_client::{Node, StatusCode};
 use comity_core::document::{Document, LinkTarget};
 use comity_core::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId, RecordKind, counted};
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::{banner_in_cell, in_cell, joined};
+use comity_offline::output::Format;
+use comity_offline::page::{Page, clean, table};
 use serde::Serialize;
+pub(crate) use view::title;
+use view::{RecordView, RecordsView};
 
 use crate::approve;
 use crate::documents;
-use crate::failure::Failure;
-use crate::member_codes::{banner_in_cell, in_cell, joined};
-use crate::output::Format;
-use crate::page::{Page, clean, table};
 use crate::party_groups;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::Until;
 use crate::wire;
-pub(crate) use view::title;
-use view::{RecordView, RecordsView};
 
 /// The records to share, and with whom.
 #[derive(Debug, Clone, Args)]
@@ -329,7 +329,7 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
 pub(crate) fn print_draft(session: &mut Session<'_>, document: &impl Serialize) -> Result<(), Failure> {
     match session.output.format() {
         Format::Table | Format::Csv | Format::Html => {
-            let yaml = crate::output::yaml(document)?;
+            let yaml = comity_offline::output::yaml(document)?;
             session.output.line(&yaml)
         }
         Format::Json | Format::Jsonl | Format::Yaml => session.output.show(document, |_| String::new()),

@@ -3,9 +3,10 @@
 use comity_client::{CallError, InvalidField, Refusal, StatusCode as Code};
 use comity_core::FieldProblem;
 use comity_core::reason::Reason;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
+use crate::client_errors::Explain;
 
 /// The prefix of the paths of fields inside a user's document.
 const DOCUMENT: &str = "document.";
@@ -27,7 +28,7 @@ impl Asked {
     /// Converts the error of a call into a failure for the user.
     pub(crate) fn refused(&self, error: CallError) -> Failure {
         let Refusal { code, reason, raw_reason, message, fields, more, .. } = match error {
-            CallError::Unreachable(unreachable) => return unreachable.into(),
+            CallError::Unreachable(unreachable) => return unreachable.explain(),
             CallError::InvalidAnswer { .. } => {
                 return Failure::error(format!("{}: {error}", self.what)).next("comity node status");
             }
@@ -69,9 +70,9 @@ impl Asked {
     }
 }
 
-impl From<CallError> for Failure {
-    fn from(error: CallError) -> Self {
-        Asked::about("the node", "comity node status").refused(error)
+impl Explain for CallError {
+    fn explain(self) -> Failure {
+        Asked::about("the node", "comity node status").refused(self)
     }
 }
 

@@ -7,11 +7,11 @@ use comity_client::wire::text_or_empty;
 use comity_core::document::{IntendedUse, Purpose};
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId};
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::table;
 use crate::records::{asked, warn_if_hidden_from};
 use crate::refusal::Asked;
 use crate::selection::Selection;

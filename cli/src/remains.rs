@@ -20,8 +20,8 @@ pub(crate) fn coded_line(remainder: &Coded<Remainder>) -> Option<String> {
 
 /// What becomes of one of several records that are erased together.
 pub(crate) fn fate(parties: &[MemberId], authorities: &[impl ToString], is_stopped: bool) -> String {
-    let parties =
-        (!parties.is_empty()).then(|| format!("it is destroyed by {}", crate::member_codes::joined(parties, ", ")));
+    let parties = (!parties.is_empty())
+        .then(|| format!("it is destroyed by {}", comity_offline::member_codes::joined(parties, ", ")));
     let authorities = authorities.iter().map(|authority| format!("you have told {}", authority.to_string()));
     let conditions = Vec::from_iter(parties.into_iter().chain(authorities));
     match conditions.as_slice() {

@@ -2,8 +2,7 @@
 
 use clap::Args;
 use comity_names::without_accents;
-
-use crate::output::{Format, Output};
+use comity_offline::output::{Format, Output};
 
 /// How many rows a table has without `--limit`.
 const ROWS: usize = 100;

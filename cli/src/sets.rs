@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use comity_client::answer::LeftOut;
 use comity_client::{CallError, StatusCode};
 use comity_core::action::SetAction;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, one_line, table};
 
-use crate::failure::Failure;
-use crate::page::{Page, Style, one_line, table};
 use crate::refusal::Asked;
 use crate::wire;
 

@@ -6,10 +6,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_client::answer::{Record, RecordFilter};
 use comity_core::{MemberId, RecordId, RecordKind};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::Output;
+use comity_offline::session::Session as OfflineSession;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::Output;
 use crate::refusal::Asked;
 use crate::session::{GlobalOptions, Session};
 
@@ -47,7 +48,7 @@ impl ShortIds {
         if unknown.is_empty() {
             return Ok(None);
         }
-        let session = Session::new(options.clone(), output);
+        let session = Session::new(OfflineSession::new(options.clone(), true, output)?);
         let mut known = BTreeMap::new();
         for short in unknown {
             let id = find(&session, &short).await?;

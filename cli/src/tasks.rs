@@ -9,12 +9,12 @@ use comity_client::answer::{Task, TaskFilter};
 use comity_core::code::Code as _;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::{MemberId, counted};
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, one_line};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::page::{Page, one_line};
 use crate::selection::Limit;
 use crate::session::Session;
 use crate::when;

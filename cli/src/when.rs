@@ -3,6 +3,7 @@
 use comity_core::quarter::{Quarter, days_of};
 use comity_import::text::plain_digits;
 use comity_import::typed_date;
+pub(crate) use comity_offline::local_time::{day_of, local_core, local_instant};
 use jiff::civil::{Date, DateTime};
 use jiff::tz::{Offset, TimeZone};
 use jiff::{SignedDuration, Timestamp, ZonedDateTime};
@@ -262,19 +263,9 @@ pub(crate) fn by_list(at: Option<Timestamp>) -> String {
     at.map(|at| format!("{} (list time)", local_instant(at))).unwrap_or_default()
 }
 
-/// Formats an instant in the local zone, with the zone's name.
-pub(crate) fn local_instant(at: Timestamp) -> String {
-    at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S %Z").to_string()
-}
-
 /// Formats an instant in the local zone with its offset from UTC, so that readers need not know the zone's name.
 pub(crate) fn stated(at: Timestamp) -> String {
     at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string()
-}
-
-/// Like [`local_instant`], for the core's type of instant.
-pub(crate) fn local_core(at: comity_core::Timestamp) -> String {
-    local_instant(at.to_jiff())
 }
 
 /// Formats an instant in the local zone, without seconds, for narrow columns; empty for `None`.
@@ -293,11 +284,6 @@ pub(crate) fn span(seconds: i64) -> String {
         (0, hours, minutes) => format!("{hours} h {minutes} min"),
         (days, hours, _) => format!("{days} d {hours} h"),
     }
-}
-
-/// The day of a time that was written for people.
-pub(crate) fn day_of(time: &str) -> String {
-    time.split(' ').next().unwrap_or_default().to_owned()
 }
 
 #[cfg(test)]

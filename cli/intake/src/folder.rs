@@ -46,7 +46,10 @@ impl Folder {
                     return Err(IntakeError::TooLarge(path.to_owned()));
                 }
                 let entry = entry.map_err(unreadable(&folder))?;
-                let (last, found) = (entry.file_name(), entry.metadata().map_err(unreadable(&folder))?);
+                let last = entry.file_name();
+                // What a folder of NTFS lists can be older than the file's own size and times.
+                let found = if cfg!(windows) { fs::symlink_metadata(entry.path()) } else { entry.metadata() };
+                let found = found.map_err(unreadable(&folder))?;
                 let name = format!("{prefix}{}", last.display());
                 if last.to_str().is_none() {
                     report.problem(Problem::NameNotUtf8, &name);

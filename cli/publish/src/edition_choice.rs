@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use crate::before::{INDEX_MAX_BYTES, read};
 use crate::edition::Edition;
 use crate::files::INDEX;
 use crate::folder::Pages;
 use crate::index::Index;
 use crate::pages::PAGES;
+use crate::reading::{INDEX_MAX_BYTES, read};
 use crate::site::Site;
 
 /// The edition for a folder.

@@ -5,7 +5,7 @@
 //! Of an older edition, the data files are proven, and the pages are only compared with their hashes.
 //!
 //! May use `comity-core` and files, but no node and no network.
-#![cfg_attr(not(unix), allow(dead_code, unused_imports, reason = "a browser proves the list, and makes no files"))]
+#![cfg_attr(not(unix), allow(dead_code, unused_imports, reason = "only Linux publishes"))]
 
 mod agreement;
 mod contacts;
@@ -33,7 +33,13 @@ mod xlsx;
 mod xml;
 mod zip;
 
-// What reads or writes a folder.
+// What reads a folder.
+#[cfg(not(target_family = "wasm"))]
+mod reading;
+#[cfg(not(target_family = "wasm"))]
+mod verify;
+
+// What writes one.
 #[cfg(unix)]
 mod access;
 #[cfg(unix)]
@@ -55,8 +61,6 @@ mod replaced;
 #[cfg(unix)]
 mod second_folder;
 #[cfg(unix)]
-mod verify;
-#[cfg(unix)]
 mod writer;
 
 pub use self::delta::{Tally, write_delta};
@@ -71,11 +75,14 @@ pub use self::text_workbook::{TextSheet, text_workbook};
 pub use self::workbook::CELL_MAX_UNITS;
 #[cfg(unix)]
 pub use self::{
-    before::INDEX_MAX_BYTES,
     edition_choice::EditionChoice,
     folder::{How, Made, Pages, Published, publish, publish_after},
     followed::{FollowedFolder, FollowedList},
     known::KnownFolder,
     part::stable_path,
+};
+#[cfg(not(target_family = "wasm"))]
+pub use self::{
+    reading::INDEX_MAX_BYTES,
     verify::{UnprovenFolder, VerifiedFolder, verify, verify_proof},
 };

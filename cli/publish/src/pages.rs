@@ -152,7 +152,7 @@ impl SitePages {
             let name = file?.file_name();
             let Some(name) = name.to_str().filter(|name| self.has_at_top(name)) else { continue };
             let unknown_file = match dir.join(name).is_dir() {
-                true => self.unknown_file_below(dir, Path::new(name))?,
+                true => self.unknown_file_below(dir, name)?,
                 false => self.get(name).is_none().then(|| name.to_owned()),
             };
             if unknown_file.is_some() {
@@ -162,16 +162,17 @@ impl SitePages {
         Ok(None)
     }
 
-    fn unknown_file_below(&self, dir: &Path, folder: &Path) -> io::Result<Option<String>> {
+    fn unknown_file_below(&self, dir: &Path, folder: &str) -> io::Result<Option<String>> {
         for file in fs::read_dir(dir.join(folder))? {
             let file = file?;
-            let path = folder.join(file.file_name());
-            if file.file_type()?.is_dir() {
+            // The list of pages has slashes on every system.
+            let path = format!("{folder}/{}", file.file_name().display());
+            if file.file_type()?.is_dir() && file.file_name().to_str().is_some() {
                 if let Some(unknown_file) = self.unknown_file_below(dir, &path)? {
                     return Ok(Some(unknown_file));
                 }
-            } else if path.to_str().and_then(|path| self.get(path)).is_none() {
-                return Ok(Some(path.display().to_string()));
+            } else if self.get(&path).is_none() {
+                return Ok(Some(path));
             }
         }
         Ok(None)

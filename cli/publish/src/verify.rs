@@ -13,7 +13,6 @@ use comity_core::genesis::Genesis;
 use comity_system::parallel::map_in_parallel;
 use serde::Deserialize;
 
-use crate::before::{INDEX_MAX_BYTES, first_special_file, read};
 use crate::edition::Edition;
 use crate::files::{INDEX, PROOF};
 use crate::index::Index;
@@ -21,6 +20,7 @@ use crate::measured::{Measured, PIECE_BYTES, Written, sha256_of};
 use crate::pages::{InvalidPages, PAGES, PAGES_MAX_BYTES, SitePages};
 use crate::pieces::Pieces;
 use crate::proven::Proven;
+use crate::reading::{INDEX_MAX_BYTES, first_special_file, read};
 use crate::site::Site;
 
 const PROOF_MAX_BYTES: u64 = 1024 * 1024 * 1024;

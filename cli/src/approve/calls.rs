@@ -5,9 +5,9 @@ use std::path::Path;
 use comity_client::answer::Approval;
 use comity_client::{CallError, Node};
 use comity_core::approval::ApprovalId;
+use comity_offline::failure::Failure;
 
 use super::outcome;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 
 pub(super) async fn get(node: &Node, id: &ApprovalId) -> Result<Approval, Failure> {

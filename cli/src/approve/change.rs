@@ -8,10 +8,10 @@ use comity_core::edtf::DateRange;
 use comity_core::reached::Reached;
 use comity_core::whole_text::Amendment;
 use comity_core::word_runs::differing_places;
+use comity_offline::member_codes;
+use comity_offline::page::{Page, Style};
 use serde_json::{Value, json};
 
-use crate::member_codes;
-use crate::page::{Page, Style};
 use crate::session::Session;
 
 /// The fields of documents and measures that can hold dates.
@@ -213,8 +213,9 @@ fn field_word_by_word(page: &mut Page, difference: &Difference) {
 
 #[cfg(test)]
 mod tests {
+    use comity_offline::page::Style;
+
     use super::*;
-    use crate::page::Style;
 
     const ID: &str = "FR-P-0000000000000000";
 

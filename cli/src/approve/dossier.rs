@@ -5,8 +5,8 @@ use comity_core::RecordId;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;
 use comity_core::dossier::WhyOmitted;
+use comity_offline::page::{Page, one_line};
 
-use crate::page::{Page, one_line};
 use crate::session::Session;
 
 /// Nothing for another action.

@@ -6,11 +6,12 @@ use comity_client::{Coded, Tabled, TabledText};
 use comity_core::action::CommandAction;
 use comity_core::approval::Details;
 use comity_core::outcome::Outcome;
+use comity_offline::member_codes;
+use comity_offline::page::{Page, one_line};
 use serde_json::json;
 
 use super::{change, outcome};
-use crate::page::{Page, one_line};
-use crate::{consequences, documents, member_codes, wire};
+use crate::{consequences, documents, wire};
 
 pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&ToSign>) {
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));

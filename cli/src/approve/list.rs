@@ -4,12 +4,12 @@ use clap::ValueEnum;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
 use comity_core::subject::SubjectKind;
 use comity_names::NameSearch;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::summary;
-use crate::failure::Failure;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{when, wire};

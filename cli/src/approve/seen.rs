@@ -8,11 +8,11 @@ use comity_core::approval::ApprovalId;
 use comity_core::canonical::Hex32;
 use comity_core::erasure::Remainder;
 use comity_core::reason::Reason;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::shown_items::ShownItems;
 use crate::consequences;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The file for this approval and context; `None` if there is no state folder.

@@ -6,14 +6,15 @@ use comity_client::answer::{Approval, ApprovalSet, ApprovalState, ItemState, Set
 use comity_client::{CallError, Node, SetToSign};
 use comity_core::counted;
 use comity_core::reason::Reason;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::clean;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::calls::{about, not_approved};
 use super::set_page::{SetView, items_table};
 use super::{item_page, outcome, seen, set_signing, strike, summary};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::clean;
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 
 /// How often the node is asked about a set that it is carrying out.
@@ -56,7 +57,7 @@ async fn decide(
     }
     let mut signatures = Vec::new();
     if approval.needs_signature() {
-        let to_sign = SetToSign::check(node, approval, &items, &struck)?;
+        let to_sign = SetToSign::check(node, approval, &items, &struck).explained()?;
         if !to_sign.commands().is_empty() {
             signatures = set_signing::confirm_and_sign(session, node, &to_sign, yes)?;
         }

@@ -4,15 +4,16 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
 use comity_core::counted;
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::joined;
+use comity_offline::output::Format;
+use comity_offline::page::{Page, Style, one_line, table};
 use serde::Serialize;
 
 use super::calls::about;
 use super::{change, item_page, seen, status};
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::links;
-use crate::member_codes::joined;
-use crate::output::Format;
-use crate::page::{Page, Style, one_line, table};
 use crate::session::Session;
 use crate::sets::{id_in_cell, name_in_cell};
 
@@ -76,7 +77,7 @@ pub(super) async fn show(
         one_page.sort_by_key(|item| numbers.iter().position(|number| *number == item.number));
         &one_page
     };
-    let to_sign = shown.iter().map(|item| item.to_sign(node)).collect::<Result<Vec<_>, _>>()?;
+    let to_sign = shown.iter().map(|item| item.to_sign(node)).collect::<Result<Vec<_>, _>>().explained()?;
     seen::remember(session, approval);
     if number == 1 {
         read.warnings.note(&all);

@@ -7,13 +7,14 @@ use comity_client::signing::{self, ItemSignature, ToSign};
 use comity_client::{Node, SetToSign};
 use comity_core::counted;
 use comity_core::list::Command;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::one_line;
 
 use super::calls::{about, key_file};
 use super::{seen, status};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::one_line;
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 use crate::sets::left_out_table;
 
@@ -109,7 +110,7 @@ async fn checked(session: &mut Session<'_>, node: &Node, approval: &Approval) ->
     session.output.working("checking each command against its text");
     let items = SetItem::all(node, &approval.id).await.map_err(|error| about(&approval.id).refused(error))?;
     seen::ensure_items_shown(session, &approval.id, items.iter())?;
-    Ok(SetToSign::check(node, approval, &items, &BTreeSet::new())?)
+    SetToSign::check(node, approval, &items, &BTreeSet::new()).explained()
 }
 
 async fn add_signatures(
@@ -130,7 +131,7 @@ pub(super) fn confirm_and_sign(
     to_sign: &SetToSign,
     yes: bool,
 ) -> Result<Vec<ItemSignature>, Failure> {
-    let key = signing::load(key_file(node)?)?;
+    let key = signing::load(key_file(node)?).explained()?;
     let (id, commands) = (signing::key_id(&key), counted(to_sign.commands().len(), "command"));
     if session.output.can_ask() && !yes {
         for (number, command) in to_sign.commands() {

@@ -2,13 +2,13 @@
 
 use comity_client::answer::Approval;
 use comity_core::approval::{ApprovalId, ApprovalKind};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::{Page, clean};
 use serde::Serialize;
 
 use super::{outcome, summary};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::{Page, clean};
 use crate::session::Session;
 use crate::{consequences, when};
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::approval::ApprovalId;
 use comity_import::text;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::typed;
 
 /// The fewest characters of an id that name an item.

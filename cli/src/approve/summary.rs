@@ -4,8 +4,7 @@ use comity_client::answer::Approval;
 use comity_core::RecordId;
 use comity_core::action::{Act, ActKind};
 use comity_core::document::{Stance, Title};
-
-use crate::member_codes::joined;
+use comity_offline::member_codes::joined;
 
 pub(super) fn of(approval: &Approval) -> String {
     let answer = approval.act.as_ref().zip(approval.record()).and_then(|(act, record)| of_answer(act, record));

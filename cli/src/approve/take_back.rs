@@ -4,9 +4,9 @@ use comity_client::Node;
 use comity_client::answer::{Approval, Titles};
 use comity_core::action::TakeBack;
 use comity_core::counted;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::records::view::title;
 use crate::refusal::Asked;
 

@@ -4,9 +4,9 @@ use comity_client::Coded;
 use comity_client::answer::Approval;
 use comity_console::{Language, Warnings};
 use comity_core::approval::Attention;
+use comity_offline::output::Output;
+use comity_offline::page::one_line;
 
-use crate::output::Output;
-use crate::page::one_line;
 use crate::session::Session;
 
 pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<Attention>]) {

@@ -3,10 +3,10 @@
 use std::ops::ControlFlow;
 
 pub(super) use comity_client::accesses::{Access, Seen, Tally};
+use comity_offline::failure::Failure;
 
 use super::filter::Filter;
 use super::walk::{Reach, invalid, walk};
-use crate::failure::Failure;
 use crate::session::Session;
 use crate::when;
 

@@ -3,17 +3,17 @@
 use std::path::Path;
 
 use comity_client::anomalies::{Anomalies, AnomalySearch, Start, scan_start, thresholds};
-use comity_client::read_bounded;
 use comity_core::anomaly::{Finding, NewKey, Rules};
 use comity_core::{Timestamp, counted};
 use comity_import::text;
+use comity_offline::failure::Failure;
+use comity_offline::page::Style;
+use comity_system::file::read_bounded;
 use serde::Serialize;
 
 use super::access::each;
 use super::filter::{Filter, Period};
 use super::sections::Sections;
-use crate::failure::Failure;
-use crate::page::Style;
 use crate::session::Session;
 use crate::typed;
 use crate::when::{self, Last, When};

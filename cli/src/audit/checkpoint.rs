@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use comity_offline::failure::Failure;
+
 use super::remembered::Remembered;
 use super::trust::TrustOptions;
-use crate::failure::Failure;
 use crate::session::Session;
 
 pub(crate) async fn run(session: &mut Session<'_>, out: Option<&Path>) -> Result<(), Failure> {

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use comity_client::Node;
 use comity_client::accesses::Cursor;
+use comity_offline::failure::Failure;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::failure::Failure;
 use crate::following::save_cursor;
 
 #[derive(Debug, Serialize, Deserialize)]

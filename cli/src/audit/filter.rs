@@ -15,9 +15,9 @@ use comity_core::subject::Slug;
 use comity_core::{MemberId, Role, SpiffeId};
 use comity_identity::revocation::Serial;
 use comity_import::text;
+use comity_offline::failure::Failure;
 
 use super::calls;
-use crate::failure::Failure;
 use crate::short_ids::ShortIds;
 use crate::typed;
 use crate::when::{Last, When};

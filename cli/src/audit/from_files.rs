@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use comity_client::accesses::{AccessFilter, LoggedAccess, NewestAccesses, search};
 use comity_client::bundle::{self, Trust};
 use comity_client::bundle_file;
+use comity_offline::failure::Failure;
 
 use super::filter::Filter;
 use super::segments;
 use super::trust::{TrustOptions, unproven};
 use super::unsearched::{note_loss, note_restored};
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
+use comity_client::Node;
 use comity_client::heads::{Heads, NoHeads};
-use comity_client::{Node, read_bounded};
 use comity_core::checkpoint::SignedCheckpoint;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::file::read_bounded;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 
 /// The largest checkpoint that is read, in bytes.

@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use clap::Args;
 use comity_client::accesses::{LoggedAccess, LoggedResource, NewestAccesses};
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::{log_table, one_line};
 use serde::Serialize;
 
 use super::filter::Filter;
 use super::parts;
 use super::unsearched::{note_archived, note_loss};
 use super::walk::{Reach, walk};
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::{log_table, one_line};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{when, wire};
@@ -195,7 +195,11 @@ mod tests {
     #[test]
     fn logged_text_is_shown_on_one_line_without_control_characters() {
         let view = hostile();
-        let shown = log_table(&crate::page::Style { colour: false, is_terminal: false }, &HEADINGS, vec![cells(&view)]);
+        let shown = log_table(
+            &comity_offline::page::Style { colour: false, is_terminal: false },
+            &HEADINGS,
+            vec![cells(&view)],
+        );
         for text in [line(&cells(&view)), shown.lines().nth(1).unwrap().to_owned()] {
             assert!(!text.chars().any(|c| c.is_control() || c == '\u{202e}'), "{text:?}");
             assert!(text.contains("\\u{a}99") && text.contains("and 5 more"), "{text}");

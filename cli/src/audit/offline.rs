@@ -6,13 +6,13 @@ use comity_client::bundle::{self, Trust, Verified};
 use comity_client::continuity::Continued;
 use comity_client::log_proof::{Older, incarnation};
 use comity_core::access::parse_log_origin;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 
 use super::heads::read_note;
 use super::remembered::Remembered;
 use super::trust::{EXPORT_AGAIN, TrustOptions, named_older, not_continued, unproven};
 use super::verdict::BundleView;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 
 pub(crate) fn run(

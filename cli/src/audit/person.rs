@@ -4,13 +4,13 @@ use comity_client::accesses::host;
 use comity_core::access::Outcome;
 use comity_core::access::certificate::Port;
 use comity_core::counted;
+use comity_offline::failure::Failure;
+use comity_offline::page::Style;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
 use super::filter::{Filter, Period, Person};
 use super::sections::Sections;
-use crate::failure::Failure;
-use crate::page::Style;
 use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, person: Person, time: Period) -> Result<(), Failure> {

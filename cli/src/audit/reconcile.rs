@@ -7,12 +7,12 @@ use comity_core::access::bundle::InvalidBundle;
 use comity_core::access::reconcile::{Direction, Irreconcilable, Item, Side, reconcile};
 use comity_core::counted;
 use comity_core::{MemberId, Timestamp};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use super::trust::{EXPORT_AGAIN, TrustOptions, unproven};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, Style, table};
 use crate::session::Session;
 use crate::when;
 

@@ -4,18 +4,19 @@ use std::fs;
 use std::io;
 use std::path::PathBuf;
 
+use comity_client::Node;
 use comity_client::bundle::Trust;
 use comity_client::log_proof::Older;
-use comity_client::{Node, read_bounded, write_whole};
 use comity_core::TrustDomain;
 use comity_core::access::parse_log_origin;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::genesis::{Genesis, RosterMember};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::file::{read_bounded, write_whole};
 
 use super::heads::NOTE_MAX_BYTES;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The newest checkpoint that was verified on this machine. It is kept per federation and member, so that all auditors'

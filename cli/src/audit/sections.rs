@@ -1,6 +1,6 @@
 //! Tables under headings, as the reviews of the access log show them.
 
-use crate::page::{Style, log_table, one_line};
+use comity_offline::page::{Style, log_table, one_line};
 
 /// Builds a report from sections.
 pub(super) struct Sections {

@@ -2,8 +2,8 @@
 
 use comity_client::Node;
 use comity_client::answer::ArchivedSegment;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::node_status::{SegmentsView, segments_table};
 use crate::refusal::Asked;
 use crate::session::Session;

@@ -4,22 +4,23 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use comity_client::Node;
 use comity_client::bundle::{Trust, Unverified};
 use comity_client::continuity::NotContinued;
 use comity_client::heads::{UnverifiedHeads, VerifiedHeads, WrongSignatures};
 use comity_client::list_export::NoList;
 use comity_client::log_proof::Older;
-use comity_client::{Node, read_genesis};
 use comity_core::access::{Attested, LogRoster};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::export::VerifiedList;
 use comity_core::genesis::Genesis;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::known_voters::{self, ComparedOption};
+use comity_system::roster_files::read_genesis;
 
 use super::heads::{fetch, read_note};
 use super::remembered::Remembered;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::known_voters::{self, ComparedOption};
 use crate::list::{proven, proven_file};
 use crate::refusal::Asked;
 use crate::session::Session;

@@ -8,9 +8,9 @@ use comity_core::Timestamp;
 use comity_core::access::bundle::Shape;
 use comity_core::access::{AccessRecord, LostRange};
 use comity_core::counted;
+use comity_offline::page::Page;
 use serde::{Serialize, Serializer};
 
-use crate::page::Page;
 use crate::when;
 use crate::wire;
 

@@ -7,6 +7,9 @@ use comity_client::answer::ArchivedSegment;
 use comity_client::log_proof::Tampering;
 use comity_client::log_trust::{Reading, UnprovenLog, prove_whole_log};
 use comity_core::counted;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::Serialize;
 
@@ -14,9 +17,6 @@ use super::remembered::Remembered;
 use super::segments;
 use super::trust::TrustOptions;
 use super::verdict::{LossView, losses};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 

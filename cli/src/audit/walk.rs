@@ -5,13 +5,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use comity_client::accesses::{AccessFilter, AccessWatch, Cursor, InOrder, InvalidAccess, LoggedAccess, WatchRange};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::cursor_file::CursorFile;
 use super::filter::Filter;
 use super::from_files::walk_files;
 use super::unsearched::{note_archived, note_loss};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
 use crate::refusal::Asked;
 use crate::session::Session;

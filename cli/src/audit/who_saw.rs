@@ -6,14 +6,14 @@ use comity_client::accesses::{Part, Touch, Watched};
 use comity_core::RecordId;
 use comity_core::counted;
 use comity_core::reason::Reason;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::Style;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
 use super::filter::{Filter, Period};
 use super::sections::Sections;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::Style;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{typed, wire};

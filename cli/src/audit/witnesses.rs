@@ -2,10 +2,10 @@
 
 use comity_client::answer::{ConflictKind, NodeStatus, Witness, WitnessConflict, WitnessedLog};
 use comity_core::{MemberId, SpiffeId, counted};
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::span;

@@ -5,11 +5,11 @@ use comity_client::{Node, Tabled, TabledText};
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 use comity_core::whole_text::Amendment;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::Page;
 
 use crate::approve;
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -6,9 +6,9 @@ use clap::Args;
 use comity_client::answer::{Ballot, BallotKind, OpenBallots};
 use comity_core::MemberId;
 use comity_core::tabled_together::BallotClass;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::{id_file, sets, typed};
 
 /// The fewest digits that name a ballot, and the digits of a whole id.

@@ -7,13 +7,13 @@ use comity_client::wire::text_or_empty;
 use comity_client::{CallError, Node};
 use comity_core::list::Choice;
 use comity_core::tabled_together::tabled_together;
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::in_cell;
+use comity_offline::output::Format;
+use comity_offline::page::table;
 use serde::Serialize;
 
 use super::names;
-use crate::failure::Failure;
-use crate::member_codes::in_cell;
-use crate::output::Format;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{when, wire};

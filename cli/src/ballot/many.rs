@@ -8,11 +8,12 @@ use comity_core::counted;
 use comity_core::list::{BallotId, Choice, Command};
 use comity_core::reason::Reason;
 use comity_core::tabled_together::BallotClass;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Style, table};
 
 use super::chosen::Chosen;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Style, table};
+use crate::client_errors::{Explain as _, Explained as _};
 use crate::session::Session;
 use crate::sets::{left_out_table, name_in_cell, set_refused};
 use crate::{approve, wire};
@@ -128,7 +129,7 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes:
     let answer = match (Acknowledged::send(&node, &ids, chosen.class).await, node.signing_key()) {
         // Only the node knows whether the member requires personal signatures.
         (Err(error), Some(path)) if error.reason() == Some(Reason::SignatureMissing) => {
-            let key = signing::load(path)?;
+            let key = signing::load(path).explained()?;
             let id = signing::key_id(&key);
             if session.output.can_ask() && !yes {
                 let listings: Vec<&Ballot> =
@@ -147,8 +148,8 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes:
             session.output.working("acknowledging");
             Acknowledged::send_signed(&node, &ids, chosen.class, &key).await.map_err(|error| match error {
                 AcknowledgeError::Call(error) => refused(error),
-                AcknowledgeError::Wrong(error) => error.into(),
-                AcknowledgeError::Random(error) => error.into(),
+                AcknowledgeError::Wrong(error) => error.explain(),
+                AcknowledgeError::Random(error) => error.explain(),
             })?
         }
         (answer, _) => answer.map_err(refused)?,

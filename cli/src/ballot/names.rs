@@ -2,8 +2,7 @@
 
 use comity_client::Node;
 use comity_client::answer::{Ballot, Titles};
-
-use crate::output::Format;
+use comity_offline::output::Format;
 
 /// Gives each such ballot the title of its proposal, if the reader still holds that. In JSON and YAML, `subject` stays what the list has.
 pub(super) async fn from_proposals(node: &Node, format: Format, ballots: &mut [Ballot]) {

@@ -2,9 +2,9 @@
 
 use comity_client::answer::{Ballot, Next};
 use comity_core::counted;
+use comity_offline::member_codes::joined;
 
 use super::outcome;
-use crate::member_codes::joined;
 use crate::when::local_instant;
 
 pub(super) fn in_words(ballot: &Ballot) -> String {

@@ -5,10 +5,10 @@ use comity_client::answer::{Ballot, BallotKind, Silence};
 use comity_client::wire::text_or_empty;
 use comity_core::counted;
 use comity_core::list::Choice;
+use comity_offline::member_codes::joined;
+use comity_offline::page::{Page, Style};
 
 use super::{next, outcome};
-use crate::member_codes::joined;
-use crate::page::{Page, Style};
 use crate::{consequences, tabled_page, when};
 
 pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {

@@ -3,10 +3,10 @@
 use comity_client::dossier::{self, Dossier};
 use comity_client::{Node, StatusCode};
 use comity_core::list::EntryId;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, one_line};
 use serde_json::json;
 
-use crate::failure::Failure;
-use crate::page::{Page, one_line};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;

@@ -13,13 +13,13 @@ use comity_core::dossier::Selection;
 use comity_core::reason::Reason;
 use comity_dossier::{STATEMENT, is_ending, material_path};
 use comity_intake::{Material, NewBag};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::Output;
+use comity_offline::page::one_line;
 use serde_json::json;
 
 use crate::approve::dossier::warn_of_omissions;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::Output;
-use crate::page::one_line;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -226,7 +226,7 @@ fn a_document_is_read_back_with_its_version_or_without_one() {
     for version in [Some("1234567890123456789012345678e901"), Some("795ca1564a755832443eab8a1d821a8b"), None] {
         let version: Option<VersionId> = version.map(|text| text.parse().unwrap());
         let written = Versioned { version, document: document.clone() };
-        for text in [crate::output::yaml(&written).unwrap().into_bytes(), canonical::to_vec(&written)] {
+        for text in [comity_offline::output::yaml(&written).unwrap().into_bytes(), canonical::to_vec(&written)] {
             assert_eq!(read_from::<Versioned<Proposal, VersionId>>("f", text.as_slice()).unwrap(), written);
         }
     }

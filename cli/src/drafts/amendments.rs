@@ -5,12 +5,12 @@ use comity_client::answer::{DraftWrite, Entry, EntryFilter};
 use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 use comity_core::{Marking, canonical, sha256};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::new_link::NewLink;
 use super::report::{Change, Row, RowResult};
 use super::selection::{Selection, check_count};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 
 /// A row for each of the `named` entries, or without any for each listed one, that fits the selection.

@@ -6,10 +6,12 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use comity_client::answer::Draft;
-use comity_client::read_bounded;
 use comity_core::gaps::{common_grounds, with_statement};
 use comity_core::list::EntryId;
 use comity_core::proposal::{Involvement, Proposal};
+use comity_offline::failure::Failure;
+use comity_offline::page::clean;
+use comity_system::file::read_bounded;
 
 use super::amendments;
 use super::missing::MissingRows;
@@ -17,9 +19,7 @@ use super::new_link::{NewLink, TypedLink};
 use super::report::Row;
 use super::saving::{self, SaveOptions};
 use super::selection::{Selection, Whose};
-use crate::failure::Failure;
 use crate::marking::MarkingOptions;
-use crate::page::clean;
 use crate::session::Session;
 
 /// A larger file has more characters than a statement can have.

@@ -8,6 +8,7 @@ use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_import::{DayOrder, Grid, GridRow, Hints, Unclear};
+use comity_offline::failure::Failure;
 
 use super::cell::unguarded;
 use super::columns::{COLUMNS, Column, DIGESTS, EXPORT, ID, MARKING, MARKING_HEADING, Shape, VERSION, name_of};
@@ -16,7 +17,6 @@ use super::fields::Fields;
 use super::moved::refuse_moved;
 use super::report::{Row, RowResult};
 use super::selection::check_count;
-use crate::failure::Failure;
 
 #[derive(Debug)]
 pub(super) struct EditedFile {

@@ -6,6 +6,10 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_client::answer::Draft;
 use comity_core::{Marking, RecordId, counted};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
+use comity_offline::page::one_line;
 use comity_system::file::{NewFile, PRIVATE};
 use serde::Serialize;
 
@@ -14,10 +18,6 @@ use super::columns::{COLUMNS, DIGESTS, EXPORT, ID, MARKING_HEADING, VERSION};
 use super::digests::Digests;
 use super::fields::Fields;
 use super::selection::{self, Selection, Whose, refused};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::in_shell;
-use crate::page::one_line;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

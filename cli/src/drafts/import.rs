@@ -6,15 +6,15 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_client::answer::Draft;
 use comity_core::RecordId;
+use comity_offline::failure::Failure;
+use comity_offline::page::one_line;
 
 use super::edited_file::{EditedFile, is_export};
 use super::missing::MissingRows;
 use super::own_rows::{self, OwnRows};
 use super::saving::{self, SaveOptions};
 use super::selection::refused;
-use crate::failure::Failure;
 use crate::own_spreadsheet::{self, MapOptions};
-use crate::page::one_line;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

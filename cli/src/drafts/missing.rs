@@ -3,11 +3,11 @@
 use comity_client::Node;
 use comity_client::answer::{Draft, Record, RecordChange};
 use comity_core::{RecordId, VersionId, counted};
+use comity_offline::failure::Failure;
+use comity_offline::page::one_line;
 use serde::Serialize;
 
 use super::selection::refused;
-use crate::failure::Failure;
-use crate::page::one_line;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct MissingRows {

@@ -5,9 +5,9 @@ use comity_client::answer::{Entry, ImportedRecord};
 use comity_core::list::EntryId;
 use comity_core::network::{Relation, VOCABULARY};
 use comity_core::subject::{Link, Slug, SourceRecord, Subject};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::typed;
 

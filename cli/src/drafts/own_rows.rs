@@ -6,12 +6,12 @@ use comity_client::Node;
 use comity_client::answer::{Draft, DraftWrite, DraftWritten};
 use comity_core::RecordId;
 use comity_import::spreadsheet::{Field, NewDraft, corrected};
+use comity_offline::failure::Failure;
 
 use super::columns::{COLUMNS, MARKING};
 use super::moved::refuse_moved;
 use super::report::{Change, Row, RowResult};
 use super::selection::refused;
-use crate::failure::Failure;
 
 /// How the rows of one file are applied.
 pub(super) struct OwnRows<'a> {

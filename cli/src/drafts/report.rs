@@ -7,12 +7,12 @@ use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId};
+use comity_offline::member_codes::in_cell;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use super::columns::{COLUMNS, MARKING};
 use super::fields::Fields;
-use crate::member_codes::in_cell;
-use crate::page::{Page, Style, table};
 
 /// One row of a file, or one selected draft.
 #[derive(Debug, Clone, Default, Serialize)]

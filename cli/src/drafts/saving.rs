@@ -7,13 +7,13 @@ use comity_client::Node;
 use comity_client::answer::{DraftWrite, DraftWritten};
 use comity_core::counted;
 use comity_core::reason::Reason;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use super::missing::{MissingDraft, MissingRows};
 use super::report::{self, Row, RowResult};
 use super::selection::refused;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Copy, Args)]

@@ -8,9 +8,9 @@ use comity_client::{CallError, Node, StatusCode};
 use comity_core::RecordId;
 use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{filtered_drafts, id_file, typed};

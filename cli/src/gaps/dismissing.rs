@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use comity_client::answer::GapJudgement;
 use comity_core::counted;
 use comity_core::gaps::GapId;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::Serialize;
 
 use super::options::{DismissOptions, JudgeOptions};
-use crate::failure::Failure;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::selection::Selection;
 use crate::session::Session;

@@ -7,11 +7,11 @@ use comity_client::{GapStep, Node};
 use comity_core::gaps::{GapId, GapKind, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::{Violations, counted};
+use comity_offline::failure::Failure;
 
 use super::drafts_view::DraftsView;
 use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
-use crate::failure::Failure;
 use crate::matching::undecided;
 use crate::refusal::Asked;
 use crate::session::Session;

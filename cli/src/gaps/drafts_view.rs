@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use comity_client::answer::{Approval, GapDraft, GapDrafts, IncompleteMeasure, NewDraft};
 use comity_client::wire::text_or_empty;
 use comity_core::approval::ApprovalId;
+use comity_offline::hints::RepeatedOptions;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use super::incomplete;
-use crate::hints::RepeatedOptions;
-use crate::page::{Page, Style, table};
 
 /// The rows of each table; `-o json` has all.
 const ROWS_SHOWN: usize = 100;

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{GapFilter, IncompleteMeasure};
 use comity_core::gaps::{GivenParts, MissingParts};
-
-use crate::page::one_line;
+use comity_offline::page::one_line;
 
 /// The missing parts, by the names of a measure's fields.
 pub(super) fn parts(missing: MissingParts) -> Vec<&'static str> {

@@ -4,15 +4,15 @@ use comity_client::answer::{Gap, Gaps};
 use comity_client::wire::text_or_empty;
 use comity_client::{GapStep, GapSteps, Node, by_change};
 use comity_core::{MemberId, Role, counted};
+use comity_offline::failure::Failure;
+use comity_offline::hints::RepeatedOptions;
+use comity_offline::output::Format;
+use comity_offline::page::Page;
 use serde::{Serialize, Serializer};
 
 use super::options::FilterOptions;
 use super::{advice, scope};
-use crate::failure::Failure;
-use crate::hints::RepeatedOptions;
 use crate::importing::lists;
-use crate::output::Format;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 

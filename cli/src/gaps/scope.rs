@@ -3,18 +3,19 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use comity_client::Node;
 use comity_client::answer::ScopeVersion;
 use comity_client::wire::text_or_empty;
-use comity_client::{Node, read_bounded};
 use comity_core::counted;
 use comity_core::scope::{Concern, Exclude, Include, Preview, Scope};
 use comity_core::subject::SourceRecord;
 use comity_import::text;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
+use comity_system::file::read_bounded;
 use serde::Serialize;
 
 use crate::draft_file::{with_version_line, without_version_line};
-use crate::failure::Failure;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::selection::Limit;
 use crate::session::Session;

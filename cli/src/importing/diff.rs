@@ -5,13 +5,13 @@ use comity_client::Node;
 use comity_client::answer::{ChangedRecord, ListChanges, NamedRecord, Snapshot};
 use comity_core::list::EntryId;
 use comity_core::subject::Slug;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style};
 use jiff::civil::Date;
 use serde::Serialize;
 
 use super::lists::snapshots;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, Style};
 use crate::refusal::Asked;
 use crate::selection::{LeftOut, Limit};
 use crate::session::Session;

@@ -10,11 +10,12 @@ use clap::{Args as _, FromArgMatches as _};
 use comity_client::answer::Snapshot;
 use comity_core::subject::Slug;
 use comity_import::Format;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::{Deserialize, Serialize};
 
 use super::storing::{self, ListOptions};
-use crate::failure::Failure;
-use crate::page::table;
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 
 /// The file in the folder that says how each list is imported.
@@ -69,7 +70,7 @@ pub(super) async fn run(folder: &Path, session: &mut Session<'_>) -> Result<(), 
     })?;
     let state = session.state_folder()?.join(IMPORTED_FILE);
     let mut imported = read_imported(&state)?;
-    let newest = Snapshot::newest(&session.node().await?).await?;
+    let newest = Snapshot::newest(&session.node().await?).await.explained()?;
     // A node that was restored from a backup lacks later imports.
     let is_stored = |last: &LastImport| newest.iter().any(|it| it.list == last.list && it.number >= last.snapshot);
     let (mut rows, mut failure) = (Vec::new(), None);

@@ -3,10 +3,10 @@
 use comity_client::Node;
 use comity_client::answer::Snapshot;
 use comity_core::subject::Slug;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::selection::Limit;
 use crate::session::Session;

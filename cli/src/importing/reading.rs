@@ -7,13 +7,13 @@ use std::time::Duration;
 use comity_core::designation::Designation;
 use comity_core::subject::Slug;
 use comity_import::{Format, Hints, ImportError, Progress, Stopped, Tally};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
 use indicatif::ProgressBar;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::in_shell;
 use crate::session::Session;
 
 /// How many designations are parsed ahead of the consumer.

@@ -3,8 +3,8 @@
 use comity_client::answer::Snapshot;
 use comity_core::counted;
 use comity_core::subject::Slug;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -6,10 +6,10 @@ use comity_core::document::Document;
 use comity_core::gaps;
 use comity_core::marking::Marking;
 use comity_core::subject::SourceRecord;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
+use comity_offline::page::Page;
 
-use crate::failure::Failure;
-use crate::output::Format;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{documents, records};

@@ -11,16 +11,16 @@ use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
 use comity_import::text::CodePage;
 use comity_import::{DayOrder, Format, Hints, Tally};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
+use comity_offline::page::{Page, clean};
 use jiff::civil::Date;
 use serde::Serialize;
 
 use super::reading::Reading;
 use super::show;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::marking::MarkingOptions;
-use crate::output::in_shell;
-use crate::page::{Page, clean};
 use crate::refusal::Asked;
 use crate::session::Session;
 

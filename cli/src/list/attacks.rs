@@ -2,10 +2,10 @@
 
 use comity_client::answer::ListedAttack;
 use comity_client::wire::text_or_empty;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_client::read_bounded;
 use comity_core::canonical;
+use comity_offline::failure::Failure;
 use comity_publish::{INDEX, INDEX_MAX_BYTES, Index};
+use comity_system::file::read_bounded;
 use serde_json::json;
 
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

@@ -8,9 +8,9 @@ use comity_client::answer::Entry;
 use comity_core::MemberId;
 use comity_core::action::SetAction;
 use comity_core::list::EntryId;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 use crate::sets::{ensure_fits, set_refused};
 use crate::{id_file, typed};

@@ -5,10 +5,10 @@ use comity_client::Node;
 use comity_client::answer::{Ballot, BallotFilter, Entry, GapFilter, Gaps, RequestedSet};
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotOutcome, EntryId, Ground, Motion};
+use comity_offline::failure::Failure;
+use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
-use crate::failure::Failure;
-use crate::page::one_line;
 use crate::session::Session;
 use crate::sets::set_refused;
 use crate::{approve, motions};

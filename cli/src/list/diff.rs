@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_client::answer::ListStatus;
-use comity_client::{Node, answer, read_genesis};
+use comity_client::changes::changed_fields;
+use comity_client::{Node, answer};
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
 use comity_core::export::{Older, PublicEntry, PublicList, PublishedStatus};
@@ -13,18 +14,18 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Measure, MeasureId};
 use comity_core::proposal::PublicPart;
 use comity_core::whole_text::WholeText;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::known_voters::{self, ComparedOption};
+use comity_offline::list::proven::proven_file;
+use comity_offline::page::{Page, Style};
+use comity_system::roster_files::read_genesis;
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::known_voters::{self, ComparedOption};
-use crate::list::proven::proven_file;
 use crate::list::publication::leaves;
 use crate::measure::lines::in_one_line;
-use crate::page::{Page, Style};
 use crate::refusal::Asked;
 use crate::session::Session;
-use comity_client::changes::changed_fields;
 
 pub(super) async fn run(
     session: &mut Session<'_>,
@@ -147,7 +148,7 @@ fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry,
     let id = after.id.to_string();
     match before {
         None => {
-            let subject = super::verify::name_of(after).to_owned();
+            let subject = comity_offline::list::verify::name_of(after).to_owned();
             view.added.push(Added { entry: id.clone(), subject, proposer: after.proposer.to_string() });
         }
         Some(before) if voted(before).is_none() && voted(after).is_some() => view.not_annulled.push(id.clone()),
@@ -170,7 +171,10 @@ fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry,
     }
     for (member, measure, ended) in &after.measures {
         let changed = |measures: &mut Vec<MeasureChange>| {
-            measures.push(MeasureChange { entry: id.clone(), measure: answer::Measure::of(*member, measure, *ended) });
+            measures.push(MeasureChange {
+                entry: id.clone(),
+                measure: answer::Measure::of(*member, measure, *ended, comity_system::now()),
+            });
         };
         match known.get(&(*member, measure.id.clone())) {
             None => {

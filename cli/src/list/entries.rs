@@ -6,12 +6,12 @@ use comity_client::wire::text_or_empty;
 use comity_core::list::{EntryId, Ground};
 use comity_core::subject::SubjectKind;
 use comity_core::{MemberId, counted};
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::{in_cell, joined};
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::failure::Failure;
 use crate::measure::lines::measure_lines;
-use crate::member_codes::{in_cell, joined};
-use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{documents, links, when};

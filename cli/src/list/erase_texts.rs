@@ -2,8 +2,8 @@
 
 use clap::Args;
 use comity_core::list::{EntryId, EntryTexts, Motion};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::list::history::LEAVES_MAX;
 use crate::list::publication::leaves;
 use crate::motions;

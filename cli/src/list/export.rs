@@ -3,10 +3,10 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use comity_client::list_export::{ExportStream, LIST_MAX_BYTES, NoList, exported_list};
-use comity_client::list_file::ListWriter;
+use comity_client::list_export::{ExportStream, NoList, exported_list};
+use comity_offline::failure::Failure;
+use comity_system::list_file::{LIST_MAX_BYTES, ListWriter};
 
-use crate::failure::Failure;
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
 use crate::refusal::Asked;
 use crate::session::Session;

@@ -3,12 +3,12 @@
 use comity_client::answer::{Publication, PublicationJson, TextHistory};
 use comity_client::changes;
 use comity_core::list::EntryId;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::failure::Failure;
 use crate::list::publication::{authority, in_words, leaves, parties};
-use crate::page::{Page, Style};
 use crate::session::Session;
 use crate::{when, wire};
 

@@ -6,19 +6,20 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use comity_client::{list_file, read_genesis};
 use comity_core::edtf::DateRange;
 use comity_core::export::Known;
 use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Network};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::known_voters::{self, ComparedOption};
+use comity_offline::list::proven::{proven, proven_file};
+use comity_offline::output::Format;
+use comity_system::list_file;
+use comity_system::roster_files::read_genesis;
 
 use self::walk::Walk;
 use super::export;
-use super::proven::{proven, proven_file};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::known_voters::{self, ComparedOption};
-use crate::output::Format;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

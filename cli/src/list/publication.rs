@@ -4,8 +4,9 @@ use comity_client::Node;
 use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::MemberId;
 use comity_core::list::{Authority, EntryId, PublishedEvent, PublishedProcedure};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::refusal::Asked;
 use crate::wire;
 
@@ -20,7 +21,7 @@ pub(super) async fn leaves(node: &Node, entry: Option<&EntryId>, limit: u64) -> 
         return Ok(Vec::new());
     }
     let found = PublicLeaf::list(node, entry, limit).await.map_err(|error| asked.refused(error))?;
-    Ok(found.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>()?)
+    found.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>().explained()
 }
 
 /// What happened, in words.

@@ -5,17 +5,17 @@ mod checked;
 mod options;
 mod watch;
 
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_client::read_genesis;
 use comity_core::export::Known;
+use comity_offline::failure::Failure;
+pub(super) use comity_offline::list::stable_path;
+use comity_offline::output::in_shell;
 use comity_publish::FollowedList;
+use comity_system::roster_files::read_genesis;
 
 use self::attempt::once;
 pub(crate) use self::options::PublishOptions;
-use crate::failure::Failure;
-use crate::output::in_shell;
 use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> Result<(), Failure> {
@@ -43,9 +43,4 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
     let next = format!("next:  comity list verify {dir} --genesis {genesis_path}{state}");
     session.output.note(&next);
     Ok(())
-}
-
-/// A path that always leads to a complete publication, even if the command began inside the folder.
-pub(crate) fn stable_path(dir: &Path) -> PathBuf {
-    std::env::current_dir().map_or_else(|_| dir.to_owned(), |here| comity_publish::stable_path(&here, dir))
 }

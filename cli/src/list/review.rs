@@ -6,11 +6,11 @@ use comity_client::{CallError, Node, StatusCode};
 use comity_core::Tier;
 use comity_core::list::{Command, EntryId};
 use comity_core::marking::Compartment;
+use comity_offline::failure::Failure;
+use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
 use crate::approve;
-use crate::failure::Failure;
-use crate::page::one_line;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::sets::set_refused;

@@ -8,12 +8,12 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse as _, Response};
+use comity_offline::failure::Failure;
 use serde::Serialize;
 use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
 use super::publish::stable_path;
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The site loads nothing from other hosts, has no inline scripts, and submits no forms.

@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use comity_client::answer::{ListWatch, ListWatchEvent, PublicLeaf, Publication};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::clean;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
 use crate::list::publication::in_words;
-use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;
@@ -79,7 +80,7 @@ impl Feed {
             let message = format!("public log: the node sent leaf {} instead of leaf {}", leaf.number(), self.next);
             return Err(Failure::new(Exit::VerificationFailed, message).next("comity list status"));
         }
-        let leaf = leaf.parse()?;
+        let leaf = leaf.parse().explained()?;
         session.output.show_next(&leaf.to_json(), || line(&leaf))?;
         self.next += 1;
         Ok(())

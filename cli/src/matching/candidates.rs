@@ -3,8 +3,8 @@
 use clap::Args;
 use comity_client::answer::{Candidate, MatchDecision, NewMatchDecision};
 use comity_client::{CallError, Node, Undecided};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::refusal::Asked;
 
 /// Which pairs of records are shown.

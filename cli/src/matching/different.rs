@@ -5,12 +5,12 @@ use comity_client::answer::{MatchPair, MatchPairOutcome, MatchPairResult, MixedT
 use comity_core::document::LinkTarget;
 use comity_core::same_subject::DECISION_SET_MAX;
 use comity_core::subject::SourceRecord;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::Serialize;
 
 use super::shown;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::table;
 use crate::session::Session;
 
 #[derive(Serialize)]
@@ -82,5 +82,5 @@ pub(super) fn mixed_in_words(MixedText { id, name, records }: &MixedText) -> Str
         LinkTarget::Record(_) => "edit the proposal, or withdraw it and draft again",
         LinkTarget::Entry(_) => "amend the entry",
     };
-    crate::page::one_line(&format!("{id} ({name}) mixes {}: {next}", records.join(" and ")))
+    comity_offline::page::one_line(&format!("{id} ({name}) mixes {}: {next}", records.join(" and ")))
 }

@@ -6,10 +6,10 @@ use comity_client::Node;
 use comity_client::answer::{Candidate, Entry, ImportedRecord, MatchDecision, MatchedSubject, NewMatchDecision};
 use comity_core::reason::Reason;
 use comity_core::subject::{SourceRecord, Subject};
+use comity_offline::failure::Failure;
 
 use super::candidates::{CandidateOptions, candidates, decided, refused};
 use crate::documents::side_by_side;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

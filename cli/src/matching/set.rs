@@ -4,15 +4,15 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::answer::{Candidate, CandidateSupport, MatchPair, MatchPairResult};
-use comity_client::read_bounded;
 use comity_core::same_subject::DECISION_SET_MAX;
 use comity_core::subject::SourceRecord;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Style, table};
+use comity_system::file::read_bounded;
 use serde::Serialize;
 
 use super::candidates::{CandidateOptions, candidates};
 use super::shown::{self, Confirmation};
-use crate::failure::Failure;
-use crate::page::{Style, table};
 use crate::session::Session;
 
 const FILE_MAX_BYTES: u64 = 1024 * 1024;

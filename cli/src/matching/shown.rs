@@ -4,10 +4,10 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{MatchPair, MatchPairOutcome, MatchPairResult};
 use comity_core::same_subject::DECISION_SET_MAX;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::Format;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::Format;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -4,18 +4,19 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
+use comity_client::Node;
 use comity_client::answer::{MatchPair, MatchPairResult, MatchedSubject, ScopeVersion};
-use comity_client::{Node, read_bounded};
 use comity_core::MemberId;
 use comity_core::scope::{Concern, Scope};
 use comity_core::subject::SourceRecord;
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
+use comity_system::file::read_bounded;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 use super::candidates::decided;
 use super::shown::{self, Confirmation};
-use crate::failure::Failure;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -7,8 +7,8 @@ use comity_client::{GapSteps, Node};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapKind, Remedy};
 use comity_core::list::EntryId;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -6,10 +6,10 @@ use comity_client::answer;
 use comity_core::action::SetAction;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::dropped;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 use crate::{approve, id_file, sets, typed};
 
@@ -22,7 +22,7 @@ pub(super) async fn attach(
     let measures = for_each(named(entries, file)?, measure)?;
     let node = session.node_for_long().await?;
     session.output.working("checking the measures");
-    let requested = answer::Measure::attach_all(&node, &measures).await;
+    let requested = answer::measure::attach_all(&node, &measures).await;
     let requested = requested.map_err(|error| sets::set_refused("measures", error))?;
     let is_asked =
         |c: &Command| matches!(c, Command::AttachMeasure(it) if measures.get(&it.entry) == Some(&it.measure));
@@ -74,7 +74,7 @@ pub(super) async fn end(
             .output
             .note("each ends as of its list's date or import, or today for a closed list; --ended gives another day");
     }
-    let requested = answer::Measure::end_all(&node, &measures).await.map_err(refused)?;
+    let requested = answer::measure::end_all(&node, &measures).await.map_err(refused)?;
     let is_asked = |command: &Command| {
         let Command::EndMeasure(end) = command else { return false };
         measures.contains(&(end.entry.clone(), end.measure.clone(), end.ended))

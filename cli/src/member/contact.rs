@@ -5,8 +5,9 @@ use comity_client::signing;
 use comity_core::Violations;
 use comity_core::contact::Contact;
 use comity_core::list::{ChangeContact, Command};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::member::{keys, roster};
 use crate::session::Session;
 
@@ -44,7 +45,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: ContactOptions) -> R
     if !violations.as_slice().is_empty() {
         return Err(Failure::usage("the address is invalid").fields(&violations).next(HELP));
     }
-    let (federation, command_id) = (node.genesis().federation(), signing::command_id()?);
+    let (federation, command_id) = (node.genesis().federation(), signing::command_id().explained()?);
     let command = Command::ChangeContact(ChangeContact { federation, command_id, member, contact });
     keys::change(session, &node, &command, &[]).await
 }

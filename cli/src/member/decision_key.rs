@@ -7,8 +7,8 @@ use comity_core::dsse::PublicKey;
 use comity_identity::SigningKeyFile;
 use comity_identity::decision_key::{DecisionKey, KeyPlace};
 use comity_identity::token::TokenKey;
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::pki::DECISION_KEY_FILE;
 
 pub(super) const SAY_WHERE: &str = "say where the new decision key is made: --token URI, or --token none for a file";

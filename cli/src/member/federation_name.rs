@@ -2,9 +2,9 @@
 
 use comity_core::genesis::Genesis;
 use comity_import::text;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// Nobody can make two genesis files whose names have so many digits in common.

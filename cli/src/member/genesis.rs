@@ -7,11 +7,11 @@ use comity_core::counted;
 use comity_core::genesis::{Genesis, GenesisDocument, RosterMember};
 use comity_core::rule::{BallotKind, Rule, Rules};
 use comity_core::{MemberId, Timestamp};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, Style, table};
 use crate::session::Session;
 
 /// The options of `comity member genesis`.

@@ -7,13 +7,13 @@ use comity_client::invitation::{self, InvalidInvitation, Invitation, NoInvitatio
 use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_core::export::{KnownSigners, ListDigest, ReadError, ReplayedList, UnprovenExport};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::known_voters::{self, ComparedOption};
+use comity_offline::page::Page;
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::known_voters::{self, ComparedOption};
 use crate::member::federation_name;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 

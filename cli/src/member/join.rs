@@ -11,11 +11,12 @@ mod options;
 mod own_row;
 mod report;
 
+use comity_offline::failure::Failure;
+
 use self::federation::Federation;
 pub(super) use self::federation::confirmed_invitation;
 use self::files::{CONFIG_FILE, Folders};
 pub(crate) use self::options::JoinOptions;
-use crate::failure::Failure;
 use crate::member::keys_folder;
 use crate::node_process;
 use crate::session::Session;

@@ -12,10 +12,11 @@ use comity_core::reason::Reason;
 use comity_core::roster::PersonName;
 use comity_identity::SigningKeyFile;
 use comity_identity::decision_key::{DecisionKey, KeyPlace};
+use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use crate::approve;
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::member::decision_key;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -101,7 +102,7 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     let node_key = options.node.then(|| new_node_key(session, &options.dir)).transpose()?;
     let command = Command::RotateKeys(RotateKeys {
         federation: node.genesis().federation(),
-        command_id: signing::command_id()?,
+        command_id: signing::command_id().explained()?,
         member: node.member(),
         decision_key: decision.as_ref().map(|(key, _)| PublicKey(key.verifying_key())),
         node_key: node_key.as_ref().map(|(key, _)| PublicKey(key.verifying_key())),
@@ -175,7 +176,7 @@ pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) ->
     let member = node.member();
     let command = Command::RevokeKeys(RevokeKeys {
         federation: node.genesis().federation(),
-        command_id: signing::command_id()?,
+        command_id: signing::command_id().explained()?,
         member,
         decision: options.decision,
         node: options.node,
@@ -199,11 +200,11 @@ pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) ->
 }
 
 pub(super) async fn enroll(session: &mut Session<'_>, options: EnrollOptions) -> Result<(), Failure> {
-    let key = signing::load(&options.key)?;
+    let key = signing::load(&options.key).explained()?;
     let node = session.node().await?;
     let command = Command::EnrollPerson(EnrollPerson {
         federation: node.genesis().federation(),
-        command_id: signing::command_id()?,
+        command_id: signing::command_id().explained()?,
         member: node.member(),
         person: options.name,
         role: options.role,
@@ -215,7 +216,7 @@ pub(super) async fn enroll(session: &mut Session<'_>, options: EnrollOptions) ->
 pub(super) async fn revoke_person(session: &mut Session<'_>, key: PublicKey) -> Result<(), Failure> {
     let node = session.node().await?;
     let (federation, member) = (node.genesis().federation(), node.member());
-    let command_id = signing::command_id()?;
+    let command_id = signing::command_id().explained()?;
     let command = Command::RevokePerson(RevokePerson { federation, command_id, member, key });
     change(session, &node, &command, &[]).await
 }
@@ -223,7 +224,7 @@ pub(super) async fn revoke_person(session: &mut Session<'_>, key: PublicKey) -> 
 pub(super) async fn require_signatures(session: &mut Session<'_>, required: Switch) -> Result<(), Failure> {
     let node = session.node().await?;
     let (federation, member) = (node.genesis().federation(), node.member());
-    let command_id = signing::command_id()?;
+    let command_id = signing::command_id().explained()?;
     let required = required == Switch::On;
     let command = Command::RequireSignatures(RequireSignatures { federation, command_id, member, required });
     change(session, &node, &command, &[]).await?;

@@ -3,14 +3,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_client::read_row;
 use comity_core::MemberId;
 use comity_core::roster::{Roster, Standing};
 use comity_identity::key_file;
 use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, AUTHORITY_KEY_FILE};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::roster_files::read_row;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::member::submit::COMMAND_FILE;
 use crate::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 

@@ -4,9 +4,9 @@ use comity_client::Node;
 use comity_client::answer::{ConnectionState, Member, MemberStatus, NodeStatus};
 use comity_core::list::{ListState, Motion};
 use comity_core::{MemberId, counted};
+use comity_offline::failure::Failure;
 use jiff::Timestamp;
 
-use crate::failure::Failure;
 use crate::member::roster;
 use crate::motions;
 use crate::session::Session;
@@ -127,7 +127,7 @@ mod tests {
     fn of_forty_members_only_those_that_are_long_unreachable_are_to_be_suspended() {
         let now: Timestamp = "2027-01-04T12:00:00Z".parse().unwrap();
         let ago = |seconds| Some(Timestamp::from_second(now.as_second() - seconds).unwrap());
-        let codes = crate::member_codes::forty();
+        let codes = comity_core::testing::forty();
         let mut members: Vec<Member> =
             codes.iter().map(|code| member(code.as_str(), MemberStatus::Active, true, 2)).collect();
         members[0] = member("AL", MemberStatus::Suspended, true, 1);

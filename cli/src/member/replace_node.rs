@@ -9,19 +9,19 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
-use comity_client::write_whole;
 use comity_core::dsse::PublicKey;
 use comity_core::roster::{MemberStatus, Standing};
 use comity_core::{KeyId, MemberId};
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, passphrase, pki as authority};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::file::write_whole;
 
 use self::left_over::LeftOver;
 use self::new_node::{NewNode, NodeAuthority};
 pub(crate) use self::options::ReplaceNodeOptions;
 use self::signed::Signed;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::member::keys_folder::{self, REPLACEMENT_FOLDER};
 use crate::member::submit::COMMAND_FILE;
 use crate::member::{decision_key, join};

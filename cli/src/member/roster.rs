@@ -5,10 +5,10 @@ use comity_client::answer::{Member, Roster};
 use comity_core::counted;
 use comity_core::dsse::PublicKey;
 use comity_core::{KeyId, MemberId};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, table};
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;

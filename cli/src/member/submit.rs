@@ -3,12 +3,13 @@
 use std::path::Path;
 
 use comity_client::answer::Member;
-use comity_client::{read_bounded, signing};
+use comity_client::signing;
 use comity_core::list::{Command, check_accepted};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::file::read_bounded;
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use comity_client::answer::{ConnectionState, Partner};
+use comity_offline::page::{Style, table};
 
-use crate::page::{Style, table};
 use crate::when::span;
 
 const HEADINGS: [&str; 9] =
@@ -139,7 +139,7 @@ mod tests {
             clock_ahead_seconds: None,
             document_version: Some(2),
         };
-        let mut all: Vec<Partner> = crate::member_codes::forty().into_iter().map(healthy).collect();
+        let mut all: Vec<Partner> = comity_core::testing::forty().into_iter().map(healthy).collect();
         all[39].connection = Some(ConnectionState::Unreachable);
         all[38].connection = Some(ConnectionState::Slow);
         (all[37].connection, all[37].last_heard_seconds) = (None, Some(3_600));

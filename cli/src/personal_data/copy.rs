@@ -6,9 +6,9 @@ use clap::Args;
 use comity_client::answer::ApplicantCopy;
 use comity_console::{Language, applicant_copy};
 use comity_core::{RecordId, counted};
+use comity_offline::failure::Failure;
 use serde_json::json;
 
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 

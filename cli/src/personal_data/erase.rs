@@ -9,11 +9,11 @@ use comity_core::approval::ApprovalId;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, counted};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, one_line};
 
 use crate::approve;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, Style, one_line};
 use crate::records::asked;
 use crate::refusal::Asked;
 use crate::remains;

@@ -7,9 +7,10 @@ use comity_client::Coded;
 use comity_client::answer::Holdings;
 use comity_core::counted;
 use comity_core::holdings::Searched;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, one_line};
 
-use crate::failure::Failure;
-use crate::page::{Page, Style, one_line};
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 
 const NOT_SEARCHED: &str = "what is above your clearance, logs, files and more: see docs/personal-data.md";
@@ -26,7 +27,7 @@ pub(crate) struct SearchOptions {
 
 pub(super) async fn run(options: SearchOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let found = Holdings::find(&node, &options.name.join(" "), options.limit.get()).await?;
+    let found = Holdings::find(&node, &options.name.join(" "), options.limit.get()).await.explained()?;
     session.output.show(&found, |style| page(style, &found))
 }
 

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, AUTHORITY_KEY_FILE};
 use comity_identity::{Authority, PkiError};
+use comity_offline::failure::Failure;
 
 use super::folder::{DECISION_KEY_FILE, FolderOptions, MEMBER_FILE, NODE_KEY_FILE};
 use super::passphrase::PassphraseOptions;
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// Reads the authority in a member's folder, and asks for its passphrase if it has one.

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use comity_core::{Role, SpiffeId, sha256};
 use comity_identity::pki::{self, Issued};
+use comity_offline::failure::Failure;
 use p12_keystore::{Certificate, KeyStore, KeyStoreEntry, PrivateKey, PrivateKeyChain};
 use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, PrivatePkcs8KeyDer};
 
 use super::certificates::record_issued;
 use super::folder::{BROWSER_FOLDER, remove};
-use crate::failure::Failure;
 
 /// Rounds of PBKDF2, for the key and for the MAC, either of which lets somebody test a password. Windows refuses a file whose rounds
 /// add up to more than 600,000.

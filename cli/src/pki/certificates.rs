@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use comity_identity::key_file::{self, KeyFileError};
 use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, CertificateInfo};
+use comity_offline::failure::Failure;
 
 use super::folder::{PEOPLE_FOLDER, entries};
 use super::roots::{BEGIN, END};
-use crate::failure::Failure;
 
 /// A renewal replaces a certificate that is still valid. Its copy here lets it be revoked.
 const ISSUED_FOLDER: &str = "issued";

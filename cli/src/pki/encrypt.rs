@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use comity_identity::key_file::ExistingFile;
 use comity_identity::{passphrase, pki};
+use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use super::folder::{FolderOptions, RECOVERY_KEY_FILE, entries};
 use super::passphrase::{PassphraseOptions, new_passphrase};
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

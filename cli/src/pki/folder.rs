@@ -6,9 +6,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_core::MemberId;
-
-use crate::failure::Failure;
-use crate::output::in_shell;
+use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
 
 /// The key that signs the member's decisions.
 pub(crate) const DECISION_KEY_FILE: &str = "signing-decision.key";

@@ -6,10 +6,10 @@ use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
 use comity_core::{MemberId, Tier, TrustDomain};
 use comity_identity::{Authority, Passphrase, SigningKeyFile, pki};
+use comity_offline::failure::Failure;
 use comity_system::now;
 
 use super::folder::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, remove};
-use crate::failure::Failure;
 
 /// The parameters of a new member's authority and keys.
 pub(crate) struct Founding {

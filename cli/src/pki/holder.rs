@@ -7,13 +7,13 @@ use clap::Args;
 use comity_core::{Role, SpiffeId};
 use comity_identity::pki::{CertificateInfo, Request};
 use comity_identity::{DnsName, PkiError, key_file, pki};
+use comity_offline::failure::Failure;
 
 use super::certificates::{record_issued, record_replaced};
 use super::folder::{CONTEXTS_FILE, FolderOptions, PEOPLE_FOLDER, in_folder, person_folder, remove};
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::person_folder::NodeAccess;
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::{Tier, TrustDomain};
 use comity_identity::{certificate, pki};
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::folder::{DECISION_KEY_FILE, FolderOptions, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, in_folder};
@@ -12,8 +14,6 @@ use super::founding::{Founding, default_trust_domain, found};
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::roots::read_roots;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 

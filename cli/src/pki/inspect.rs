@@ -5,13 +5,13 @@ use std::path::Path;
 use comity_core::Role;
 use comity_identity::certificate::Leaf;
 use comity_identity::key_file;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 
 /// The most certificates that are read from one file.

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::Role;
 use comity_identity::pki;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use comity_system::now;
 use serde::Serialize;
 
@@ -12,8 +14,6 @@ use super::browser;
 use super::holder::HolderOptions;
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::new_text;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 

@@ -9,11 +9,12 @@ use comity_core::{MemberId, Role};
 use comity_identity::key_file::{ExistingFile, KeyFileError};
 use comity_identity::revocation::{RevocationList, folder};
 use comity_identity::{Authority, Credentials};
+use comity_offline::failure::Failure;
 use comity_system::now;
 use serde::Deserialize;
 
 use super::folder::{FolderOptions, MEMBER_FILE};
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 
 const DEFAULT_CONFIG: &str = "/etc/comity/node.toml";
@@ -106,7 +107,7 @@ impl LocalNode {
         let context =
             Context { endpoint, certificate: PathBuf::new(), key: PathBuf::new(), genesis, member, signing_key: None };
         let calling = Calling { timeout: session.timeout(), stale_ok: false, long_calls_ok: false };
-        Ok(Node::connect_as(Some(credentials), &context, calling, Freshness::default()).await?)
+        Node::connect_as(Some(credentials), &context, calling, Freshness::default()).await.explained()
     }
 
     pub(super) fn genesis(&self) -> PathBuf {

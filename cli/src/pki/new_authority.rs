@@ -5,17 +5,17 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::read_row;
 use comity_core::genesis::RosterMember;
 use comity_identity::{Authority, key_file, passphrase, pki};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use comity_system::now;
+use comity_system::roster_files::read_row;
 use serde::Serialize;
 
 use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, in_folder};
 use super::passphrase::PassphraseOptions;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 

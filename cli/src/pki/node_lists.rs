@@ -6,6 +6,7 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::RevocationListInfo;
 use comity_identity::revocation::{CrlFile, IssuerId, RevocationList};
+use comity_offline::failure::Failure;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 
@@ -13,7 +14,6 @@ use super::certificates::authorities;
 use super::folder::FolderOptions;
 use super::local_node::LocalNode;
 use super::revocations::asked;
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use crate::failure::Failure;
+use comity_offline::failure::Failure;
+
 use crate::session::Session;
 
 #[derive(Clone, Copy)]

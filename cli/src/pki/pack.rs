@@ -5,12 +5,12 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::Role;
 use comity_identity::{Credentials, key_file};
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::browser;
 use super::passphrase::new_text;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 

@@ -6,8 +6,8 @@ use std::sync::OnceLock;
 use clap::Args;
 use comity_identity::key_file::{self, KeyFileError};
 use comity_identity::{Passphrase, SigningKeyFile, passphrase};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// The shortest new passphrase. Whoever has a copy of the file can try passphrases without limit.

@@ -6,10 +6,10 @@ use clap::Args;
 use comity_core::KeyId;
 use comity_core::roster::PersonName;
 use comity_identity::SigningKeyFile;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

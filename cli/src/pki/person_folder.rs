@@ -3,15 +3,18 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use comity_client::{Context, ContextsFile, read_bounded, read_row};
+use comity_client::{Context, ContextsFile};
 use comity_core::genesis::Genesis;
 use comity_core::{MemberId, Role};
 use comity_identity::key_file;
 use comity_identity::pki::OPERATOR_ENDPOINT_FILE;
+use comity_offline::failure::Failure;
+use comity_system::file::read_bounded;
+use comity_system::roster_files::read_row;
 
 use super::folder::{CONTEXTS_FILE, FolderOptions, GENESIS_FILE, MEMBER_FILE};
 use super::local_node::LocalNode;
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 
 /// How a member's people reach their node.
@@ -54,7 +57,7 @@ impl NodeAccess {
     /// Adds a context for the person's certificate in this folder, unless one has it. Returns its name.
     pub(crate) fn add_context(&self, folder: &Path, role: Role, name: &str) -> Result<String, Failure> {
         let path = folder.join(CONTEXTS_FILE);
-        let mut file = ContextsFile::read_or_new(&path)?;
+        let mut file = ContextsFile::read_or_new(&path).explained()?;
         let certificate = PathBuf::from(format!("{role}-{name}.pem"));
         if let Some((known, _)) = file.contexts().find(|(_, context)| context.certificate.ends_with(&certificate)) {
             return Ok(known.to_owned());
@@ -71,7 +74,7 @@ impl NodeAccess {
             member: Some(MEMBER_FILE.into()),
             signing_key: None,
         };
-        file.add(&context_name, &context)?;
+        file.add(&context_name, &context).explained()?;
         Ok(context_name)
     }
 }

@@ -10,10 +10,12 @@ use std::fs::{File, TryLockError};
 use std::path::Path;
 
 use clap::Args;
-use comity_client::read_row;
 use comity_core::Timestamp;
 use comity_identity::revocation::Serial;
 use comity_identity::{key_file, pki};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::roster_files::read_row;
 
 use self::place::Place;
 use self::renewal::{Renewal, Rules, Status};
@@ -23,8 +25,6 @@ use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revoked::Revoked;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 use crate::when;
 

@@ -6,11 +6,11 @@ use clap::Args;
 use comity_core::{MemberId, Role, SpiffeId, TrustDomain, sha256};
 use comity_identity::pki::{self, Request};
 use comity_identity::{DnsName, key_file};
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::founding::default_trust_domain;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 
 /// How many digits of a key's fingerprint two people compare.

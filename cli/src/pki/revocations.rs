@@ -2,9 +2,9 @@
 
 use comity_client::answer::{RevocationListInfo, RevocationStatus};
 use comity_core::MemberId;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, table};
 
-use crate::failure::Failure;
-use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;

@@ -13,6 +13,10 @@ use comity_core::{MemberId, sha256};
 use comity_identity::Authority;
 use comity_identity::pki::AUTHORITY_CERTIFICATE_FILE;
 use comity_identity::revocation::RevocationList;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
+use comity_offline::page::Page;
 use comity_system::now;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
@@ -27,10 +31,7 @@ use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revocations::note_cannot_enforce;
 use super::submit_crl::submit;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::output::in_shell;
-use crate::page::Page;
+use crate::client_errors::Explained as _;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -135,7 +136,7 @@ async fn connect_as_authority(
             let authority = open(session, options, &certificate)?;
             let node = local.connect(session, &options.folder, &authority).await?;
             // With TLS 1.3, a client learns only at its first call that its certificate is refused.
-            NodeStatus::get(&node).await?;
+            NodeStatus::get(&node).await.explained()?;
             Ok(node)
         }
         .await;

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use comity_core::{MemberId, Role, Timestamp};
 use comity_identity::pki::CertificateInfo;
 use comity_identity::revocation::{CrlFile, RevocationList, Serial, folder};
+use comity_offline::failure::Failure;
 
 use super::certificates::certificates_in;
-use crate::failure::Failure;
 
 /// The revocations in a member's folder and at its node.
 pub(crate) struct Revoked {

@@ -4,12 +4,11 @@ use std::path::{Path, PathBuf};
 
 use comity_core::genesis::RosterMember;
 use comity_identity::{key_file, public_key};
+use comity_offline::failure::Failure;
 use comity_system::now;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
-
-use crate::failure::Failure;
 
 pub(super) const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 pub(super) const END: &str = "-----END CERTIFICATE-----";
@@ -73,7 +72,7 @@ fn check(file: &Path, pem: &str) -> Result<(), Failure> {
 
 /// Reads a member.json, whose root another tool or an older version may have accepted.
 pub(crate) fn read_usable_row(file: &Path) -> Result<RosterMember, Failure> {
-    let row = comity_client::read_row(file)?;
+    let row = comity_system::roster_files::read_row(file)?;
     let mut roots = row.roots_pem.iter().filter_map(|pem| CertificateDer::from_pem_slice(pem.as_bytes()).ok());
     match roots.find_map(|der| why_unusable(&X509Certificate::from_der(&der).ok()?.1)) {
         None => Ok(row),

@@ -6,6 +6,9 @@ use clap::Args;
 use comity_core::SpiffeId;
 use comity_identity::key_file;
 use comity_identity::pki::{CertificateInfo, ReceivedRequest};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use comity_system::now;
 use serde::Serialize;
 
@@ -14,9 +17,6 @@ use super::holder::HolderOptions;
 use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};
 use super::revoked::{Revoked, Standing};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 

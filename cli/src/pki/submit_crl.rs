@@ -8,10 +8,10 @@ use comity_client::answer::{RevocationStatus, SubmittedRevocationList};
 use comity_core::FieldProblem;
 use comity_identity::key_file;
 use comity_identity::revocation::{CrlFile, folder};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::revocations::{asked, lists_table, note_cannot_enforce};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

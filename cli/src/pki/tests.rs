@@ -322,7 +322,7 @@ async fn a_member_with_its_own_pki_gets_no_authority() {
     fs::write(safe.at("root.pem"), root.replace('\n', "\r\n") + &fs::read_to_string(ministry.at("fr/ca.key")).unwrap())
         .unwrap();
     safe.ok(init).await;
-    assert_eq!(comity_client::read_row(&safe.at("fr/member.json")).unwrap().roots_pem, [root]);
+    assert_eq!(comity_system::roster_files::read_row(&safe.at("fr/member.json")).unwrap().roots_pem, [root]);
     assert!(!safe.at("fr/ca.key").exists() && safe.at("fr/signing-recovery.key").exists());
 }
 

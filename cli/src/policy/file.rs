@@ -3,10 +3,10 @@
 use std::io::Read as _;
 use std::path::Path;
 
-use comity_client::read_bounded;
 use comity_import::text;
+use comity_offline::failure::Failure;
+use comity_system::file::read_bounded;
 
-use crate::failure::Failure;
 use crate::typed;
 
 /// Begins a comment in Cedar.

@@ -5,11 +5,12 @@ use comity_client::answer::PartyGroups;
 use comity_client::{Node, StatusCode};
 use comity_core::MemberId;
 use comity_core::party_group::{GroupName, PartyGroup};
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::joined;
+use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::failure::Failure;
-use crate::member_codes::joined;
-use crate::page::table;
+use crate::client_errors::Explain as _;
 use crate::party_groups::{LIST_COMMAND, note_left_out, refused, unknown};
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -133,7 +134,7 @@ pub(super) async fn note_all_undecided(session: &mut Session<'_>, node: &Node) -
     match PartyGroups::get(node).await {
         Ok(all) => all.groups.iter().for_each(|group| note_undecided(session, group)),
         Err(error) if error.code() == Some(StatusCode::Unimplemented) => {}
-        Err(error) => return Err(error.into()),
+        Err(error) => return Err(error.explain()),
     }
     Ok(())
 }

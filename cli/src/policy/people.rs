@@ -8,12 +8,12 @@ use comity_core::clearance::People;
 use comity_core::marking::Compartment;
 use comity_core::reason::Reason;
 use comity_core::{SpiffeId, Tier};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, table};
 use serde::Serialize;
 
 use crate::draft_file::Versioned;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::{Page, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, draft_file, records, when};

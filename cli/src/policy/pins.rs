@@ -4,10 +4,10 @@ use clap::Args;
 use comity_client::answer::PinnedKeys;
 use comity_core::Role;
 use comity_core::pins::Pins;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, table};
 
 use crate::draft_file::Versioned;
-use crate::failure::Failure;
-use crate::page::{Page, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, draft_file, records, when};

@@ -6,12 +6,12 @@ use comity_core::MemberId;
 use comity_core::approval::Attention;
 use comity_core::party_group::{PartyGroup, PartyOrGroup};
 use comity_core::policy_preview::PolicyPreview;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style};
 use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
 use crate::draft_file::{Versioned, name_of, without_version_line};
-use crate::failure::Failure;
-use crate::page::{Page, Style};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, party_groups, policy_preview};

@@ -4,13 +4,13 @@ use comity_client::answer::{AccessLevel, Explanation, PolicyState, PolicyTest, S
 use comity_core::counted;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::banner_in_cell;
+use comity_offline::page::{Page, Style, clean, table};
 use serde_json::Value;
 
 use super::file::read_policy;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::member_codes::banner_in_cell;
-use crate::page::{Page, Style, clean, table};
 use crate::party_groups;
 use crate::records::show_command;
 use crate::refusal::Asked;

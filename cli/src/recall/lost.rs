@@ -4,10 +4,10 @@
 use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall, ReportedTerms, WithheldShare};
 use comity_core::MemberId;
 use comity_core::holder::AfterRestore;
+use comity_offline::failure::Failure;
+use comity_offline::page::{Page, Style, one_line, table};
 
-use crate::failure::Failure;
 use crate::node_status::warning_note;
-use crate::page::{Page, Style, one_line, table};
 use crate::records::view::title;
 use crate::refusal::Asked;
 use crate::session::Session;

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use clap::Args;
 use comity_client::answer::{Approval, HeldRecords, Holder, RecordTitle, Titles};
 use comity_core::{MemberId, RecordId};
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::banner_in_cell;
+use comity_offline::page::table;
 
-use crate::failure::Failure;
-use crate::member_codes::banner_in_cell;
-use crate::page::table;
 use crate::records::holders::{MAY_BE_INCOMPLETE, state_in_words, view_in_words};
 use crate::records::view::title;
 use crate::refusal::Asked;
@@ -35,7 +35,7 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
     let mut held = HeldRecords::get(&node, party).await.map_err(refused)?;
     let left_out = limit.cut(&mut held.records, session.output.format());
     let mut titles = Titles::default();
-    if session.output.format() == crate::output::Format::Table {
+    if session.output.format() == comity_offline::output::Format::Table {
         titles = Titles::get(&node, held.records.iter().map(|it| it.id)).await.map_err(refused)?;
     }
     session.output.show(&held, |style| {

@@ -6,10 +6,10 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{Record, RecordFilter, RecordState};
 use comity_core::{RecordId, RecordKind, VersionId};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::ensure_kind;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 use crate::sets::set_refused;
 use crate::short_ids::{is_short_for, short_form};

@@ -8,12 +8,12 @@ use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
 use crate::approve;
 use crate::draft_file::{self, Versioned};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::session::Session;
 
 const KEEP_SHARES: &str = ". If the marking stays the same, `edit --keep-shares` keeps the partners and their terms";

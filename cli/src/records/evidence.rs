@@ -12,13 +12,13 @@ use comity_client::answer::{Record, RecordChange};
 use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::document::{CustodyEvent, Document, Evidence, LinkTarget, SourcesBody};
 use comity_core::{RecordId, RecordKind, VersionId};
+use comity_offline::failure::Failure;
 
 use self::own::own;
 use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approve;
 use crate::draft_file::{self, Versioned};
-use crate::failure::Failure;
 use crate::party_groups;
 use crate::session::Session;
 use crate::when::When;
@@ -300,12 +300,13 @@ fn ensure_same(
             let message = format!(
                 "{path}: has the sha256 of {id}, but not its size: for a delivery, name the folder, not its manifest"
             );
-            Err(Failure::new(crate::exit::Exit::VerificationFailed, message).next(show_command(id)))
+            Err(Failure::new(comity_offline::exit::Exit::VerificationFailed, message).next(show_command(id)))
         }
         Some(expected) if expected == found => Ok(()),
         Some(expected) => {
             let message = format!("{path}: is not the material of {id}: sha256 {found}, expected {expected}");
-            Err(Failure::new(crate::exit::Exit::VerificationFailed, message).next(format!("comity evidence show {id}")))
+            Err(Failure::new(comity_offline::exit::Exit::VerificationFailed, message)
+                .next(format!("comity evidence show {id}")))
         }
         None => Err(Failure::error(format!("{id} has no sha256 to check {path} against"))
             .next(format!("comity evidence edit {id} -f FILE, with sha256: {found}"))),

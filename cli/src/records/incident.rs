@@ -3,11 +3,11 @@
 use clap::Subcommand;
 use comity_core::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
+use comity_offline::failure::Failure;
 
 use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::draft_file::{self, Versioned};
-use crate::failure::Failure;
 use crate::party_groups::read_document;
 use crate::session::Session;
 

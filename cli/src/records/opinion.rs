@@ -4,10 +4,10 @@ use clap::Subcommand;
 use comity_client::answer::Record;
 use comity_core::document::{LinkTarget, Stance};
 use comity_core::{RecordId, RecordKind};
+use comity_offline::failure::Failure;
 
 use super::{ListOptions, asked};
 use crate::approve;
-use crate::failure::Failure;
 use crate::session::Session;
 
 const KIND: RecordKind = RecordKind::Opinion;

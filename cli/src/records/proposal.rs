@@ -2,12 +2,12 @@
 
 use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
+use comity_offline::failure::Failure;
 
 use super::editing::{self, Replaced, Shares};
 use super::tabling::{self, TableOptions};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::draft_file::Versioned;
-use crate::failure::Failure;
 use crate::session::Session;
 use crate::{draft_file, drafts, party_groups};
 

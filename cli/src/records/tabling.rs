@@ -8,12 +8,12 @@ use comity_client::answer::{Draft, LeftOut, MixedText, Record, RequestedSet};
 use comity_core::document::LinkTarget;
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{FieldProblem, RecordId};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::one_line;
 
 use super::chosen::{ChosenProposals, Named};
 use super::{asked, get};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::page::one_line;
 use crate::session::Session;
 use crate::sets::{ensure_fits, set_refused};
 use crate::{approve, filtered_drafts};

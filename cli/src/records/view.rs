@@ -4,10 +4,10 @@ use comity_client::Coded;
 use comity_client::answer::{AccessLevel, ProposalStatus, Reached, Record, RecordState, Share};
 use comity_client::wire::text_or_empty;
 use comity_core::document::Title;
+use comity_offline::page::{Page, Style, clean};
 use serde::Serialize;
 
 use super::holders;
-use crate::page::{Page, Style, clean};
 use crate::{documents, when};
 
 #[derive(Debug, Clone, Serialize)]

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{Record, RecordChange};
 use comity_core::{RecordId, RecordKind, counted};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::member_codes::in_cell;
+use comity_offline::page::{Style, table};
 
 use super::asked;
 use super::chosen::{ChosenProposals, proposals};
 use super::view::{RecordsView, title};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::member_codes::in_cell;
-use crate::page::{Style, table};
 use crate::session::Session;
 
 pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals, yes: bool) -> Result<(), Failure> {
@@ -44,7 +44,8 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
             Failure::new(Exit::Conflict, "there is no such draft; nothing was done").next("comity proposal list")
         );
     }
-    session.output.note(&rows(&session.output.style(), &drafts));
+    let style = session.output.style();
+    session.output.note(&rows(&style, &drafts));
     for draft in drafts.iter().filter(|draft| draft.held_by.iter().any(|holder| holder.is_lost_version)) {
         let whole = Record::get(&node, draft.id).await.map_err(|error| asked(draft.id).refused(error))?;
         crate::approve::warnings::caution(session, &whole.last_copies_ended());

@@ -2,8 +2,8 @@
 
 use comity_client::Node;
 use comity_client::answer::{TaskFilter, Tasks};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::refusal::Asked;
 
 /// Fails if the node is too old to list them.

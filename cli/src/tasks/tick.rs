@@ -4,10 +4,10 @@ use clap::Args;
 use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::counted;
 use comity_core::task::Tick;
+use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use super::read;
-use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::typed;

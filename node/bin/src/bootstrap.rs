@@ -6,12 +6,12 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_client::known_lists::{compared_file, known_beside};
 use comity_consensus::Consensus;
 use comity_core::canonical;
 use comity_core::export::{self, ListExport, ReplayedList, TemporaryFile, UnprovenExport};
 use comity_core::genesis::Genesis;
 use comity_system::gzip::unpacked;
+use comity_system::known_lists::{compared_file, known_beside};
 use serde::{Deserialize, Serialize};
 
 use crate::start_error::StartError;

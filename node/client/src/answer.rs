@@ -28,7 +28,7 @@ mod list_status;
 mod lost_records;
 mod maintenance;
 mod matching;
-mod measure;
+pub mod measure;
 mod member;
 mod mixed;
 mod news;
@@ -89,7 +89,6 @@ pub use self::matching::{
     Candidate, CandidateSupport, MatchDecision, MatchJoin, MatchPair, MatchPairOutcome, MatchPairResult, MatchedRecord,
     MatchedSubject, NewMatchDecision,
 };
-pub use self::measure::Measure;
 pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
 pub use self::mixed::MixedText;
 pub use self::news::{News, NewsLine};
@@ -131,3 +130,4 @@ pub use self::shown_warnings::ShownWarnings;
 pub use self::task::{Task, TaskFilter, Tasks};
 pub use self::text_history::TextHistory;
 pub use self::titles::{RecordTitle, Titles};
+pub use comity_core::list::ShownMeasure as Measure;

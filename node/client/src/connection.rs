@@ -24,7 +24,8 @@ use crate::contexts::Context;
 use crate::ending::{CertificateEnding, ends_soon};
 use crate::freshness::{Freshness, IgnoreAge, Observed};
 use crate::refusal::Unreachable;
-use crate::roster_files::{InvalidRow, RosterFileError, WrongRow, anchors, own_member, own_row, read_genesis};
+use crate::roster_files::{InvalidRow, WrongRow, anchors, own_member, own_row};
+use comity_system::roster_files::{RosterFileError, read_genesis};
 
 /// The largest answer. A page of a thousand leaves fits.
 const ANSWER_MAX_BYTES: usize = 32 * 1024 * 1024;

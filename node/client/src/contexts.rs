@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use crate::file::write_whole;
+use comity_system::file::write_whole;
 
 /// The largest contexts file.
 const FILE_MAX_BYTES: u64 = 1024 * 1024;

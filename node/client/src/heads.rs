@@ -12,9 +12,9 @@ use comity_proto::v1;
 use crate::bundle::Trust;
 use crate::connection::Node;
 use crate::list_export::{NoList, exported_list};
-use crate::list_file;
 use crate::log_proof::{LogProof, Losses, Older, Tampering};
 use crate::refusal::CallError;
+use comity_system::list_file;
 
 /// The signed checkpoints of a node's access log. They are not verified yet.
 #[derive(Debug, Clone)]

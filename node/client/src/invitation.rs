@@ -15,8 +15,8 @@ use comity_system::file::folder_of;
 use comity_system::gzip::text_of;
 
 use crate::connection::Node;
-use crate::list_file::{ListWriter, temporary_file};
 use crate::refusal::CallError;
+use comity_system::list_file::{ListWriter, temporary_file};
 
 /// Why no invitation was written.
 #[derive(Debug, thiserror::Error)]

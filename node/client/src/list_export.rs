@@ -3,13 +3,12 @@
 use std::time::Duration;
 
 use comity_proto::v1;
+use comity_system::list_file::LIST_MAX_BYTES;
 use tonic::Streaming;
 
 use crate::connection::Node;
 use crate::refusal::CallError;
 
-/// The largest public export that is kept in memory. Files have no limit.
-pub const LIST_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 /// The longest wait for the next part of an export.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(120);
 

@@ -1,30 +1,15 @@
-//! Reads the files that say whom a person trusts: the genesis, and the member's own row if it is newer.
+//! Finds a person's member in the genesis, or in the member's own row if that is newer.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use comity_core::canonical::InvalidJson;
 use comity_core::genesis::{Genesis, RosterMember};
-use comity_core::{MemberId, SpiffeId, TrustDomain, Violations};
+use comity_core::{MemberId, SpiffeId, TrustDomain};
 use comity_identity::MemberAnchors;
+use comity_system::roster_files::{RosterFileError, read_row};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 
 use crate::contexts::Context;
-use crate::file::{Unreadable, read_bounded};
-
-/// The largest member.json.
-const ROW_MAX_BYTES: u64 = 256 * 1024;
-
-/// A file is not a genesis, or not a row of a roster.
-#[derive(Debug, thiserror::Error)]
-pub enum RosterFileError {
-    #[error(transparent)]
-    Unreadable(#[from] Unreadable),
-    #[error("{}: not a genesis file", path.display())]
-    Genesis { path: PathBuf, violations: Violations },
-    #[error("{}: not a member.json", path.display())]
-    Row { path: PathBuf, problem: InvalidJson },
-}
 
 /// It is unclear which member a person belongs to.
 #[derive(Debug, thiserror::Error)]
@@ -45,25 +30,6 @@ pub enum WrongRow {
 #[error("genesis: roots_pem of {member}: not PEM")]
 pub struct InvalidRow {
     pub member: MemberId,
-}
-
-/// Reads and checks a genesis file.
-///
-/// # Errors
-/// It cannot be read, or is not a genesis.
-pub fn read_genesis(path: &Path) -> Result<Genesis, RosterFileError> {
-    let bytes = read_bounded(path, Genesis::MAX_BYTES as u64)?;
-    Genesis::from_bytes(&bytes).map_err(|violations| RosterFileError::Genesis { path: path.to_owned(), violations })
-}
-
-/// Reads a member.json, which is a row of the roster.
-///
-/// # Errors
-/// It cannot be read, or is not a row.
-pub fn read_row(path: &Path) -> Result<RosterMember, RosterFileError> {
-    let bytes = read_bounded(path, ROW_MAX_BYTES)?;
-    comity_core::canonical::from_slice(&bytes)
-        .map_err(|problem| RosterFileError::Row { path: path.to_owned(), problem })
 }
 
 /// The row of the member that a person belongs to, from the context or from the genesis.

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_client::known_lists::known_at_desk;
 use comity_client::{Calling, Context, Freshness, Node};
 use comity_core::{MemberId, Role};
+use comity_system::known_lists::known_at_desk;
 use tokio::sync::Mutex;
 
 use crate::problem::Problem;

@@ -248,3 +248,10 @@ pub fn statement_text(serial: u64) -> PublicText {
 pub fn ballot_id(command: &Command) -> BallotId {
     Hex32(crate::sha256(&command.to_payload()))
 }
+
+/// As many members as the Partnership has.
+pub fn forty() -> Vec<MemberId> {
+    let codes = "AL AR AT AU BE BG CA CH CY CZ DE DK EE ES FI FR GB GR HR HU IE IS IT JP KR LT LU LV MT NL NO NZ PL PT \
+        RO SE SI SK UA US";
+    codes.split(' ').map(member).collect()
+}

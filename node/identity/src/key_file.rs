@@ -78,7 +78,7 @@ fn write(path: &Path, bytes: &[u8], mode: u32, force: bool) -> Result<(), KeyFil
         io::ErrorKind::AlreadyExists => KeyFileError::Exists { path: path.to_owned() },
         _ => KeyFileError::Write { path: path.to_owned(), source },
     };
-    unix::create_folder(folder_of(path)).map_err(failed)?;
+    comity_system::fs::create_private_folder(folder_of(path)).map_err(failed)?;
     if force { replace(path, bytes, mode) } else { create(path, bytes, mode) }.map_err(failed)
 }
 

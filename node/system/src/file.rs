@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::fs::{create_new, sync_file_system};
+use crate::fs::{create_new, read_text, sync_file_system};
 
 /// The mode of a file that only its owner may read.
 pub const PRIVATE: u32 = 0o600;
@@ -76,6 +76,38 @@ pub fn write(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     file.keep(path)
 }
 
+/// A file that a person has named cannot be read.
+#[derive(Debug, thiserror::Error)]
+#[error("{}: cannot be read: {source}", path.display())]
+pub struct Unreadable {
+    /// As it was named.
+    pub path: PathBuf,
+    /// What the system has answered.
+    pub source: io::Error,
+}
+
+/// [`read_text`], with an error that names the file.
+pub fn read_bounded(path: &Path, max_bytes: u64) -> Result<Vec<u8>, Unreadable> {
+    read_text(path, max_bytes).map_err(|source| Unreadable { path: path.to_owned(), source })
+}
+
+/// Replaces a file completely and syncs it, or leaves the old one.
+pub fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    fs::create_dir_all(folder_of(path))?;
+    let mut file = NewFile::beside(path, ORDINARY)?;
+    file.write_all(bytes)?;
+    file.keep(path)
+}
+
+/// Creates a file for a secret, and its folder. It never replaces one, and leaves none if it fails.
+#[cfg(not(target_family = "wasm"))]
+pub fn create_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    crate::fs::create_private_folder(folder_of(path))?;
+    let mut file = create_new(path, PRIVATE)?;
+    file.write_all(bytes).and_then(|()| file.sync_all()).inspect_err(|_| drop(fs::remove_file(path)))?;
+    sync_folder_of(path)
+}
+
 /// Renames a file or folder that is synced, and syncs its new name.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
@@ -84,6 +116,10 @@ pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Makes it survive a power failure that `path` was created, renamed or removed.
 pub fn sync_folder_of(path: &Path) -> io::Result<()> {
+    // Windows cannot open a folder as a file. NTFS writes a change of names to its journal, whole or not at all.
+    if cfg!(windows) {
+        return Ok(());
+    }
     match File::open(folder_of(path)) {
         // A folder that can be written but not read is synced with the file system of `path`, if that exists.
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => sync_file_system(path),

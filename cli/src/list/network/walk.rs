@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
 use comity_core::network::{End, EndStatus, Held, Network, Tie, ties_on_or_all};
+use comity_offline::page::one_line;
 use serde::Serialize;
 
 use crate::links;
-use crate::page::one_line;
 
 #[derive(Debug, Serialize)]
 pub(super) struct Walk<'a> {

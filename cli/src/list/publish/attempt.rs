@@ -4,21 +4,21 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_client::list_file;
 use comity_core::counted;
 use comity_core::export::ListExport;
 use comity_core::genesis::Genesis;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::known_voters;
+use comity_offline::list::proven::proven;
+use comity_offline::page::Page;
 use comity_publish::{Edition, EditionChoice, FollowedFolder, FollowedList, How, Index, Pages, PublishError};
+use comity_system::list_file;
 use serde::Serialize;
 
 use super::checked;
 use super::options::PublishOptions;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::known_voters;
 use crate::list::export;
-use crate::list::proven::proven;
-use crate::page::Page;
 use crate::session::Session;
 
 /// Why a list was not published.

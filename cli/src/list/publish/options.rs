@@ -3,9 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use comity_offline::known_voters::ComparedOption;
 use comity_publish::Edition;
-
-use crate::known_voters::ComparedOption;
 
 /// What is published, and how.
 #[derive(Debug, Clone, Args)]

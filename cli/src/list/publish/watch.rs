@@ -7,15 +7,15 @@ use comity_client::Node;
 use comity_client::answer::{ListWatch, ListWatchEvent, PublicLeaf};
 use comity_core::genesis::Genesis;
 use comity_core::list::PublishedEvent;
+use comity_offline::failure::Failure;
+use comity_offline::page::clean;
 use comity_publish::{FollowedFolder, FollowedList};
 
 use super::attempt::{NotPublished, once};
 use super::checked;
 use super::options::PublishOptions;
-use crate::failure::Failure;
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
 use crate::node_process::stopped;
-use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
 

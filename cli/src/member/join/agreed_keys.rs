@@ -4,14 +4,14 @@
 use std::path::PathBuf;
 
 use comity_client::invitation::Invitation;
-use comity_client::read_row;
 use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::roster_files::read_row;
 
 use super::files::{CONFIG_FILE, Folders};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::pki::MEMBER_FILE;
 
 /// Refuses, before any file is made, if the roster has keys for this member and the folder has none.

@@ -8,11 +8,11 @@ use comity_core::genesis::RosterMember;
 use comity_identity::pki::{CertificateInfo, NODE_VALID_DAYS, OPERATOR_ENDPOINT_FILE, days, default_validity};
 use comity_identity::revocation::folder;
 use comity_identity::{Authority, DnsName, key_file};
+use comity_offline::failure::Failure;
 use comity_system::now;
 
 use super::files::Folders;
 use super::options::JoinOptions;
-use crate::failure::Failure;
 use crate::pki::{self, NodeAccess, Revoked, Standing, address_for_people, browser};
 use crate::session::Session;
 

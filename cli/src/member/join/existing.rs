@@ -8,10 +8,10 @@ use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
 use comity_identity::pki::AUTHORITY_KEY_FILE;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::files::{CONFIG_FILE, LIST_FILE};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::pki::MEMBER_FILE;
 
 /// The recipient whose node is set up in this folder for this federation, if its certificate authority is kept

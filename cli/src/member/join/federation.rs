@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use comity_client::invitation::Invitation;
 use comity_core::genesis::Genesis;
+use comity_offline::failure::Failure;
+use comity_offline::known_voters::ComparedOption;
 
-use crate::failure::Failure;
-use crate::known_voters::ComparedOption;
 use crate::member::{federation_name, invite};
 use crate::session::Session;
 
@@ -31,7 +31,7 @@ impl Federation {
             let (genesis, genesis_bytes) = (Arc::clone(&invitation.genesis), invitation.genesis_bytes.clone());
             return Ok(Self { genesis, genesis_bytes, invitation: Some(invitation) });
         }
-        let genesis_bytes = comity_client::read_bounded(path, Genesis::MAX_BYTES as u64)?;
+        let genesis_bytes = comity_system::file::read_bounded(path, Genesis::MAX_BYTES as u64)?;
         let genesis = Genesis::from_bytes(&genesis_bytes).map_err(|violations| {
             Failure::error(format!("{}: not a genesis file", path.display())).fields(&violations)
         })?;

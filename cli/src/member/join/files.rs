@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
-use comity_client::known_lists::compared_file;
-use comity_client::write_whole;
 use comity_core::export::Known;
+use comity_offline::failure::Failure;
+use comity_system::file::write_whole;
+use comity_system::known_lists::compared_file;
 
 use super::options::JoinOptions;
-use crate::failure::Failure;
 use crate::member::keys_folder;
 pub(super) use crate::pki::{CONTEXTS_FILE, GENESIS_FILE};
 

@@ -4,13 +4,13 @@ use std::io;
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
-use comity_client::known_lists::compared_file;
 use comity_core::roster::Standing;
+use comity_offline::failure::Failure;
+use comity_system::known_lists::compared_file;
 use serde::Serialize;
 
 use super::existing;
 use super::files::{CONFIG_FILE, LIST_FILE, not_written, write_list};
-use crate::failure::Failure;
 use crate::member::invite::CommandsView;
 use crate::session::Session;
 

@@ -1,14 +1,14 @@
 //! The node's folder: its configuration, the genesis, the list, and copies of the two signing keys that it uses.
 
 use comity_core::genesis::RosterMember;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 
 use super::existing;
 use super::federation::Federation;
 use super::files::{CONFIG_FILE, Folders, GENESIS_FILE, LIST_FILE, write, write_list};
 use super::options::JoinOptions;
 use super::own_row::RosterStatus;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::member::keys_folder;
 use crate::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 use crate::session::Session;

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::{MemberId, Tier, TrustDomain};
 use comity_identity::browser::ConsoleAddress;
+use comity_offline::known_voters::ComparedOption;
 
-use crate::known_voters::ComparedOption;
 use crate::pki::PassphraseOptions;
 
 #[derive(Debug, Clone, Args)]

@@ -3,15 +3,15 @@
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
-use comity_client::read_row;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::roster::MemberStatus;
 use comity_identity::pki::AUTHORITY_KEY_FILE;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_system::roster_files::read_row;
 
 use super::files::write;
 use super::options::JoinOptions;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::member::keys_folder;
 use crate::member::submit::COMMAND_FILE;
 use crate::pki::{self, Founding, MEMBER_FILE};

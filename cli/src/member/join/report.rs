@@ -2,6 +2,8 @@
 
 use comity_core::counted;
 use comity_core::genesis::RosterMember;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::certificates::ADMIN_NAME;
@@ -10,9 +12,7 @@ use super::files::{CONFIG_FILE, CONTEXTS_FILE, Folders};
 use super::node_files::node_name;
 use super::options::JoinOptions;
 use super::own_row::RosterStatus;
-use crate::failure::Failure;
 use crate::member::invite::CommandsView;
-use crate::page::Page;
 use crate::pki::{self, MEMBER_FILE, RECOVERY_KEY_FILE};
 use crate::session::Session;
 

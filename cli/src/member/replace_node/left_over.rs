@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use comity_core::roster::Standing;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{key_file, pki as authority};
+use comity_offline::failure::Failure;
 
 use super::options::ReplaceNodeOptions;
-use crate::failure::Failure;
 use crate::member::{decision_key, keys_folder};
 use crate::pki;
 use crate::session::Session;

@@ -10,8 +10,9 @@ use comity_core::list::{Command, ReplaceNode};
 use comity_core::roster::Standing;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, pki as authority};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
+use crate::client_errors::Explained as _;
 use crate::member::keys_folder;
 use crate::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 
@@ -52,7 +53,7 @@ impl NewNode {
         let (new, old) = (&self.row, &standing.row);
         Ok(Command::ReplaceNode(ReplaceNode {
             federation: invitation.genesis.federation(),
-            command_id: signing::command_id()?,
+            command_id: signing::command_id().explained()?,
             member: new.member,
             incarnation: standing.incarnation + 1,
             node_key: new.node_key,

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::MemberId;
 use comity_identity::decision_key::KeyPlace;
+use comity_offline::known_voters::ComparedOption;
 
-use crate::known_voters::ComparedOption;
 use crate::pki::PassphraseOptions;
 
 #[derive(Debug, Clone, Args)]

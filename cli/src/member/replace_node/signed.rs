@@ -3,18 +3,20 @@
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
-use comity_client::{read_bounded, read_row, signing};
+use comity_client::signing;
 use comity_core::list::{Command, check_accepted};
 use comity_core::roster::Standing;
 use comity_identity::decision_key::DecisionKey;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
+use comity_offline::page::Page;
+use comity_system::file::read_bounded;
+use comity_system::roster_files::read_row;
 use serde::Serialize;
 
 use super::options::ReplaceNodeOptions;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::member::keys_folder;
 use crate::member::submit::{COMMAND_FILE, FILE_MAX_BYTES};
-use crate::page::Page;
 use crate::pki::DECISION_KEY_FILE;
 use crate::pki::MEMBER_FILE;
 use crate::session::Session;

@@ -5,9 +5,9 @@ use std::path::Path;
 use comity_core::Role;
 use comity_identity::key_file::ExistingFile;
 use comity_identity::pki::CertificateInfo;
+use comity_offline::failure::Failure;
 
 use super::place::Place;
-use crate::failure::Failure;
 use crate::pki::local_node::{Files, LocalNode};
 
 pub(super) fn places(LocalNode { file, config }: &LocalNode) -> Vec<Result<Place, Failure>> {

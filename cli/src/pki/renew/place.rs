@@ -5,8 +5,7 @@ use std::path::Path;
 
 use comity_identity::key_file::{ExistingFile, KeyFileError};
 use comity_identity::pki::{self, CertificateInfo};
-
-use crate::failure::Failure;
+use comity_offline::failure::Failure;
 
 pub(super) struct Place {
     pub(super) certificate: CertificateInfo,

@@ -6,10 +6,10 @@ use comity_core::{Role, Timestamp};
 use comity_identity::Authority;
 use comity_identity::key_file::ExistingFile;
 use comity_identity::pki::{CertificateInfo, Request};
+use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use super::place::Place;
-use crate::failure::Failure;
 use crate::pki::certificates::record_issued;
 use crate::pki::revoked::{Revoked, Standing};
 

@@ -1,10 +1,10 @@
 //! Shows what was renewed, and what to hand to whom.
 
+use comity_offline::failure::Failure;
+use comity_offline::page::table;
 use serde::Serialize;
 
 use super::renewal::{Renewal, Status};
-use crate::failure::Failure;
-use crate::page::table;
 use crate::pki::folder::FolderOptions;
 use crate::session::Session;
 use crate::when;

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use comity_core::Timestamp;
 use comity_identity::revocation::{CrlFile, InvalidCrl, IssuerId, RevocationList, Serial};
 use comity_identity::{Authority, key_file};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::pki::folder::{FolderOptions, entries};
 use crate::pki::submit_crl::read_list;
 

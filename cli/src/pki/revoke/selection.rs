@@ -8,10 +8,10 @@ use comity_core::{Role, SpiffeId, Timestamp};
 use comity_identity::key_file;
 use comity_identity::pki::{BACKDATE_SECONDS, CertificateInfo};
 use comity_identity::revocation::Serial;
+use comity_offline::exit::Exit;
+use comity_offline::failure::Failure;
 use serde::{Serialize, Serializer};
 
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::pki::certificates::{authorities, certificates_in, current_files};
 use crate::pki::folder::FolderOptions;
 use crate::when;

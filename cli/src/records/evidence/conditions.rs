@@ -4,13 +4,13 @@ use clap::Args;
 use comity_client::answer::Record;
 use comity_core::RecordId;
 use comity_core::conditions::ConditionChange;
+use comity_offline::failure::Failure;
+use comity_offline::member_codes;
+use comity_offline::page::Page;
 use serde_json::json;
 
 use super::own::own;
 use crate::approve::warnings::is_condition;
-use crate::failure::Failure;
-use crate::member_codes;
-use crate::page::Page;
 use crate::records::asked;
 use crate::session::Session;
 

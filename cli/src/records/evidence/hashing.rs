@@ -5,9 +5,9 @@ use std::io::Read as _;
 use std::path::Path;
 
 use comity_core::canonical::Hex32;
+use comity_offline::failure::Failure;
 use sha2::{Digest as _, Sha256};
 
-use crate::failure::Failure;
 use crate::session::Session;
 
 /// How much is read at one time, in bytes.
@@ -27,7 +27,7 @@ pub(super) fn hash(session: &mut Session<'_>, path: &Path) -> Result<Hashed, Fai
     let mut file = File::open(path).map_err(failed)?;
     let metadata = file.metadata().map_err(failed)?;
     if metadata.is_dir() {
-        let report = crate::intake::intact(session.output, path)?;
+        let report = comity_offline::intake::intact(session.output, path)?;
         return Ok(Hashed { sha256: report.sha256(), bytes: report.bytes() });
     }
     let bar = session.output.progress_bar("hashing".to_owned(), metadata.len());

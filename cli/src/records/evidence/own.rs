@@ -3,8 +3,8 @@
 use comity_client::answer::Record;
 use comity_core::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind};
+use comity_offline::failure::Failure;
 
-use crate::failure::Failure;
 use crate::records::{ensure_kind, get};
 use crate::session::Session;
 

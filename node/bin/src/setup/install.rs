@@ -5,9 +5,9 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
-use comity_client::known_lists::compared_file;
 use comity_identity::key_file::{read_private, read_public, write_private};
 use comity_system::file::rename;
+use comity_system::known_lists::compared_file;
 
 use super::error::{SetupError, at};
 use super::layout::Layout;

@@ -1,7 +1,7 @@
 //! A subject on the agreed list.
 
 use comity_core::approval::Attention;
-use comity_core::list::{BallotId, EntryId, Ground};
+use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
 use comity_core::network::{End, EndStatus, Period, Relation, Tie};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
@@ -13,7 +13,6 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 use super::approval::Approval;
-use super::measure::Measure;
 use super::review_reasons::NewReviewReasons;
 use crate::connection::{Node, local_read};
 use crate::pages::{collect, full_page};
@@ -65,7 +64,7 @@ pub struct Entry {
     #[serde(serialize_with = "kind_or_empty")]
     pub subject_kind: Option<SubjectKind>,
     /// The measures of all members, including those that have ended.
-    pub measures: Vec<Measure>,
+    pub measures: Vec<ShownMeasure>,
     /// How many measures are in force now.
     pub measures_in_force: usize,
     /// The text that was voted. Not in lists, and missing if the listing was annulled.
@@ -179,7 +178,7 @@ impl Entry {
     }
 
     /// The measures of a member that it can still end.
-    pub fn measures_of(&self, member: MemberId) -> impl Iterator<Item = &Measure> {
+    pub fn measures_of(&self, member: MemberId) -> impl Iterator<Item = &ShownMeasure> {
         self.measures.iter().filter(move |it| it.member == member && it.ended.is_none() && !it.status.is_over())
     }
 
@@ -218,7 +217,8 @@ impl Entry {
     }
 
     pub(crate) fn read(entry: v1::Entry) -> Result<Self, CallError> {
-        let measures: Vec<Measure> = entry.measures.into_iter().map(Measure::read).collect::<Result<_, _>>()?;
+        let measures: Vec<ShownMeasure> =
+            entry.measures.into_iter().map(super::measure::read).collect::<Result<_, _>>()?;
         let supplies = Supplies::from_bytes(&entry.supplies).ok_or(CallError::InvalidAnswer { field: "supplies" })?;
         let voted = (!supplies.is_empty()).then(|| canonical::from_slice(&entry.public_part).ok()).flatten();
         let whole = voted.map(|voted| WholeText::new(voted, supplies.clone()));

@@ -1,120 +1,73 @@
-//! A member's national sanction on an entry.
+//! Attaches and ends this member's national sanctions.
 
 use std::collections::BTreeMap;
 
-use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
-use comity_core::list::{self, EntryId, MeasureId, MeasureStanding};
-use comity_core::subject::Slug;
+use comity_core::list::{self, EntryId, MeasureId, ShownMeasure};
 use comity_proto::v1;
-use serde::{Serialize, Serializer};
 
 use super::approval::Approval;
 use super::set::RequestedSet;
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::wire::{or_empty, parse, parse_all, parse_optional, text_or_empty};
+use crate::wire::{parse, parse_all, parse_optional, text_or_empty};
 
-/// The dates are as precise as the member gave them: `1961`, `1961-02` or `1961-02-07`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Measure {
-    pub member: MemberId,
-    /// Unique among the member's measures.
-    pub id: MeasureId,
-    /// The national programme.
-    pub programme: String,
-    pub legal_act: String,
-    /// The reference in the national list.
-    #[serde(serialize_with = "or_empty")]
-    pub reference: Option<String>,
-    /// `asset_freeze`, `travel_ban`, …
-    pub imposes: Vec<Slug>,
-    pub from: PartialDate,
-    /// The planned end, if there was one from the beginning.
-    #[serde(serialize_with = "or_empty")]
-    pub until: Option<PartialDate>,
-    /// The day on which its member ended it.
-    #[serde(serialize_with = "or_empty")]
-    pub ended: Option<PartialDate>,
-    /// At the time when it was read.
-    #[serde(rename = "standing", serialize_with = "in_english")]
-    pub status: MeasureStanding,
+/// Requests approval for attaching a measure of this member to an entry.
+pub async fn attach(node: &Node, entry: &EntryId, measure: &list::Measure) -> Result<Approval, CallError> {
+    let measure = Some(to_wire(measure));
+    let request = v1::AttachMeasureRequest { entry: entry.to_string(), measure, request_id: node.request_id() };
+    Approval::try_from(node.list().attach_measure(request).await?.into_inner())
 }
 
-impl Measure {
-    /// A measure from a verified list.
-    pub fn of(member: MemberId, measure: &list::Measure, ended: Option<PartialDate>) -> Self {
-        let status = measure.standing(ended, comity_system::now());
-        let list::Measure { id, programme, legal_act, reference, imposes, from, until } = measure.clone();
-        Self { member, id, programme, legal_act, reference, imposes, from, until, ended, status }
-    }
+/// Requests one approval for attaching these measures, each to its entry.
+pub async fn attach_all(node: &Node, measures: &BTreeMap<EntryId, list::Measure>) -> Result<RequestedSet, CallError> {
+    let item = |(entry, measure): (&EntryId, &list::Measure)| v1::MeasureToAttach {
+        entry: entry.to_string(),
+        measure: Some(to_wire(measure)),
+    };
+    let request =
+        v1::AttachMeasuresRequest { measures: measures.iter().map(item).collect(), request_id: node.request_id() };
+    RequestedSet::read(node.sets().attach_measures(request).await?.into_inner())
+}
 
-    /// Requests approval for attaching a measure of this member to an entry.
-    pub async fn attach(node: &Node, entry: &EntryId, measure: &list::Measure) -> Result<Approval, CallError> {
-        let measure = Some(to_wire(measure));
-        let request = v1::AttachMeasureRequest { entry: entry.to_string(), measure, request_id: node.request_id() };
-        Approval::try_from(node.list().attach_measure(request).await?.into_inner())
-    }
+/// Requests approval for ending a measure of this member.
+pub async fn end(node: &Node, entry: &EntryId, id: &MeasureId, ended: PartialDate) -> Result<Approval, CallError> {
+    let request = v1::EndMeasureRequest {
+        entry: entry.to_string(),
+        measure: id.to_string(),
+        ended: ended.to_string(),
+        request_id: node.request_id(),
+    };
+    Approval::try_from(node.list().end_measure(request).await?.into_inner())
+}
 
-    /// Requests one approval for attaching these measures, each to its entry.
-    pub async fn attach_all(
-        node: &Node,
-        measures: &BTreeMap<EntryId, list::Measure>,
-    ) -> Result<RequestedSet, CallError> {
-        let item = |(entry, measure): (&EntryId, &list::Measure)| v1::MeasureToAttach {
-            entry: entry.to_string(),
-            measure: Some(to_wire(measure)),
-        };
-        let request =
-            v1::AttachMeasuresRequest { measures: measures.iter().map(item).collect(), request_id: node.request_id() };
-        RequestedSet::read(node.sets().attach_measures(request).await?.into_inner())
-    }
+/// Requests one approval for ending these measures.
+pub async fn end_all(node: &Node, measures: &[(EntryId, MeasureId, PartialDate)]) -> Result<RequestedSet, CallError> {
+    let item = |(entry, id, ended): &(EntryId, MeasureId, PartialDate)| v1::MeasureToEnd {
+        entry: entry.to_string(),
+        measure: id.to_string(),
+        ended: ended.to_string(),
+    };
+    let request = v1::EndMeasuresRequest {
+        measures: measures.iter().map(item).collect(),
+        ended: crate::wire::text_or_empty(measures.first().map(|(.., ended)| ended)),
+        request_id: node.request_id(),
+    };
+    RequestedSet::read(node.sets().end_measures(request).await?.into_inner())
+}
 
-    /// Requests approval for ending a measure of this member.
-    pub async fn end(node: &Node, entry: &EntryId, id: &MeasureId, ended: PartialDate) -> Result<Approval, CallError> {
-        let request = v1::EndMeasureRequest {
-            entry: entry.to_string(),
-            measure: id.to_string(),
-            ended: ended.to_string(),
-            request_id: node.request_id(),
-        };
-        Approval::try_from(node.list().end_measure(request).await?.into_inner())
-    }
-
-    /// Requests one approval for ending these measures.
-    pub async fn end_all(
-        node: &Node,
-        measures: &[(EntryId, MeasureId, PartialDate)],
-    ) -> Result<RequestedSet, CallError> {
-        let item = |(entry, id, ended): &(EntryId, MeasureId, PartialDate)| v1::MeasureToEnd {
-            entry: entry.to_string(),
-            measure: id.to_string(),
-            ended: ended.to_string(),
-        };
-        let request = v1::EndMeasuresRequest {
-            measures: measures.iter().map(item).collect(),
-            ended: crate::wire::text_or_empty(measures.first().map(|(.., ended)| ended)),
-            request_id: node.request_id(),
-        };
-        RequestedSet::read(node.sets().end_measures(request).await?.into_inner())
-    }
-
-    pub fn is_in_force(&self) -> bool {
-        self.status.is_in_force()
-    }
-
-    pub(super) fn read(wire: v1::Measure) -> Result<Self, CallError> {
-        let measure = list::Measure {
-            id: parse("measures.id", &wire.id)?,
-            programme: wire.programme,
-            legal_act: wire.legal_act,
-            reference: Some(wire.reference).filter(|reference| !reference.is_empty()),
-            imposes: parse_all("measures.imposes", &wire.imposes)?,
-            from: parse("measures.from", &wire.from)?,
-            until: parse_optional("measures.until", &wire.until)?,
-        };
-        Ok(Self::of(parse("measures.member", &wire.member)?, &measure, parse_optional("measures.ended", &wire.ended)?))
-    }
+pub(super) fn read(wire: v1::Measure) -> Result<ShownMeasure, CallError> {
+    let measure = list::Measure {
+        id: parse("measures.id", &wire.id)?,
+        programme: wire.programme,
+        legal_act: wire.legal_act,
+        reference: Some(wire.reference).filter(|reference| !reference.is_empty()),
+        imposes: parse_all("measures.imposes", &wire.imposes)?,
+        from: parse("measures.from", &wire.from)?,
+        until: parse_optional("measures.until", &wire.until)?,
+    };
+    let ended = parse_optional("measures.ended", &wire.ended)?;
+    Ok(ShownMeasure::of(parse("measures.member", &wire.member)?, &measure, ended, comity_system::now()))
 }
 
 fn to_wire(measure: &list::Measure) -> v1::Measure {
@@ -128,8 +81,4 @@ fn to_wire(measure: &list::Measure) -> v1::Measure {
         until: text_or_empty(measure.until),
         ..Default::default()
     }
-}
-
-fn in_english<S: Serializer>(status: &MeasureStanding, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_str(status)
 }

@@ -94,6 +94,20 @@ const ALLOWED: &[(&str, &[&str])] = &[
         ],
     ),
     ("comity-checker-pack", &[]),
+    // INVARIANT: the small program has nothing of a node or its client.
+    (
+        "comity-offline",
+        &[
+            "comity-core",
+            "comity-system",
+            "comity-names",
+            "comity-import",
+            "comity-intake",
+            "comity-publish",
+            "comity-screen",
+            "comity-verdict",
+        ],
+    ),
     ("comity-client", &["comity-core", "comity-names", "comity-system", "comity-identity", "comity-proto"]),
     (
         "comity-console",
@@ -110,7 +124,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-import",
             "comity-publish",
             "comity-names",
-            "comity-screen",
+            "comity-offline",
             "comity-verdict",
             "comity-client",
             "comity-console",
@@ -130,7 +144,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-node",
         ],
     ),
-    ("comity", &["comity-cli", "comity-demo", "comity-node"]),
+    ("comity", &["comity-offline", "comity-cli", "comity-demo", "comity-node"]),
     (TESTKIT, &[]),
     ("comity-simulation", &["comity-core", "comity-identity", "comity-proto", "comity-consensus"]),
     (

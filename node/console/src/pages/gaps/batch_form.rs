@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_client::answer::{Entry, Gap, GapFilter, GapJudgement, Measure};
+use comity_client::answer::{Entry, Gap, GapFilter, GapJudgement};
 use comity_client::signing::ToSign;
 use comity_client::wire::text_or_empty;
 use comity_client::{GapStep, by_change};
@@ -116,7 +116,7 @@ async fn end_measures(visit: &Visit, gaps: &[Gap]) -> Result<Done, Problem> {
         let Some(day) = days.get(&entry.id) else { continue };
         ends.extend(entry.measures_of(visit.person.member).map(|it| (entry.id.clone(), it.id.clone(), *day)));
     }
-    let requested = Measure::end_all(visit.node(), &ends).await?;
+    let requested = comity_client::answer::measure::end_all(visit.node(), &ends).await?;
     let is_asked = |it: &ToSign| {
         let Command::EndMeasure(end) = &it.command else { return false };
         ends.contains(&(end.entry.clone(), end.measure.clone(), end.ended))

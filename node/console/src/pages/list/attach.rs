@@ -99,7 +99,7 @@ pub(in crate::pages) async fn programme(visit: &Visit, entries: &[Entry]) -> Res
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let entry: EntryId = visit.parsed_id("id")?;
     let measure = typed_measure(visit)?;
-    let approval = answer::Measure::attach(visit.node(), &entry, &measure).await?;
+    let approval = answer::measure::attach(visit.node(), &entry, &measure).await?;
     let is_asked = |command: &Command| matches!(command, Command::AttachMeasure(attach) if attach.entry == entry && attach.measure == measure);
     signatures::deferred(visit, format!("/list/{entry}"), approval, is_asked).await
 }

@@ -86,7 +86,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let id: EntryId = visit.parsed_id("id")?;
     let measure: MeasureId = visit.typed("measure").parse().map_err(|_| Problem::field("measure", words.choose))?;
     let ended = language.read_date(visit.typed("ended")).map_err(|why| Problem::field("ended", why))?;
-    let approval = Measure::end(visit.node(), &id, &measure, ended).await?;
+    let approval = comity_client::answer::measure::end(visit.node(), &id, &measure, ended).await?;
     let is_asked = |command: &Command| matches!(command, Command::EndMeasure(end) if end.entry == id && end.measure == measure && end.ended == ended);
     signatures::deferred(visit, format!("/list/{id}"), approval, is_asked).await
 }

@@ -105,7 +105,7 @@ pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<
     };
     let measures: BTreeMap<EntryId, Measure> =
         selection.ids()?.into_iter().map(with_id).collect::<Result<_, Problem>>()?;
-    let requested = answer::Measure::attach_all(visit.node(), &measures).await?;
+    let requested = answer::measure::attach_all(visit.node(), &measures).await?;
     let is_asked = |command: &Command| matches!(command, Command::AttachMeasure(it) if measures.get(&it.entry) == Some(&it.measure));
     Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
 }

@@ -1,0 +1,352 @@
+//! `comity list verify`: verifies an exported file or a published folder offline, using only the genesis.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use comity_core::counted;
+use comity_core::export::{KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList};
+use comity_core::genesis::Genesis;
+use comity_core::list::ShownMeasure;
+use comity_core::network::Network;
+use comity_core::whole_text::MergedDetail;
+use comity_core::{MemberId, Timestamp, canonical};
+use comity_publish::{Index, Proven, VerifiedFolder};
+use comity_system::roster_files::read_genesis;
+use comity_verdict::list as verdict;
+use serde::Serialize;
+use serde_json::Value;
+
+use super::editions;
+use super::proven::{ProvenEntries, proven_file, proven_folder};
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::known_voters::{self, ComparedOption, OlderOption};
+use crate::local_time::{day_of, local_core};
+use crate::member_codes::codes_in_cell;
+use crate::page::{Page, Style, clean, table};
+use crate::session::Session;
+use crate::subject_page::{in_one_line, tie, whole_subject};
+
+/// How many are shown without `--all`: about one screen.
+const SHOWN_MAX: usize = 20;
+
+pub(crate) fn run(
+    session: &mut Session<'_>,
+    file: &Path,
+    genesis_path: &Path,
+    compared: &ComparedOption,
+    all: bool,
+    require_pages: bool,
+) -> Result<(), Failure> {
+    let genesis = Arc::new(read_genesis(genesis_path)?);
+    let shown = if all { usize::MAX } else { SHOWN_MAX };
+    session.output.working("verifying the list");
+    let known = compared.known(session, (&genesis, genesis_path), file)?;
+    if file.is_dir() {
+        let folder = proven_folder(file, &genesis, &known)?;
+        accept_folder(session, file, &folder, require_pages)?;
+        known_voters::warn_if_old(session.output, file, folder.proven.list());
+        let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
+        (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
+        return session.output.show(&view, |style| page(style, &genesis, folder.proven.list(), &view, shown));
+    }
+    let verified = proven_file(file, &genesis, &known)?;
+    if require_pages {
+        let message = format!("{}: NOT PROVEN: pages are required, and an exported list has none", file.display());
+        return Err(
+            Failure::new(Exit::VerificationFailed, message).next("name the whole folder, or leave out --require-pages")
+        );
+    }
+    known_voters::warn(session.output, file, &verified);
+    known_voters::warn_if_old(session.output, file, &verified);
+    known_voters::remember(session, &genesis, &verified);
+    let view = VerifiedView::new(&verified, &genesis, None);
+    session.output.show(&view, |style| page(style, &genesis, &verified, &view, shown))
+}
+
+/// Takes proven entries as today's list, and remembers them.
+pub fn accept_as_current(
+    session: &mut Session<'_>,
+    dir: &Path,
+    entries: &ProvenEntries,
+    older: OlderOption,
+) -> Result<(), Failure> {
+    older.check(dir, entries.proven().list())?;
+    match entries {
+        ProvenEntries::Folder(folder) => accept_folder(session, dir, folder, false),
+        ProvenEntries::OnlyProof(proven, _) => {
+            accept_proof(session, dir, proven);
+            Ok(())
+        }
+    }
+}
+
+/// Compares a proven folder with the editions that this machine has verified before, and remembers it.
+fn accept_folder(
+    session: &mut Session<'_>,
+    dir: &Path,
+    folder: &VerifiedFolder,
+    require_pages: bool,
+) -> Result<(), Failure> {
+    editions::check_and_remember(session, dir, folder)?;
+    if require_pages && !folder.pages_proven {
+        return Err(unproven_pages(dir, folder));
+    }
+    accept_proof(session, dir, &folder.proven);
+    Ok(())
+}
+
+fn accept_proof(session: &mut Session<'_>, dir: &Path, proven: &Proven) {
+    known_voters::warn(session.output, dir, proven.list());
+    known_voters::remember(session, proven.genesis(), proven.list());
+}
+
+/// The failure of `--require-pages`.
+fn unproven_pages(dir: &Path, folder: &VerifiedFolder) -> Failure {
+    let (problem, next) = match folder.pages {
+        0 => (
+            "pages are required, and the folder has none".to_owned(),
+            "fetch a folder with the site, or leave out --require-pages",
+        ),
+        _ => (
+            format!(
+                "its pages are not proven: they are of edition {}, which this version does not make",
+                folder.index.edition_number()
+            ),
+            "fetch a newer folder from a member, or verify this one with the version that published it",
+        ),
+    };
+    Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {problem}", dir.display())).next(next)
+}
+
+fn page(style: &Style, genesis: &Genesis, verified: &VerifiedList, view: &VerifiedView, shown: usize) -> String {
+    let mut page = Page::new(style);
+    let pages = view.pages.unwrap_or_default();
+    let has_unproven_pages = pages > 0 && view.pages_proven != Some(true);
+    let but = if has_unproven_pages { ", but its pages are not proven" } else { "" };
+    page.heading(&format!("{}{but}", verdict::heading(genesis)));
+    for (label, lines) in verdict::fields(verified, genesis, comity_system::now(), local_core) {
+        page.fields(label, lines);
+    }
+    page.field(
+        "commands",
+        match (view.replayed_commands, view.state_commands) {
+            (Some(commands), Some(before)) => {
+                format!("{commands} replayed, after a cosigned state that replaces the first {before}")
+            }
+            (Some(commands), None) => {
+                format!("{commands}, all replayed: they lead to these publications and no others")
+            }
+            (None, _) => "not in this file: the decisions were not replayed (comity list export --commands)".to_owned(),
+        },
+    );
+    if let Some(commands) = view.compared_state_commands {
+        page.field("cosigned state", format!("it is the result of the first {commands} commands"));
+    }
+    if let Some(index) = &view.folder {
+        let (files, deltas) = (index.files.len() + 1, index.deltas.len());
+        page.field(
+            "folder",
+            format!("{} and {}: each is what follows from the proof", counted(files, "file"), counted(deltas, "delta")),
+        );
+        if has_unproven_pages {
+            let edition = index.edition_number();
+            page.field(
+                "site",
+                format!("{pages} files of the older edition {edition}: they match pages.sha256, which nobody signs"),
+            );
+        } else if pages > 0 {
+            page.field("site", format!("{pages} files: each is what follows from the proof"));
+        }
+    }
+    let entries = || view.entries.iter().zip(verified.list.entries()).take(shown);
+    let rows = entries().map(|(entry, proved)| {
+        vec![
+            clean(&entry.subject),
+            entry.id.clone(),
+            entry.status_in_words(),
+            entry.subject_kind.to_owned(),
+            entry.proposer.clone(),
+            entry.consented(),
+            entry.measures.iter().filter(|measure| measure.is_in_force()).count().to_string(),
+            day_of(&local_core(proved.list_time)),
+        ]
+    });
+    let mut text = page.finish();
+    text.push('\n');
+    let headings = ["SUBJECT", "ENTRY", "STATUS", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];
+    text.push_str(&table(style, &headings, rows.collect()));
+    if view.entries.len() > shown {
+        text.push_str(&format!(
+            "\n\nand {} more, verified like these: --all shows every one",
+            view.entries.len() - shown
+        ));
+        return text;
+    }
+    let network = Network::of(&verified.list);
+    for (entry, proved) in entries() {
+        let mut page = Page::new(style);
+        page.heading(&entry.id);
+        if proved.status == PublishedStatus::Listed && !entry.measures.iter().any(ShownMeasure::is_in_force) {
+            page.field("measures", "none is in force");
+        }
+        page.fields("measures", entry.measures.iter().map(in_one_line));
+        if let Some(text) = proved.whole_text() {
+            whole_subject(&mut page, text);
+        }
+        page.fields("network", network.ties(&proved.id).iter().filter(|it| it.end.entry.is_some()).map(tie));
+        text.push_str("\n\n");
+        text.push_str(page.finish().trim_end());
+    }
+    text
+}
+
+/// What was proved, as `-o json` writes it.
+#[derive(Debug, Clone, Serialize)]
+struct VerifiedView {
+    proven: bool,
+    federation: String,
+    name: String,
+    size: u64,
+    root: String,
+    cosigners: Vec<String>,
+    cosigners_needed: usize,
+    known_voters: KnownSigners,
+    digest: ListDigest,
+    voters: Vec<String>,
+    latest_cosignature_seconds: u64,
+    /// Until when enough known voters say that it was current.
+    fresh_as_of: Option<Timestamp>,
+    older: Option<Older>,
+    replayed_commands: Option<u64>,
+    /// How many commands a cosigned state replaces.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    state_commands: Option<u64>,
+    /// How many of the replayed commands lead to the state that the members cosigned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    compared_state_commands: Option<u64>,
+    entries: Vec<EntryView>,
+    /// The entries that signed commands have annulled since the cosigned position.
+    withheld: Vec<String>,
+    /// The index, if a folder was verified.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    folder: Option<Index>,
+    /// How many files the site in it has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pages: Option<usize>,
+    /// Whether the folder has a site that is derived from the proof.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pages_proven: Option<bool>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct EntryView {
+    id: String,
+    /// `listed`, `delisted`, `merged` or `withheld`.
+    status: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ground: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    merged_into: Option<String>,
+    proposer: String,
+    consents: Vec<String>,
+    /// The members that were present and did not vote yes, if it was adopted by silence.
+    silent: Vec<String>,
+    list_time: String,
+    subject: String,
+    subject_kind: &'static str,
+    measures: Vec<ShownMeasure>,
+    /// The text that was voted.
+    public_part: Option<Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    merged_details: Vec<MergedDetail>,
+}
+
+impl EntryView {
+    fn new(entry: &PublicEntry) -> Self {
+        let members = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
+        let (status, ground, merged_into) = match &entry.status {
+            PublishedStatus::Listed => ("listed", None, None),
+            PublishedStatus::Delisted(ground) => ("delisted", Some(ground.as_str()), None),
+            PublishedStatus::Withheld => ("withheld", None, None),
+            PublishedStatus::Merged(into) => ("merged", None, Some(into.to_string())),
+        };
+        let text = entry.whole_text();
+        let subject = text.map(|text| &text.subject);
+        let now = comity_system::now();
+        let measures =
+            entry.measures.iter().map(|(member, measure, ended)| ShownMeasure::of(*member, measure, *ended, now));
+        Self {
+            id: entry.id.to_string(),
+            status,
+            ground,
+            merged_into,
+            proposer: entry.proposer.to_string(),
+            consents: members(&entry.consents),
+            silent: entry.silent.iter().filter(|m| !entry.consents.contains(m)).map(ToString::to_string).collect(),
+            list_time: entry.list_time.to_string(),
+            subject: name_of(entry).to_owned(),
+            subject_kind: subject.map_or("-", |subject| subject.kind.as_str()),
+            measures: measures.collect(),
+            public_part: text.and_then(|text| serde_json::from_slice(&canonical::to_vec(text.voted())).ok()),
+            merged_details: text.map(|text| text.merged_details().to_vec()).unwrap_or_default(),
+        }
+    }
+
+    fn status_in_words(&self) -> String {
+        match (self.ground, &self.merged_into) {
+            (Some(ground), _) => format!("delisted: {}", ground.replace('_', " ")),
+            (None, Some(into)) => format!("merged into {into}"),
+            (None, None) => self.status.to_owned(),
+        }
+    }
+
+    /// The members that voted yes. The silent ones are left out, because they may have abstained.
+    fn consented(&self) -> String {
+        let codes: Vec<&str> = self.consents.iter().map(String::as_str).collect();
+        if codes.is_empty() { "by silence".to_owned() } else { codes_in_cell(&codes, ",") }
+    }
+}
+
+impl VerifiedView {
+    fn new(verified: &VerifiedList, genesis: &Genesis, folder: Option<Index>) -> Self {
+        let members = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
+        let (state_commands, compared_state_commands) = match verified.state_use {
+            Some(StateUse::StartedFrom(commands)) => (Some(commands), None),
+            Some(StateUse::Compared(commands)) => (None, Some(commands)),
+            None => (None, None),
+        };
+        Self {
+            proven: true,
+            federation: genesis.federation().to_string(),
+            name: genesis.document().name.clone(),
+            size: verified.size,
+            root: verified.root.to_string(),
+            cosigners: members(&verified.cosigners),
+            cosigners_needed: verified.cosigners_needed,
+            known_voters: verified.known_signers.clone(),
+            digest: verified.digest(),
+            voters: members(&verified.voters),
+            latest_cosignature_seconds: verified.latest_cosignature_seconds,
+            fresh_as_of: verified.fresh_as_of(comity_system::now()),
+            older: verified.older.clone(),
+            replayed_commands: verified.replayed,
+            state_commands,
+            compared_state_commands,
+            entries: verified.list.entries().map(EntryView::new).collect(),
+            withheld: verified.list.withheld().map(ToString::to_string).collect(),
+            folder,
+            pages: None,
+            pages_proven: None,
+        }
+    }
+}
+
+/// The name of an entry's subject, or why there is none.
+pub fn name_of(entry: &PublicEntry) -> &str {
+    match (entry.whole_text(), &entry.status) {
+        (Some(part), _) => part.subject.primary_name(),
+        (None, PublishedStatus::Delisted(ground)) if !ground.annuls() => "(erased)",
+        (None, _) => "(annulled and erased)",
+    }
+}

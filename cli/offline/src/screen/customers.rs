@@ -1,0 +1,207 @@
+//! The customers of a screening: one in the options, or a file of them.
+
+use std::path::{Path, PathBuf};
+
+use clap::{ArgGroup, Args};
+use comity_core::edtf::DateRange;
+use comity_core::subject::{CountryCode, SubjectKind};
+use comity_import::text::CodePage;
+use comity_import::{DayOrder, Hints, Progress, spreadsheet};
+use comity_screen::{
+    Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, Screening, TypedCustomer, Unfinished,
+    file_in_words,
+};
+use indicatif::ProgressBar;
+
+use crate::failure::Failure;
+use crate::output::Output;
+use crate::spreadsheets::{read_map, unreadable};
+
+#[derive(Debug, Clone, Args)]
+#[command(group(ArgGroup::new("whom").required(true)))]
+pub(super) struct CustomerOptions {
+    /// The name of one customer
+    #[arg(long, group = "whom")]
+    name: Option<String>,
+    /// A text in which names may stand, such as the reference of a payment
+    #[arg(long, group = "whom", conflicts_with_all = ["kind", "birth_date", "country", "identifier"])]
+    text: Option<String>,
+    /// CSV or a workbook with the column name, and any of id, kind, birth_date, country and identifier
+    #[arg(long, value_name = "FILE", group = "whom")]
+    customers: Option<PathBuf>,
+    #[command(flatten)]
+    one: NameOptions,
+}
+
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "With --name")]
+#[group(conflicts_with = "customers", multiple = true)]
+struct NameOptions {
+    /// Your own number for the customer; needed to dismiss a false positive
+    #[arg(long)]
+    id: Option<String>,
+    /// person, organization, vessel or aircraft [default: any]
+    #[arg(long, value_parser = spreadsheet::subject_kind)]
+    kind: Option<SubjectKind>,
+    /// A day or a year, such as 1961-03-04
+    #[arg(long, value_name = "DATE", value_parser = birth_dates)]
+    birth_date: Option<BirthDates>,
+    /// Of nationality, residence or registration; may be repeated
+    #[arg(long, value_parser = country)]
+    country: Vec<Country>,
+    /// The number of a passport, a registration or a ship; may be repeated
+    #[arg(long, value_name = "NUMBER")]
+    identifier: Vec<String>,
+}
+
+/// The readings of one date.
+#[derive(Debug, Clone)]
+struct BirthDates(Vec<DateRange>);
+
+fn birth_dates(text: &str) -> Result<BirthDates, &'static str> {
+    TypedCustomer::birth_dates(text).map(BirthDates)
+}
+
+/// A country by its name or code. Other options take only the code.
+#[derive(Debug, Clone)]
+struct Country(CountryCode);
+
+fn country(text: &str) -> Result<Country, &'static str> {
+    TypedCustomer::country(text).map(Country)
+}
+
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "With --customers")]
+#[group(conflicts_with_all = ["name", "text"], multiple = true)]
+pub(super) struct FileOptions {
+    /// A file that says which column has which field, in lines such as "Kunde" = "name" [default: the usual headers]
+    #[arg(long, value_name = "FILE")]
+    map: Option<PathBuf>,
+    /// Screen only this sheet of a workbook; may be repeated [default: all]
+    #[arg(long, value_name = "NAME")]
+    sheet: Vec<String>,
+    /// How to read dates such as 07/02/1961, day-first or month-first [default: as the file shows it, or in both ways]
+    #[arg(long, value_name = "ORDER")]
+    dates: Option<DayOrder>,
+    /// The encoding of CSV that is not in Unicode, such as windows-1251 [default: guessed from its letters]
+    #[arg(long, value_name = "NAME")]
+    encoding: Option<CodePage>,
+}
+
+impl FileOptions {
+    pub(super) fn settings(&self) -> Result<FileSettings, Failure> {
+        Ok(FileSettings {
+            map: self.map.as_deref().map(read_map).transpose()?,
+            sheet: self.sheet.first().cloned(),
+            further_sheets: self.sheet.iter().skip(1).cloned().collect(),
+            dates: self.dates.map(|order| order.to_string()),
+            encoding: self.encoding.map(|code_page| code_page.to_string()),
+        })
+    }
+}
+
+pub(super) enum Customers {
+    One(CustomerRow),
+    File { path: PathBuf, file: Box<CustomerFile>, progress: Progress, bytes: u64 },
+}
+
+impl CustomerOptions {
+    fn typed(&self) -> TypedCustomer {
+        let NameOptions { id, kind, birth_date, country, identifier } = self.one.clone();
+        TypedCustomer {
+            id,
+            name: self.name.clone().or_else(|| self.text.clone()).unwrap_or_default(),
+            is_text: self.text.is_some(),
+            kind,
+            birth_dates: birth_date.map(|dates| dates.0).unwrap_or_default(),
+            countries: country.into_iter().map(|country| country.0).collect(),
+            identifiers: identifier,
+        }
+    }
+
+    /// The name of the file, or all that is given of the one customer.
+    pub(super) fn in_words(&self) -> String {
+        self.customers.as_deref().map_or_else(|| self.typed().in_words(), file_in_words)
+    }
+
+    /// A file is read with the headers that this version of the matcher knows.
+    pub(super) fn open(
+        &self,
+        settings: &FileSettings,
+        matcher: u32,
+        output: &mut Output,
+    ) -> Result<Customers, Failure> {
+        match &self.customers {
+            Some(path) => open_file(path, settings, matcher, output),
+            None => Ok(Customers::One(self.typed().row())),
+        }
+    }
+}
+
+pub(super) fn open_file(
+    path: &Path,
+    settings: &FileSettings,
+    matcher: u32,
+    output: &mut Output,
+) -> Result<Customers, Failure> {
+    let FileSettings { map, sheet, further_sheets, dates, encoding } = settings;
+    let sheets: Vec<String> = sheet.iter().chain(further_sheets).cloned().collect();
+    let map = map.clone().map(Into::into).unwrap_or_default();
+    let code_page = encoding.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
+    let day_order = dates.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
+    let (hints, progress) = (Hints { code_page, day_order, ..Hints::default() }, Progress::default());
+    output.working("reading the customers");
+    let file = CustomerFile::open_for_matcher(matcher, path, &sheets, &map, &hints, &progress);
+    let file = file.map_err(|error| refusal(path, error))?;
+    let bytes = std::fs::metadata(path).map_or(0, |file| file.len());
+    Ok(Customers::File { path: path.to_owned(), file: Box::new(file), progress, bytes })
+}
+
+fn refusal(path: &Path, error: CustomersError) -> Failure {
+    const NEXT: &str = "give the column of names the header `name`, or repeat this with a --map FILE that has the line \
+        \"YOUR HEADER\" = \"name\"";
+    match error {
+        CustomersError::Read(error) => unreadable(error),
+        CustomersError::Table(_) | CustomersError::NotNames(_) => {
+            Failure::error(format!("{}: {error}", path.display())).next(NEXT)
+        }
+    }
+}
+
+impl Customers {
+    /// Refuses a file without a column of names at once, and not only after its cells were searched.
+    pub(super) fn ensure_names(self) -> Result<(), Failure> {
+        let Self::File { path, file, .. } = self else { return Ok(()) };
+        file.ensure_names().map_err(|error| refusal(&path, error))
+    }
+
+    pub(super) fn progress_bar(&self, output: &Output) -> ProgressBar {
+        match self {
+            Self::One(_) => ProgressBar::hidden(),
+            Self::File { bytes, .. } => output.progress_bar("screening".to_owned(), *bytes),
+        }
+    }
+
+    /// Gives all answers to `take`, some at a time and in their order.
+    pub(super) fn screen(
+        self,
+        screening: &Screening,
+        bar: &ProgressBar,
+        mut take: impl FnMut(&mut [Answer<'_>]) -> Result<(), Failure>,
+    ) -> Result<FileSummary, Failure> {
+        let (path, file, progress) = match self {
+            Self::One(row) => return take(&mut [screening.answer(row)]).map(|()| FileSummary::default()),
+            Self::File { path, file, progress, .. } => (path, file, progress),
+        };
+        let screened = screening.of_file(*file, |answers| {
+            bar.set_position(progress.bytes());
+            bar.suspend(|| take(answers))
+        });
+        bar.finish_and_clear();
+        screened.map_err(|unfinished| match unfinished {
+            Unfinished::Stopped(failure) => failure,
+            Unfinished::NoNames(error) => refusal(&path, error),
+            Unfinished::Read(_) => Failure::error(unfinished).next("correct the file, and repeat this"),
+        })
+    }
+}
