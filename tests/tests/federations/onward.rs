@@ -93,6 +93,10 @@ async fn a_share_ends_by_itself() {
     let shown = held(&setup, "DE", &proposal).await;
     assert!(shown["until"].is_string(), "{shown}");
     until_gone(&setup, "DE", &proposal).await;
+    // DE's node hides the copy by its own clock. FR's node must also wake up, and retract it.
+    let auditor = setup.context("FR", Role::Auditor);
+    let log = ["audit", "log", "--resource", &proposal, "--member", "DE"];
+    setup.runner.until("the retraction", &auditor, &log, |log| log.to_string().contains("retract")).await;
 }
 
 fn standing<'a>(status: &'a Value, party: &str) -> &'a str {
