@@ -39,6 +39,7 @@ pub(crate) mod sharing;
 pub(crate) mod shown;
 mod texts;
 pub(crate) mod titles;
+pub(crate) mod unfinished;
 pub(crate) mod view;
 pub(crate) mod waiting_document;
 

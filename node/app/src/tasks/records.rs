@@ -21,6 +21,7 @@ use crate::onward::OnwardState;
 use crate::policies::annulled::annulment_of;
 use crate::recalls::answer_statement;
 use crate::records::titles::RecordTitle;
+use crate::records::unfinished::WantedDrafts;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
@@ -102,22 +103,22 @@ impl Rooms {
 
     pub(super) async fn drafts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         // These cannot be tabled any more.
-        let overtaken = self.records.amendments_of_former_entries().await?;
-        let is_wanted = |id: &RecordId| {
-            !of.pending.sent.contains(id)
-                && !overtaken.contains(id)
-                && (of.about.is_empty() || of.about.contains(&id.to_string()))
+        let mut except = self.records.amendments_of_former_entries().await?;
+        except.extend(&of.pending.sent);
+        let wanted = WantedDrafts {
+            among: (!of.about.is_empty()).then(|| of.about.iter().filter_map(|id| id.parse().ok()).collect()),
+            except,
+            // More than these are shown as one task, which only counts the others.
+            ids_max: if of.is_grouped { DRAFTS_SEPARATE_MAX + 1 } else { usize::MAX },
         };
-        // More than these are shown as one task, which only counts the others.
-        let items_max = if of.is_grouped { DRAFTS_SEPARATE_MAX + 1 } else { usize::MAX };
         let mut items = Vec::new();
-        for drafts in self.records.draft_proposals(of.person, &is_wanted).await? {
-            for &proposal in drafts.ids.iter().take(items_max) {
+        for drafts in self.records.draft_proposals(of.person, wanted).await? {
+            for &proposal in &drafts.ids {
                 let item = Item::new(TaskKind::FinishDraft { proposal, author: drafts.author.clone() }, proposal);
                 items.push(item.named(Name::Record(proposal)).marked(&drafts.marking).grouped("", DRAFTS_SEPARATE_MAX));
             }
             if let Some(last) = items.last_mut() {
-                last.count += drafts.ids.len().saturating_sub(items_max);
+                last.count += drafts.count - drafts.ids.len();
             }
         }
         Ok(items)

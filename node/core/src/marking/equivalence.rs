@@ -2,6 +2,8 @@
 //!
 //! A national classification can raise the tier of a record, and never lowers it.
 
+use std::ops::RangeInclusive;
+
 use serde::{Deserialize, Serialize};
 
 use crate::canonical;
@@ -97,6 +99,14 @@ impl Equivalences {
         marking.tier.max(meant.map_or(Tier::Public, |line| line.tier))
     }
 
+    /// Whether [`Self::tier`] is the same for all records with this marking that were written in a period.
+    pub fn has_one_tier(&self, originator: MemberId, marking: &Marking, written: &RangeInclusive<Timestamp>) -> bool {
+        let at_first = self.tier(originator, marking, *written.start());
+        let lines = self.lines.iter().map(|(_, line)| line).filter(|line| line.country == originator);
+        let mut changes = lines.flat_map(|line| [line.from, line.until]).flatten().filter(|at| written.contains(at));
+        changes.all(|at| self.tier(originator, marking, at) == at_first)
+    }
+
     /// The line for a classification. Of several that it begins with, the longest counts. Of several periods, the one that includes
     /// `written` counts, or else the last one before.
     pub fn find(&self, country: MemberId, wording: &str, written: Timestamp) -> Option<&Equivalence> {
@@ -169,6 +179,16 @@ mod tests {
         let line = |when| table.find("GB".parse().unwrap(), "Confidential", at(when)).map(|line| line.tier);
         assert_eq!(line("2010-01-01T00:00:00Z"), Some(Tier::Confidential));
         assert_eq!(line("2026-01-01T00:00:00Z"), Some(Tier::Confidential));
+    }
+
+    #[test]
+    fn a_period_has_one_tier_unless_the_wording_changes_its_meaning_within_it() {
+        let table = Equivalences::from_json(Equivalences::BUILT_IN.as_bytes()).unwrap();
+        let marking = Marking { national: Some("SECRET".to_owned()), ..Marking::originator_only(Tier::Public) };
+        let since =
+            |from| table.has_one_tier("FR".parse().unwrap(), &marking, &(at(from)..=at("2026-01-01T00:00:00Z")));
+        assert!(since("2022-01-01T00:00:00Z"));
+        assert!(!since("2019-01-01T00:00:00Z"));
     }
 
     #[test]
