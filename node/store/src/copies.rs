@@ -70,7 +70,8 @@ impl Copies {
     #[boxed]
     pub async fn apply_page(&self, page: ReceivedPage) -> Result<AppliedPage, CopyError> {
         let sealer = self.sealer.clone();
-        self.database.write(move |connection| Box::pin(async move { apply(connection, &sealer, page).await })).await
+        let database = self.database.changing(page.items.iter().map(|received| received.item.record));
+        database.write(move |connection| Box::pin(async move { apply(connection, &sealer, page).await })).await
     }
 
     /// How many of a partner's changes have arrived, and where to continue.

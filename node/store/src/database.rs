@@ -7,13 +7,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use comity_core::KnownSync;
+use comity_core::{KnownSync, RecordId};
 use sqlx::postgres::PgConnectOptions;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous};
 use sqlx::{ConnectOptions as _, SqlitePool};
-use tokio::sync::{oneshot, watch};
+use tokio::sync::{broadcast, oneshot, watch};
 
 use crate::boxed::boxed;
+use crate::changes::{self, ChangeFollower, Scope};
 use crate::database_files::DatabaseFiles;
 use crate::error::StoreError;
 use crate::history;
@@ -48,6 +49,9 @@ pub(crate) struct Database {
     lease: Arc<Lease>,
     queued: watch::Sender<u64>,
     changed: watch::Sender<()>,
+    scopes: broadcast::Sender<Scope>,
+    /// What the transactions of this clone change. `None` if they are not reported.
+    scope: Option<Scope>,
     has_erased: watch::Sender<bool>,
     /// Only for SQLite.
     files: Option<Arc<DatabaseFiles>>,
@@ -112,6 +116,8 @@ impl Database {
             lease: Arc::default(),
             queued: watch::Sender::new(0),
             changed: watch::Sender::new(()),
+            scopes: changes::channel(),
+            scope: Some(Scope::Anything),
             has_erased: watch::Sender::new(false),
             files: None,
             is_unsynced: Arc::default(),
@@ -248,9 +254,18 @@ impl Database {
         self.changed.subscribe()
     }
 
-    /// The same database, for transactions that [`Self::watch_changes`] does not report.
+    pub(crate) fn follow_changes(&self) -> ChangeFollower {
+        ChangeFollower(self.scopes.subscribe())
+    }
+
+    /// The same database, for transactions that are reported to no watcher or follower of changes.
     pub(crate) fn unwatched(&self) -> Self {
-        Self { changed: watch::Sender::new(()), ..self.clone() }
+        Self { scope: None, ..self.clone() }
+    }
+
+    /// The same database, for a transaction that changes only these records or copies.
+    pub(crate) fn changing(&self, records: impl IntoIterator<Item = RecordId>) -> Self {
+        Self { scope: Some(Scope::Records(records.into_iter().collect())), ..self.clone() }
     }
 
     /// Changes when a transaction erases something.
@@ -339,8 +354,12 @@ impl Writing {
             None => crate::sql::query("COMMIT").execute(connection).await.map(drop),
         };
         // After the commit, so that watchers can read it. A commit that failed may have been stored.
-        if effect != Effect::Unchanged {
+        if effect != Effect::Unchanged
+            && let Some(scope) = &self.database.scope
+        {
             self.database.changed.send_replace(());
+            // Sending fails if nobody follows.
+            self.database.scopes.send(scope.clone()).ok();
         }
         if effect == Effect::Erased {
             self.database.has_erased.send_replace(true);

@@ -37,6 +37,7 @@ pub mod witness;
 
 mod backend;
 mod boxed;
+pub mod changes;
 mod columns;
 mod contents;
 mod damage;

@@ -226,6 +226,11 @@ impl NationalStore {
         self.inner.database.watch_changes()
     }
 
+    /// Tells which records the transactions of [`Self::watch_changes`] have changed.
+    pub fn follow_changes(&self) -> crate::changes::ChangeFollower {
+        self.inner.database.follow_changes()
+    }
+
     pub fn used_keys(&self) -> UsedKeys {
         UsedKeys::new(self.inner.database.clone())
     }

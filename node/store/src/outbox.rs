@@ -201,14 +201,15 @@ impl Outbox {
         limit: usize,
         at: Timestamp,
     ) -> Result<Vec<Numbered>, StoreError> {
-        self.database.write(move |connection| Box::pin(release::release(connection, party, decisions, limit, at))).await
+        let database = self.database.changing(decisions.iter().map(|decided| decided.record));
+        database.write(move |connection| Box::pin(release::release(connection, party, decisions, limit, at))).await
     }
 
     /// Takes records off the queue that a party may not have and never had, unless they were queued again since they got their ticket.
     #[boxed]
     pub async fn dismiss(&self, party: MemberId, tickets: BTreeMap<RecordId, u64>) -> Result<(), StoreError> {
-        let queued =
-            self.database.write(move |connection| Box::pin(release::dismiss(connection, party, tickets))).await?;
+        let database = self.database.changing(tickets.keys().copied());
+        let queued = database.write(move |connection| Box::pin(release::dismiss(connection, party, tickets))).await?;
         if queued > 0 {
             self.database.notify_queued();
         }

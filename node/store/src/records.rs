@@ -62,7 +62,7 @@ impl Records {
     pub async fn create(&self, new: NewRecord) -> Result<StoredRecord, RecordError> {
         self.ensure_ours(&new)?;
         let sealer = self.sealer.clone();
-        self.database.write(move |connection| Box::pin(create(connection, sealer, new))).await
+        self.database.changing([new.id]).write(move |connection| Box::pin(create(connection, sealer, new))).await
     }
 
     /// Stores many drafts, all of them or none.
@@ -73,7 +73,8 @@ impl Records {
     pub async fn create_all(&self, new: Vec<NewRecord>) -> Result<(), RecordError> {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let sealer = self.sealer.clone();
-        self.database.write(move |c| Box::pin(async move { create_all(c, &sealer, new).await })).await
+        let database = self.database.changing(new.iter().map(|new| new.id));
+        database.write(move |c| Box::pin(async move { create_all(c, &sealer, new).await })).await
     }
 
     /// Stores new drafts and new versions, each after the version that is named, in one transaction: all of them or none.
@@ -91,6 +92,7 @@ impl Records {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
         let result = self
             .database
+            .changing(new.iter().map(|new| new.id).chain(revised.iter().map(|(id, ..)| *id)))
             .write(move |c| Box::pin(async move { save_all(c, &sealer, &erasures, new, revised).await }))
             .await;
         self.notified(result)
@@ -165,6 +167,7 @@ impl Records {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
         let result = self
             .database
+            .changing([id])
             .write(move |c| {
                 Box::pin(async move { revise(c, &sealer, &erasures, id, expected, revision, change).await })
             })
@@ -247,6 +250,7 @@ impl Records {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
         let result = self
             .database
+            .changing([id])
             .write(move |connection| {
                 Box::pin(async move {
                     let found = rows::require(connection, &sealer, id).await?;

@@ -1,33 +1,41 @@
-//! The feed of changes to records. It compares all that a person may see now with all that they were shown, so no
-//! cause of a change needs to be known here.
+//! The feed of changes to records: the difference between what a person may see now and what they were shown.
+//!
+//! At each tick it compares the records that transactions have named. After any other change it compares all records,
+//! between the ticks.
 
-use std::collections::{BTreeSet, VecDeque};
+mod comparison;
+
 use std::time::Duration;
 
-use comity_core::{RecordId, SpiffeId, Timestamp};
+use comity_core::list::{BallotId, ListState};
+use comity_core::{RecordId, SpiffeId};
+use comity_store::changes::ChangeFollower;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, Interval, MissedTickBehavior, interval};
 
+pub use self::comparison::Encode;
+use self::comparison::{Comparison, Sweep};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::mirror::{Changes, Mirror, Told};
 use crate::records::shown::ShownRecord;
-use crate::records::view::{RecordFilter, RecordStanding, RecordView};
-use crate::records::{Position, ROWS_PER_PAGE, Records};
+use crate::records::view::RecordStanding;
+use crate::records::{ROWS_PER_PAGE, Records};
 use crate::watchers::{Readers, WatchPermit};
 
 /// A batch ends when its records reach this size, so that clients can read it with gRPC's default limit.
 const BATCH_FULL_BYTES: usize = 1024 * 1024;
+/// INVARIANT: changes are noticed and sent only at these fixed ticks, so a hidden one does not shift a visible one.
+const TICK: Duration = Duration::from_millis(250);
+/// So much of a tick is given to a comparison of all records, which then cannot delay the next tick.
+const SWEEP_PER_TICK: Duration = Duration::from_millis(150);
 /// Changes that come together, such as a retraction and its recall, get this long to arrive.
 const GATHER_FOR: Duration = Duration::from_secs(1);
 /// For what changes without a transaction, such as the end of a partner's policy.
-const COMPARE_EVERY: Duration = Duration::from_secs(300);
-/// After a comparison, a follower pauses this many times as long as that took. So it compares for less than a tenth
-/// of the time.
+const SWEEP_EVERY: Duration = Duration::from_secs(300);
+/// After a comparison of all records, the next one waits this many times as long as that took. So they take less than
+/// a tenth of the time.
 const PAUSE_FACTOR: u32 = 10;
-
-/// The bytes in which a record reaches the follower. It has changed if they have.
-pub type Encode = fn(ShownRecord) -> Vec<u8>;
 
 #[derive(Debug)]
 pub enum FeedChange {
@@ -49,7 +57,7 @@ pub enum GoneReason {
 pub struct FeedBatch {
     pub changes: Vec<FeedChange>,
     pub cursor: String,
-    /// Whether it has the last change that the last comparison found.
+    /// Whether it has the last change that the comparisons have found.
     pub is_current: bool,
 }
 
@@ -59,13 +67,42 @@ pub struct RecordFeed {
     person: SpiffeId,
     encode: Encode,
     mirror: Mirror,
-    /// Those that are gone come first.
-    differing: VecDeque<RecordId>,
-    next_expiry: Timestamp,
-    pause_until: Instant,
-    store_changes: watch::Receiver<()>,
+    comparison: Comparison,
+    store_changes: ChangeFollower,
+    list_mark: ListMark,
+    sweeps: Sweeps,
+    ticks: Interval,
     stopping: watch::Receiver<bool>,
     _permit: WatchPermit,
+}
+
+/// When all records are compared.
+struct Sweeps {
+    running: Option<Sweep>,
+    /// Whether anything may have changed since the last one began.
+    is_wanted: bool,
+    /// The time of the last one's last work, which is recent while it runs.
+    worked_at: Instant,
+    /// How long it has worked in all.
+    worked: Duration,
+}
+
+/// Differs after each change of the members' list that a record can show: a decision, or a ballot's start or end.
+#[derive(PartialEq, Eq)]
+struct ListMark {
+    publications: u64,
+    open_ballots: usize,
+    newest_ballot: Option<BallotId>,
+}
+
+impl ListMark {
+    fn of(list: &ListState) -> Self {
+        Self {
+            publications: list.public_log().size(),
+            open_ballots: list.open_ballots().count(),
+            newest_ballot: list.ballots().next_back().map(|ballot| ballot.id),
+        }
+    }
 }
 
 impl std::fmt::Debug for RecordFeed {
@@ -83,23 +120,26 @@ impl RecordFeed {
         cursor: &str,
         encode: Encode,
     ) -> Result<Self, AppError> {
+        let mut ticks = interval(TICK);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
         let mut feed = Self {
             _permit: readers.watch(person)?,
             records: records.clone(),
             person: person.clone(),
             encode,
             mirror: Mirror::at(records, person, log_origin, cursor).await?,
-            differing: VecDeque::new(),
-            next_expiry: Timestamp::MAX,
-            pause_until: Instant::now(),
-            store_changes: records.store.watch_changes(),
+            comparison: Comparison::new(records, person, encode),
+            store_changes: records.store.follow_changes(),
+            list_mark: records.consensus.read(ListMark::of),
+            sweeps: Sweeps { running: None, is_wanted: true, worked_at: Instant::now(), worked: Duration::ZERO },
+            ticks,
             stopping: readers.stopping.clone(),
         };
-        feed.compare().await?;
+        feed.sweep_for(Duration::MAX).await?;
         Ok(feed)
     }
 
-    /// The next changes that the last comparison found. The caller logs them before it sends them.
+    /// The next changes that the comparisons have found. The caller logs them before it sends them.
     ///
     /// # Errors
     /// The person's clearance has changed, or the store failed.
@@ -109,7 +149,7 @@ impl RecordFeed {
         let mut told = Changes::new();
         let mut bytes = 0;
         while changes.len() < ROWS_PER_PAGE && bytes < BATCH_FULL_BYTES {
-            let Some(id) = self.differing.pop_front() else { break };
+            let Some(id) = self.comparison.take_next() else { break };
             let had = self.mirror.shown().get(&id).copied();
             // It is read again, so that a slow follower gets nothing that was taken back since the comparison.
             let reason = match self.records.record(&self.person, id).await {
@@ -141,7 +181,7 @@ impl RecordFeed {
         }
         self.mirror.ensure_same_clearance()?;
         let cursor = self.mirror.advance(told).await?;
-        Ok(FeedBatch { changes, cursor, is_current: self.differing.is_empty() })
+        Ok(FeedBatch { changes, cursor, is_current: !self.comparison.has_found_any() })
     }
 
     /// Waits for a batch with changes. `None` if the node stops.
@@ -151,71 +191,68 @@ impl RecordFeed {
     #[boxed]
     pub async fn wait(&mut self) -> Result<Option<FeedBatch>, AppError> {
         let mut stopping = self.stopping.clone();
+        let mut answer_at = None;
         loop {
-            tokio::select! {
+            let tick = tokio::select! {
                 _ = stopping.wait_for(|is_stopping| *is_stopping) => return Ok(None),
-                () = self.may_have_changed() => {}
+                tick = self.ticks.tick() => tick,
+            };
+            // A tick that has passed during other work would run off the schedule.
+            if tick.elapsed() >= TICK {
+                continue;
             }
-            self.compare().await?;
-            let batch = self.batch().await?;
-            if !batch.changes.is_empty() {
-                return Ok(Some(batch));
-            }
-        }
-    }
-
-    async fn may_have_changed(&mut self) {
-        let micros_left = self.next_expiry.as_micros().saturating_sub(comity_system::now().as_micros());
-        let to_expiry = Duration::from_micros(u64::try_from(micros_left).unwrap_or_default());
-        tokio::select! {
-            _ = self.store_changes.changed() => {}
-            () = sleep(to_expiry.min(COMPARE_EVERY)) => {}
-        }
-        sleep_until(self.pause_until.max(Instant::now() + GATHER_FOR)).await;
-    }
-
-    async fn compare(&mut self) -> Result<(), AppError> {
-        let began = Instant::now();
-        self.store_changes.mark_unchanged();
-        self.next_expiry = Timestamp::MAX;
-        let mut gone = BTreeSet::from_iter(self.mirror.shown().keys().copied());
-        let mut newest_first = Vec::new();
-        for mut place in [Position::RECEIVED, Position::OWN] {
-            loop {
-                let rows = self.records.rows_from(&self.person, &RecordFilter::default(), place).await?;
-                let Some((last, _)) = rows.last() else { break };
-                place.below = Some(*last);
-                for (_, record) in rows {
-                    if record.is_taken_back() || !self.records.may_see_view(&self.person, &record) {
-                        continue;
-                    }
-                    if let RecordView::Received(copy) = &record {
-                        self.next_expiry = self.next_expiry.min(copy.discover.until().unwrap_or(Timestamp::MAX));
-                    }
-                    let id = record.id();
-                    if !gone.remove(&id) || self.has_changed(record).await? {
-                        newest_first.push(id);
-                    }
+            // An empty batch checks the person's clearance, and keeps the cursor from expiring.
+            if answer_at.is_none_or(|at| at <= tick) {
+                answer_at = None;
+                let batch = self.batch().await?;
+                if !batch.changes.is_empty() {
+                    return Ok(Some(batch));
                 }
             }
-        }
-        for id in self.mirror.unexplained() {
-            if self.is_recalled(*id).await? {
-                gone.insert(*id);
+            self.compare_named().await?;
+            if self.sweeps.running.is_some() || self.sweeps.worked_at.elapsed() >= PAUSE_FACTOR * self.sweeps.worked {
+                self.sweep_for(SWEEP_PER_TICK.saturating_sub(tick.elapsed())).await?;
+            }
+            if self.comparison.has_found_any() {
+                answer_at.get_or_insert(tick + GATHER_FOR);
             }
         }
-        self.differing = gone.into_iter().chain(newest_first.into_iter().rev()).collect();
-        self.pause_until = Instant::now() + PAUSE_FACTOR * began.elapsed();
-        Ok(())
     }
 
-    async fn has_changed(&self, record: RecordView) -> Result<bool, AppError> {
-        let had = self.mirror.shown().get(&record.id()).copied();
-        match self.records.show(&self.person, record).await {
-            Ok(shown) => Ok(had != Some(self.records.tokens.digest(&(self.encode)(shown)))),
-            Err(AppError::NotFound(_)) => Ok(true),
-            Err(error) => Err(error),
+    /// Compares the records that transactions have named since the last call, and notes whether that is not enough.
+    async fn compare_named(&mut self) -> Result<(), AppError> {
+        let changed = self.store_changes.take();
+        let list_mark = self.records.consensus.read(ListMark::of);
+        self.sweeps.is_wanted |= changed.has_unnamed
+            || list_mark != self.list_mark
+            || self.comparison.has_expired()
+            || self.sweeps.worked_at.elapsed() >= SWEEP_EVERY;
+        self.list_mark = list_mark;
+        self.comparison.compare_named(&self.mirror, &changed.records).await
+    }
+
+    /// Continues the comparison of all records, or begins one that is wanted. It compares at least one page.
+    async fn sweep_for(&mut self, limit: Duration) -> Result<(), AppError> {
+        let began = Instant::now();
+        let mut sweep = match self.sweeps.running.take() {
+            Some(sweep) => sweep,
+            None if self.sweeps.is_wanted => {
+                self.sweeps.is_wanted = false;
+                self.sweeps.worked = Duration::ZERO;
+                self.comparison.begin_sweep(&self.mirror)
+            }
+            None => return Ok(()),
+        };
+        while !sweep.is_done() {
+            self.comparison.continue_sweep(&self.mirror, &mut sweep).await?;
+            if began.elapsed() >= limit {
+                break;
+            }
         }
+        self.sweeps.running = (!sweep.is_done()).then_some(sweep);
+        self.sweeps.worked += began.elapsed();
+        self.sweeps.worked_at = Instant::now();
+        Ok(())
     }
 
     /// INVARIANT: a reason says no more than other calls tell this person.
@@ -225,16 +262,11 @@ impl RecordFeed {
         if is_erased && self.records.may_know(&self.person, id).await? {
             return Ok(GoneReason::Erased);
         }
-        Ok(if self.is_recalled(id).await? { GoneReason::Recalled } else { GoneReason::NotStated })
-    }
-
-    async fn is_recalled(&self, id: RecordId) -> Result<bool, AppError> {
-        let mut recalls =
-            self.records.store.received_recalls().list(Some(id), 1).await.map_err(InternalError::Store)?;
-        recalls.retain(|recall| recall.record == id);
-        Ok(!self.records.known_recalls(&self.person, recalls).await?.is_empty())
+        Ok(if self.comparison.is_recalled(id).await? { GoneReason::Recalled } else { GoneReason::NotStated })
     }
 }
 
+#[cfg(test)]
+mod named_tests;
 #[cfg(test)]
 mod tests;

@@ -23,6 +23,7 @@ impl Records {
         let ids: Vec<RecordId> = tabled.iter().map(|(id, ..)| *id).collect();
         let tabled: BTreeMap<_, _> = tabled.into_iter().map(|(id, version, ballot)| (id, (version, ballot))).collect();
         self.database
+            .changing(tabled.keys().copied())
             .write(move |connection| {
                 Box::pin(async move {
                     for found in rows::load_all(connection, &sealer, &ids).await? {

@@ -46,7 +46,8 @@ impl Records {
     ) -> Result<(), StoreError> {
         let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
-        let ended = self.database.write(move |c| {
+        let database = self.database.changing(records.iter().copied());
+        let ended = database.write(move |c| {
             Box::pin(async move { taken_back::end_shares(c, &sealer, &erasures, party, &records, may_hold_any).await })
         });
         self.notified(ended.await)
@@ -68,8 +69,10 @@ impl Records {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
+        let shared = shares.iter().flat_map(|share| &share.records).map(|(record, _)| *record);
         let result = self
             .database
+            .changing(new.iter().map(|new| new.id).chain(shared))
             .write(move |c| {
                 Box::pin(async move {
                     if let Some(approval) = approval {

@@ -5,7 +5,7 @@ use comity_core::testing::member;
 use super::*;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
-fn encode(record: ShownRecord) -> Vec<u8> {
+pub(super) fn encode(record: ShownRecord) -> Vec<u8> {
     format!("{record:?}").into_bytes()
 }
 
