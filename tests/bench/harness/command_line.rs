@@ -86,6 +86,10 @@ pub enum Bench {
     ///
     /// A case is the number of drafts: 400, 4000, 40000. While the feed is measured, a draft is written every second.
     Records(Options),
+    /// A correction of a record that 39 partners hold, compared with that of a record that one of them holds
+    ///
+    /// Both times begin with the request. --seconds and --case have no effect.
+    Correction(Options),
     /// A list of 100,000 entries as a folder for the public, and the cost of a change, compared with writing the same
     /// bytes
     ///

@@ -8,6 +8,7 @@ mod backup;
 mod batch;
 mod compare_etcd;
 mod console;
+mod correction;
 mod etcd;
 mod exchange;
 mod hidden;
@@ -102,6 +103,10 @@ fn measure(arguments: Vec<OsString>) -> ExitCode {
         Bench::Records(options) => {
             let measured = runtime.block_on(records::run(&options));
             (options, measured)
+        }
+        Bench::Correction(options) => {
+            let rows = runtime.block_on(correction::run());
+            (options, rows.map(|rows| (rows, Vec::new())))
         }
         Bench::Publish(publish) => {
             let rows = publish::run(&publish);
