@@ -5,11 +5,10 @@ use std::time::{Duration, Instant};
 use crate::onward::READS;
 use crate::support::{Joined, Setup};
 use comity_cli::Exit;
-use comity_core::Role::{Admin, Approver, Auditor, Operator, Policy};
-use comity_testkit::wait_until;
-use comity_tests::connection::leader;
+use comity_core::Role::{Admin, Approver, Operator, Policy};
+use comity_testkit::{PATIENCE, wait_until};
 use comity_tests::federation::dial;
-use comity_tests::freeze::Frozen;
+use comity_tests::stores;
 use serde_json::Value;
 use tonic::Request;
 use tonic::transport::Channel;
@@ -140,34 +139,33 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
-async fn a_readmitted_member_gets_the_record_that_its_suspension_has_retracted() {
+async fn a_readmitted_member_gets_a_shared_record_that_is_no_longer_queued() {
     let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
-    // Without a leader, FR would release nothing.
-    let is_led_by_canada = leader(&setup.federation).await.unwrap().as_str() == "CA";
-    let (partner, voters) = if is_led_by_canada { ("DE", ["FR", "CA"]) } else { ("CA", ["FR", "DE"]) };
-    let policy = setup.file("partner.cedar", READS);
-    setup.approved("FR", Policy, &["policy", "apply", "--party", partner, &policy]).await;
-    let first = setup.draft("FR", &[partner]).await;
-    let second = setup.draft("FR", &[partner]).await;
-    let desk = setup.context(partner, Operator);
-    let auditor = setup.context("FR", Auditor);
-    let log = ["audit", "log", "--resource", &second, "--member", partner];
-    setup.approved("FR", Operator, &["proposal", "share", &first, "--with", partner]).await;
-    setup.runner.until("an open exchange", &desk, &["proposal", "show", &first], |_| true).await;
+    let france = setup.host_of("FR");
+    let canada = setup.host_of("CA");
+    let policy = setup.file("ca.cedar", READS);
+    setup.approved("FR", Policy, &["policy", "apply", "--party", "CA", &policy]).await;
+    let proposal = setup.draft("FR", &["CA"]).await;
+    setup.federation.stop(canada, PATIENCE).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "CA"]).await;
+    decided(&setup, &["member", "suspend", "CA", "--statement", "Its node was taken over."], &["FR", "DE"]).await;
 
-    // The second record leaves FR's queue, but the partner never stores it.
-    let host = setup.host_of(partner);
-    let frozen = Frozen::process(setup.federation.process_id(host).unwrap()).unwrap();
-    setup.approved("FR", Operator, &["proposal", "share", &second, "--with", partner]).await;
-    setup.runner.until("the release", &auditor, &log, |log| log.to_string().contains("Exchange page")).await;
-    setup.federation.kill(host);
-    drop(frozen);
-    decided(&setup, &["member", "suspend", partner, "--statement", "Its node was taken over."], &voters).await;
-    setup.federation.spawn(host).unwrap();
-    setup.runner.until("the retraction", &auditor, &log, |log| log.to_string().contains("retract")).await;
+    // A suspension keeps the queue. A refusal empties it, for example under a ceiling that a new admission raises.
+    setup.federation.stop(france, PATIENCE).await;
+    let store = stores::open(&setup.federation, "FR".parse().unwrap()).await.unwrap();
+    let party = "CA".parse().unwrap();
+    let queued = store.outbox().pending(party, None, 1).await.unwrap();
+    store.outbox().dismiss(party, [(queued[0].record, queued[0].ticket)].into()).await.unwrap();
+    assert!(store.outbox().pending(party, None, 1).await.unwrap().is_empty());
+    store.close().await;
+    for host in [france, canada] {
+        setup.federation.spawn(host).unwrap();
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
+    }
 
-    decided(&setup, &["member", "readmit", partner, "--statement", "It is its own again."], &voters).await;
-    setup.runner.until("the record", &desk, &["--stale-ok", "proposal", "show", &second], |_| true).await;
+    decided(&setup, &["member", "readmit", "CA", "--statement", "It is its own again."], &["FR", "DE"]).await;
+    let show = ["--stale-ok", "proposal", "show", &proposal];
+    setup.runner.until("the record", &setup.context("CA", Operator), &show, |_| true).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
