@@ -5,7 +5,7 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ErrorKind};
-use clap::{Command, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use clap::{ArgMatches, Command, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -77,14 +77,17 @@ impl Noun {
 
 /// Runs one command line of the small program. The first argument is the program's name.
 pub async fn run(arguments: impl IntoIterator<Item = impl Into<OsString> + Clone>, output: &mut Output) -> Exit {
+    let arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
     let mut command = in_any_case(CommandLine::command());
-    let read = command.try_get_matches_from_mut(arguments).and_then(|mut matches| {
+    let read = command.try_get_matches_from_mut(&arguments).and_then(|mut matches| {
         CommandLine::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command))
     });
     let result = match read {
         Ok(command_line) => carry_out(command_line, output).await,
-        Err(error) if error.kind() == ErrorKind::InvalidSubcommand => Err(needs_full_program(&error)),
-        Err(error) => return output.command_line_error(&error),
+        Err(error) => match missing_command(&arguments, &error) {
+            Some(typed) => Err(needs_full_program(&typed)),
+            None => return output.command_line_error(&error),
+        },
     };
     output.end(result)
 }
@@ -106,13 +109,49 @@ fn in_any_case(command: Command) -> Command {
         .mut_subcommands(in_any_case)
 }
 
-fn needs_full_program(error: &clap::Error) -> Failure {
-    let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string).unwrap_or_default();
+/// The unknown command that was typed, if the full program may have it. It has no further verbs of a [`Noun`].
+fn missing_command(arguments: &[OsString], error: &clap::Error) -> Option<String> {
+    if error.kind() != ErrorKind::InvalidSubcommand {
+        return None;
+    }
+    let word = error.get(ContextKind::InvalidSubcommand)?;
+    let known_part = in_any_case(CommandLine::command()).ignore_errors(true).try_get_matches_from(arguments).ok();
+    match known_part.as_ref().and_then(ArgMatches::subcommand_name) {
+        Some(noun) if Noun::has_subcommand(noun) => None,
+        Some(noun) => Some(format!("{noun} {word}")),
+        None => Some(word.to_string()),
+    }
+}
+
+fn needs_full_program(typed: &str) -> Failure {
     let problem = format!(
         "`{}` is not in this small program. It has screen, list verify, list forget, dossier verify and intake, and \
          every other command needs the full program",
-        one_line(&typed)
+        one_line(typed)
     );
     Failure::usage(problem)
         .next("on Linux, install the Debian package, or run:  cargo install --locked --git URL comity")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    async fn error_of(line: &str) -> String {
+        let (mut output, captured) = Output::captured();
+        assert_eq!(run(line.split(' '), &mut output).await, Exit::Usage);
+        captured.err()
+    }
+
+    #[tokio::test]
+    async fn only_a_command_that_the_full_program_may_have_is_said_to_need_it() {
+        for (line, named) in [("comity -o JSON proposal list", "`proposal`"), ("comity list list", "`list list`")] {
+            let error = error_of(line).await;
+            assert!(error.contains(&format!("{named} is not in this small program")), "{error}");
+        }
+        for line in ["comity screen customers.csv", "comity -o JSON screen dismis", "comity intake chek"] {
+            let error = error_of(line).await;
+            assert!(!error.contains("full program"), "{error}");
+        }
+    }
 }
