@@ -4,6 +4,7 @@
 //! between the ticks.
 
 mod comparison;
+mod schedule;
 
 use std::time::Duration;
 
@@ -15,6 +16,7 @@ use tokio::time::{Instant, Interval, MissedTickBehavior, interval};
 
 pub use self::comparison::Encode;
 use self::comparison::{Comparison, Sweep};
+use self::schedule::{Cause, Schedule};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::mirror::{Changes, Mirror, Told};
@@ -31,11 +33,6 @@ const TICK: Duration = Duration::from_millis(250);
 const SWEEP_PER_TICK: Duration = Duration::from_millis(150);
 /// Changes that come together, such as a retraction and its recall, get this long to arrive.
 const GATHER_FOR: Duration = Duration::from_secs(1);
-/// For what changes without a transaction, such as the end of a partner's policy.
-const SWEEP_EVERY: Duration = Duration::from_secs(300);
-/// After a comparison of all records, the next one waits this many times as long as that took. So they take less than
-/// a tenth of the time.
-const PAUSE_FACTOR: u32 = 10;
 
 #[derive(Debug)]
 pub enum FeedChange {
@@ -70,19 +67,17 @@ pub struct RecordFeed {
     comparison: Comparison,
     store_changes: ChangeFollower,
     list_mark: ListMark,
-    sweeps: Sweeps,
+    schedule: Schedule,
+    running: Option<RunningSweep>,
     ticks: Interval,
     stopping: watch::Receiver<bool>,
     _permit: WatchPermit,
 }
 
-/// When all records are compared.
-struct Sweeps {
-    running: Option<Sweep>,
-    /// Whether anything may have changed since the last one began.
-    is_wanted: bool,
-    /// The time of the last one's last work, which is recent while it runs.
-    worked_at: Instant,
+/// A comparison of all records that has begun.
+struct RunningSweep {
+    sweep: Sweep,
+    cause: Cause,
     /// How long it has worked in all.
     worked: Duration,
 }
@@ -120,6 +115,7 @@ impl RecordFeed {
         cursor: &str,
         encode: Encode,
     ) -> Result<Self, AppError> {
+        let opened = Instant::now();
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
         let mut feed = Self {
@@ -131,11 +127,12 @@ impl RecordFeed {
             comparison: Comparison::new(records, person, encode),
             store_changes: records.store.follow_changes(),
             list_mark: records.consensus.read(ListMark::of),
-            sweeps: Sweeps { running: None, is_wanted: true, worked_at: Instant::now(), worked: Duration::ZERO },
+            schedule: Schedule::new(opened),
+            running: None,
             ticks,
             stopping: readers.stopping.clone(),
         };
-        feed.sweep_for(Duration::MAX).await?;
+        feed.sweep_for(opened, Duration::MAX).await?;
         Ok(feed)
     }
 
@@ -210,9 +207,7 @@ impl RecordFeed {
                 }
             }
             self.compare_named().await?;
-            if self.sweeps.running.is_some() || self.sweeps.worked_at.elapsed() >= PAUSE_FACTOR * self.sweeps.worked {
-                self.sweep_for(SWEEP_PER_TICK.saturating_sub(tick.elapsed())).await?;
-            }
+            self.sweep_for(tick, SWEEP_PER_TICK.saturating_sub(tick.elapsed())).await?;
             if self.comparison.has_found_any() {
                 answer_at.get_or_insert(tick + GATHER_FOR);
             }
@@ -223,36 +218,35 @@ impl RecordFeed {
     async fn compare_named(&mut self) -> Result<(), AppError> {
         let changed = self.store_changes.take();
         let list_mark = self.records.consensus.read(ListMark::of);
-        self.sweeps.is_wanted |= changed.has_unnamed
-            || list_mark != self.list_mark
-            || self.comparison.has_expired()
-            || self.sweeps.worked_at.elapsed() >= SWEEP_EVERY;
+        if changed.has_unnamed || list_mark != self.list_mark || self.comparison.has_expired() {
+            self.schedule.note_change();
+        }
         self.list_mark = list_mark;
         self.comparison.compare_named(&self.mirror, &changed.records).await
     }
 
-    /// Continues the comparison of all records, or begins one that is wanted. It compares at least one page.
-    async fn sweep_for(&mut self, limit: Duration) -> Result<(), AppError> {
+    /// Continues the comparison of all records, or begins one that is due at this tick. It compares at least one page.
+    async fn sweep_for(&mut self, tick: Instant, limit: Duration) -> Result<(), AppError> {
         let began = Instant::now();
-        let mut sweep = match self.sweeps.running.take() {
-            Some(sweep) => sweep,
-            None if self.sweeps.is_wanted => {
-                self.sweeps.is_wanted = false;
-                self.sweeps.worked = Duration::ZERO;
-                self.comparison.begin_sweep(&self.mirror)
-            }
-            None => return Ok(()),
-        };
-        while !sweep.is_done() {
-            self.comparison.continue_sweep(&self.mirror, &mut sweep).await?;
+        let Some(mut running) = self.running.take().or_else(|| self.begin_sweep(tick)) else { return Ok(()) };
+        while !running.sweep.is_done() {
+            self.comparison.continue_sweep(&self.mirror, &mut running.sweep).await?;
             if began.elapsed() >= limit {
                 break;
             }
         }
-        self.sweeps.running = (!sweep.is_done()).then_some(sweep);
-        self.sweeps.worked += began.elapsed();
-        self.sweeps.worked_at = Instant::now();
+        running.worked += began.elapsed();
+        if running.sweep.is_done() {
+            self.schedule.note_end(running.cause, running.worked);
+        } else {
+            self.running = Some(running);
+        }
         Ok(())
+    }
+
+    fn begin_sweep(&mut self, tick: Instant) -> Option<RunningSweep> {
+        let cause = self.schedule.begin(tick)?;
+        Some(RunningSweep { sweep: self.comparison.begin_sweep(&self.mirror), cause, worked: Duration::ZERO })
     }
 
     /// INVARIANT: a reason says no more than other calls tell this person.

@@ -68,8 +68,8 @@ async fn create(node: &TestNode, kind: RecordKind, document: &str) -> RecordId {
 /// Does what a tick does, and the comparison of all records if the feed asks for one. Returns whether it did.
 async fn catch_up(feed: &mut RecordFeed) -> bool {
     feed.compare_named().await.unwrap();
-    let has_swept = feed.sweeps.is_wanted;
-    feed.sweep_for(Duration::MAX).await.unwrap();
+    let has_swept = feed.schedule.has_change;
+    feed.sweep_for(feed.schedule.next_start, Duration::MAX).await.unwrap();
     while !feed.batch().await.unwrap().is_current {}
     has_swept
 }
@@ -157,11 +157,10 @@ async fn a_new_draft_does_not_wait_for_a_comparison_of_all_records() {
     let node = take_back_tests::node().await;
     let mut feed = node.record_feed(&low(), "", encode).await.unwrap();
     feed.batch().await.unwrap();
-    // The last such comparison took so long that the next one must wait for hours.
-    feed.sweeps.worked = Duration::from_secs(3_600);
+    feed.schedule.next_start += Duration::from_secs(3_600);
     share(&node, create(&node, RecordKind::Proposal, &proposal_of(true)).await).await;
     let visible = create(&node, RecordKind::Proposal, &proposal_of(false)).await;
     let changes = feed.wait().await.unwrap().unwrap().changes;
     assert!(matches!(&changes[..], [FeedChange::Created(record)] if record.id == visible), "{changes:?}");
-    assert!(feed.sweeps.is_wanted);
+    assert!(feed.schedule.has_change);
 }
