@@ -109,10 +109,11 @@ fn listed_names_are_found_in_the_texts_of_payments() {
         let is_right = if cell("group") == "clean" { hits.is_empty() } else { is_found };
         results.entry(if is_typo { "typo" } else { cell("group") }).or_default().push(is_right);
     }
-    for (group, percent) in [("exact", 94), ("typo", 90), ("clean", 99)] {
+    // Six clean firms are called `El Sol`. They alert, because `SOL` is a ship's primary name and no English word.
+    for (group, per_mille) in [("exact", 980), ("typo", 960), ("clean", 988)] {
         let (right, all) = (results[group].iter().filter(|is_right| **is_right).count(), results[group].len());
         println!("{group}: {right} of {all} are right");
-        assert!(right * 100 >= all * percent, "{group}");
+        assert!(right * 1000 >= all * per_mille, "{group}");
     }
 }
 
