@@ -71,7 +71,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         if !more_records.is_empty() {
             let mut records = chosen("more_records", &more_records, &scope)?;
             records.insert(record);
-            let preview = self.node.recalls.preview_erasures(&caller.peer.id, &records).await.map_err(status::of)?;
+            let preview = self.node.approvals.preview_erasures(&caller.peer.id, &records).await.map_err(status::of)?;
             return Ok(Response::new(preview_of_many(preview)));
         }
         let preview = self.node.approvals.preview_erasure(&caller.peer.id, record).await.map_err(status::of)?;

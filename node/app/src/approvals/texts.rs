@@ -1,10 +1,12 @@
 //! The texts of approvals, for a search by name and for the preview of an erasure.
 
+use std::collections::BTreeSet;
+
 use comity_core::action::{Action, RecallAction};
 use comity_core::approval::ApprovalKind;
 use comity_core::erasure::Remainder;
 use comity_core::holdings::{Place, Searched};
-use comity_core::{RecordId, SpiffeId, canonical};
+use comity_core::{Marking, RecordId, SpiffeId, canonical};
 use comity_store::approvals::Approval;
 
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
@@ -12,6 +14,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::holdings::reading::{Candidate, Candidates, Holding};
 use crate::recalls::erasure::{ErasurePreview, REFERENCES_MAX};
+use crate::recalls::many_erasures::ErasuresPreview;
 
 impl Approvals {
     /// What prevents the erasure of an own record, and what would remain or has remained.
@@ -21,16 +24,47 @@ impl Approvals {
     #[boxed]
     pub async fn preview_erasure(&self, person: &SpiffeId, id: RecordId) -> Result<ErasurePreview, AppError> {
         let mut preview = self.recalls.preview_erasure(person, id).await?;
-        let candidates = Candidates::new(None);
-        // The erasure itself takes the texts out of those that are about the record.
-        let erased = self.recalls.with_ballots(id);
-        self.send_texts(person, &|action| !erased.concerns(action), &candidates).await?;
-        let others = candidates.mentioning(&self.recalls.ids_that_lose_their_name(person, id).await?).await?;
-        for Holding { id: approval, marking, .. } in others.into_iter().take(REFERENCES_MAX) {
-            preview.remains.push(Remainder::Approval { approval });
+        for (approval, marking) in self.remaining_approvals(person, &[id].into()).await? {
+            preview.remains.push(approval);
             preview.marking = marking.iter().fold(preview.marking, |all, next| all.combine(next));
         }
         Ok(preview)
+    }
+
+    /// What the erasure of several own records would do, and what would remain.
+    ///
+    /// # Errors
+    /// There are none or too many, or this person may not see one.
+    #[boxed]
+    pub async fn preview_erasures(
+        &self,
+        person: &SpiffeId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<ErasuresPreview, AppError> {
+        let mut preview = self.recalls.preview_erasures(person, records).await?;
+        for (approval, marking) in self.remaining_approvals(person, records).await? {
+            preview.remains.push(approval);
+            preview.marking = preview.marking.into_iter().chain(marking).reduce(|all, next| all.combine(&next));
+        }
+        Ok(preview)
+    }
+
+    /// The approvals that refer to records that are to be erased, each with its marking.
+    async fn remaining_approvals(
+        &self,
+        person: &SpiffeId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<Vec<(Remainder, Option<Marking>)>, AppError> {
+        let candidates = Candidates::new(None);
+        // The erasure itself takes the texts out of those that are about a record.
+        let erased: Vec<_> = records.iter().map(|id| self.recalls.with_ballots(*id)).collect();
+        self.send_texts(person, &|action| !erased.iter().any(|record| record.concerns(action)), &candidates).await?;
+        let mut ids = BTreeSet::new();
+        for id in records {
+            ids.extend(self.recalls.ids_that_lose_their_name(person, *id).await?);
+        }
+        let others = candidates.mentioning(&ids).await?.into_iter().take(REFERENCES_MAX);
+        Ok(others.map(|other| (Remainder::Approval { approval: other.id }, other.marking)).collect())
     }
 
     /// Sends each wanted approval that a person may see.

@@ -104,6 +104,8 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
     let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
     adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "Died.".into()).await.unwrap()).await;
     assert_eq!(remaining().await, 2);
+    let together = node.approvals.preview_erasures(&who, &[id, note.id].into()).await.unwrap().remains;
+    assert!(together.contains(&remainders[1]), "{together:?}");
 }
 
 #[tokio::test]

@@ -238,7 +238,7 @@ impl Recalls {
         Ok(remains)
     }
 
-    /// The inactive parties that may have got a record in the time that this node's store has lost.
+    /// The parties that may have got a record in the time that this node's store has lost, and have not reported yet.
     async fn may_hold_since_loss(&self, record: RecordId) -> Result<BTreeSet<MemberId>, AppError> {
         let mut parties = BTreeSet::new();
         let Some(loss) = restored::last(&self.store).await? else { return Ok(parties) };
@@ -246,7 +246,8 @@ impl Recalls {
             return Ok(parties);
         }
         for party in self.members.recall_sources() {
-            if self.may_hold_any(party).await? {
+            let resume_point = self.store.outbox().resume_point(party).await.map_err(InternalError::Store)?;
+            if restored::lacks_report(Some(loss), resume_point.as_ref()) {
                 parties.insert(party);
             }
         }

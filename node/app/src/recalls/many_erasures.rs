@@ -30,10 +30,9 @@ pub struct ErasuresPreview {
 }
 
 impl Recalls {
-    /// # Errors
-    /// There are none or too many, or this person may not see one.
+    /// What the erasure of several own records would do, and what would remain, but for approvals.
     #[boxed]
-    pub async fn preview_erasures(
+    pub(crate) async fn preview_erasures(
         &self,
         person: &SpiffeId,
         records: &BTreeSet<RecordId>,
