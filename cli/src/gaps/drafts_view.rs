@@ -157,7 +157,7 @@ impl DraftView {
     fn on(&self, page: &mut Page, options: &RepeatedOptions) {
         let id = if self.approval.is_empty() { &self.proposal } else { &self.approval };
         page.heading(&format!("{id}  {}  {}", self.what(), self.subject));
-        page.field("closes", self.gaps.join(", "));
+        page.field("drafted for", self.gaps.join(", "));
         if !self.legal_act.is_empty() {
             page.field("legal act", format!("{}; from {}", self.legal_act, self.date()));
         }

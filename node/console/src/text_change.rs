@@ -4,6 +4,7 @@
 use std::collections::HashSet;
 
 use comity_core::proposal::PublicPart;
+use comity_core::sentences::sentences;
 use comity_core::whole_text::Amendment;
 
 use crate::case::{self, Case};
@@ -116,27 +117,6 @@ fn split_by<'a>(text: &'a str, other: &str) -> (Vec<&'a str>, Vec<&'a str>) {
     (kept, lacking)
 }
 
-/// Together they are the whole text: each has the space that follows it.
-fn sentences(text: &str) -> Vec<&str> {
-    let mut found = Vec::new();
-    let mut start = 0;
-    let mut end = 0;
-    let mut has_ended = false;
-    for word in text.split_inclusive(|c: char| c.is_whitespace() || c == '。') {
-        // The full stop of an abbreviation, as in "No. 4", ends no sentence.
-        has_ended &= !word.starts_with(|c: char| c.is_numeric() || c.is_lowercase());
-        if has_ended && !word.trim().is_empty() {
-            found.extend(text.get(start..end));
-            start = end;
-            has_ended = false;
-        }
-        end += word.len();
-        has_ended |= word.trim_end_matches(' ').ends_with(['.', '!', '?', '؟', '。', '\n']);
-    }
-    found.extend(text.get(start..));
-    found
-}
-
 #[cfg(test)]
 mod tests {
     use comity_core::list::EntryId;
@@ -167,11 +147,6 @@ mod tests {
         let [old, new] = ["He paid. That is false. He left.", "He paid. He left. That is false."];
         let [old, new] = [old, new].map(|end| format!("{start}{end}"));
         assert_eq!(lines(&old, &new), [old, new]);
-    }
-
-    #[test]
-    fn an_abbreviation_stays_with_what_follows_it() {
-        assert_eq!(sentences("He led it. No. 4 was his unit."), ["He led it. ", "No. 4 was his unit."]);
     }
 
     #[test]

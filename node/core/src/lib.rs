@@ -71,6 +71,7 @@ pub mod rpc;
 pub mod rule;
 pub mod same_subject;
 pub mod scope;
+pub mod sentences;
 pub mod share_terms;
 pub mod shown_text;
 pub mod spiffe;

@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::network::Network;
 use crate::proposal::PublicPart;
+use crate::sentences::sentences;
 use crate::subject::{Link, Subject};
 
 /// How many parts are named.
@@ -85,12 +86,10 @@ fn lost_passages(paragraph: &str, new: &PublicPart) -> Vec<String> {
     if is_in_new(paragraph) {
         return Vec::new();
     }
-    let words = Vec::from_iter(paragraph.split_inclusive(|c: char| c.is_whitespace() || c == '。'));
-    let sentences = words.split_inclusive(|word| word.trim_end_matches(' ').ends_with(['.', '!', '?', '\n', '。']));
-    let sentences = Vec::from_iter(sentences.map(<[_]>::concat).map(|it| (is_in_new(it.trim()), it)));
+    let sentences: Vec<_> = sentences(paragraph).into_iter().map(|it| (is_in_new(it.trim()), it)).collect();
     let lost = sentences.chunk_by(|a, b| a.0 == b.0).filter(|run| run.iter().all(|(is_kept, _)| !is_kept));
     lost.map(|run| {
-        let run = String::from_iter(run.iter().map(|(_, sentence)| sentence.as_str()));
+        let run = String::from_iter(run.iter().map(|(_, sentence)| *sentence));
         let run = run.trim();
         let ends = Vec::from_iter(run.match_indices(' ').map(|(at, _)| at));
         let count = ends.partition_point(|end| run.get(..*end).is_some_and(is_in_new));
