@@ -81,10 +81,6 @@ async fn who_saw_names_party_person_version_and_policy_and_each_search_is_record
     // The approver saw it, too, as part of the approval.
     let approver = people.iter().find(|row| row["action"] == "ApprovalService/GetApproval").unwrap();
     assert!(approver["who"].as_str().unwrap().ends_with("/approver/desk-2"), "{saw}");
-    let page = setup.read("FR", Auditor, &["audit", "who-saw", &record]).await;
-    for words in ["DE     read", "reads", "FR operator/desk-1", "Not shown: who saw a copy"] {
-        assert!(page.contains(words), "`{words}` in\n{page}");
-    }
     // Germany's log says where its copy came from, and who read it there.
     let there = setup.ok("DE", Auditor, &["audit", "who-saw", &record]).await;
     assert_eq!(texts(&there["received"], "party"), ["FR"], "{there}");

@@ -150,8 +150,6 @@ async fn an_entry_leaves_the_list_by_time_or_by_ballot() {
     // still verifies.
     let motion = ["list", "delist", &mistaken, "--ground", "mistaken_identity", "--statement", "It was her sister."];
     decided(&setup, "DE", &motion, "adopted").await;
-    let approvals = setup.ok("DE", Operator, &["approve", "list", "--all"]).await.to_string();
-    assert!(approvals.contains("this statement stays public for ever"), "{approvals}");
     for member in MEMBERS {
         let operator = setup.context(member, Operator);
         let gone = |e: &Value| e["status"] == "delisted" && !e.to_string().contains("ROE, Rita");

@@ -11,5 +11,6 @@ mod matrix;
 mod recovery;
 mod released;
 mod screening_page;
+mod story;
 #[path = "../support/mod.rs"]
 mod support;
