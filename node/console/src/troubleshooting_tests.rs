@@ -1,6 +1,6 @@
 //! `docs/troubleshooting.md` is made of what the console and the commands say of each refusal and warning.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::advice::next_step;
 use comity_core::code::Code as _;
@@ -12,10 +12,22 @@ use crate::language::Language;
 
 const REASONS: &str = include_str!("../../core/src/reason.rs");
 
-fn refusal(reason: Reason) -> String {
+fn meaning(reason: Reason) -> String {
     let before = REASONS.lines().take_while(|line| !line.contains(&format!("\"{reason}\""))).last().unwrap();
     let comment = before.trim().strip_prefix("///").unwrap_or_default();
-    format!("| `{reason}` | {}{comment} |\n", Language::English.reason(reason))
+    format!("{}{comment}", Language::English.reason(reason))
+}
+
+/// Codes with the same meaning share a row.
+fn refusals() -> BTreeSet<String> {
+    let mut codes = BTreeMap::<String, BTreeSet<String>>::new();
+    for reason in Reason::ALL.iter().copied() {
+        codes.entry(meaning(reason)).or_default().insert(format!("`{reason}`"));
+    }
+    codes
+        .into_iter()
+        .map(|(meaning, codes)| format!("| {} | {meaning} |\n", Vec::from_iter(codes).join(", ")))
+        .collect()
 }
 
 fn warning(warning: &Warning) -> String {
@@ -25,9 +37,8 @@ fn warning(warning: &Warning) -> String {
 
 #[test]
 fn the_page_of_troubles_has_every_refusal_and_warning() {
-    let refusals = BTreeSet::from_iter(Reason::ALL.iter().copied().map(refusal));
     let warnings = BTreeSet::from_iter(warnings("…").iter().map(warning));
-    let tables = [("Refusals", refusals), ("Warnings", warnings)].map(|(title, rows)| {
+    let tables = [("Refusals", refusals()), ("Warnings", warnings)].map(|(title, rows)| {
         format!("\n## {title}\n\n| code | what it means, and what to do |\n|---|---|\n{}", String::from_iter(rows))
     });
     comity_testkit::assert_generated("troubleshooting.md", &tables.concat());

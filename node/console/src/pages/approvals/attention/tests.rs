@@ -67,31 +67,39 @@ fn of_approvals() -> impl Iterator<Item = (&'static str, ApprovalWarning)> {
     })
 }
 
-#[test]
-fn the_page_of_warnings_has_each_in_both_languages() {
-    let writers = Language::ALL.map(Writer::new);
+/// The rows of a table of all warnings, under their headings.
+fn all_warnings(language: Language) -> String {
+    let writer = Writer::new(language);
     let coded = Attention::CODES.iter().flat_map(|code| examples(code));
-    let coded = coded.map(|attention| (attention.code(), writers.map(|writer| writer.attention(&attention))));
-    let others = of_approvals().map(|(field, warning)| (field, writers.map(|writer| writer.of_approval(&warning))));
+    let coded = coded.map(|attention| (attention.code(), writer.attention(&attention)));
+    let others = of_approvals().map(|(field, warning)| (field, writer.of_approval(&warning)));
     let mut sections = Vec::<(String, String)>::new();
-    for (code, [english, french]) in coded.chain(others) {
-        for Sentences { detail, .. } in [&english, &french] {
-            assert!(detail.starts_with(char::is_uppercase), "{code}: {detail}");
-            assert!(detail.ends_with('.'), "{code}: {detail}");
-        }
-        let heading = format!("| | **{}.** | **{}.** |\n", english.heading, french.heading);
-        let row = format!("| `{code}` | {} | {} |\n", english.detail, french.detail);
+    for (code, Sentences { heading, detail, .. }) in coded.chain(others) {
+        assert!(detail.starts_with(char::is_uppercase), "{code}: {detail}");
+        assert!(detail.ends_with('.'), "{code}: {detail}");
+        let heading = format!("| | **{heading}.** |\n");
+        let row = format!("| `{code}` | {detail} |\n");
         match sections.iter_mut().find(|(known, _)| *known == heading) {
             Some((_, rows)) => rows.push_str(&row),
             None => sections.push((heading, row)),
         }
     }
-    let mut page: String = sections.into_iter().map(|(heading, rows)| heading + &rows).collect();
-    // The page must not depend on the time zone of whoever runs this.
-    for language in Language::ALL {
-        page = page.replace(&language.time(TIME.parse().ok()), &language.day(jiff::civil::date(2026, 11, 24)));
-    }
-    comity_testkit::assert_generated("warnings.md", &format!("\n| code | English | français |\n|---|---|---|\n{page}"));
+    let rows: String = sections.into_iter().map(|(heading, rows)| heading + &rows).collect();
+    // They must not depend on the time zone of whoever runs this.
+    rows.replace(&language.time(TIME.parse().ok()), &language.day(jiff::civil::date(2026, 11, 24)))
+}
+
+#[test]
+fn the_page_of_warnings_has_each() {
+    let rows = all_warnings(Language::English);
+    comity_testkit::assert_generated("warnings.md", &format!("\n| code | warning |\n|---|---|\n{rows}"));
+}
+
+#[test]
+fn each_warning_has_its_french_wording() {
+    insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
+        insta::assert_snapshot!("french", all_warnings(Language::French));
+    });
 }
 
 fn english(found: &[Attention]) -> Vec<String> {
