@@ -218,7 +218,9 @@ async fn a_store_is_migrated_only_by_the_node_that_has_its_lease_on_postgres() {
         "DELETE FROM _sqlx_migrations WHERE version > 25;
          ALTER TABLE lost_copy DROP COLUMN purpose, DROP COLUMN is_ended_by_policy;
          ALTER TABLE record_share DROP COLUMN lost_take_back;
-         ALTER TABLE record DROP COLUMN is_keyed",
+         ALTER TABLE record DROP COLUMN is_keyed;
+         ALTER TABLE official_list DROP COLUMN has_only_official_columns;
+         DROP INDEX record_untabled",
     )
     .await;
     let version = async || crate::inspect(&test.location, &test.key_file(), member("FR"), FEDERATION).await.unwrap();

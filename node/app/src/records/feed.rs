@@ -16,7 +16,7 @@ use tokio::time::{Instant, Interval, MissedTickBehavior, interval};
 
 pub use self::comparison::Encode;
 use self::comparison::{Comparison, Sweep};
-use self::schedule::{Cause, Schedule};
+use self::schedule::{Cause, Schedule, TICK};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::mirror::{Changes, Mirror, Told};
@@ -27,8 +27,6 @@ use crate::watchers::{Readers, WatchPermit};
 
 /// A batch ends when its records reach this size, so that clients can read it with gRPC's default limit.
 const BATCH_FULL_BYTES: usize = 1024 * 1024;
-/// INVARIANT: changes are noticed and sent only at these fixed ticks, so a hidden one does not shift a visible one.
-const TICK: Duration = Duration::from_millis(250);
 /// So much of a tick is given to a comparison of all records, which then cannot delay the next tick.
 const SWEEP_PER_TICK: Duration = Duration::from_millis(150);
 /// Changes that come together, such as a retraction and its recall, get this long to arrive.

@@ -1,4 +1,4 @@
-//! When the feed compares all records.
+//! The feed's ticks, and when it compares all records.
 //!
 //! INVARIANT: a comparison begins only at times that were fixed before, whether or not others have run. Otherwise one
 //! for a hidden change would postpone the next, and the follower could tell that from its delay.
@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::TICK;
-
+/// INVARIANT: changes are noticed and sent only at these fixed ticks, so a hidden one does not shift a visible one.
+pub(super) const TICK: Duration = Duration::from_millis(250);
 /// For what changes without a transaction, such as the end of a partner's policy.
 const REGULAR_EVERY: Duration = Duration::from_secs(300);
 /// The period is this many times as long as a comparison works, which so takes about a tenth of the time at most.

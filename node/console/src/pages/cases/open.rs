@@ -30,6 +30,7 @@ texts! { pub(super) struct Words {
     overtaken: "A request can no longer be approved: {}", "Une demande ne peut plus être approuvée : {}";
     interrupted: "Interrupted batch: {}", "Lot interrompu : {}";
     asked: "A partner’s question has no reply yet: {}", "La question d’un partenaire est encore sans réponse : {}";
+    draft: "Draft: {}", "Projet : {}";
     amendment: "Drafted amendment: {}", "Projet de modification : {}";
     ballot: "Open ballot: {}", "Scrutin en cours : {}";
     request: "Delisting request received on {}", "Demande de radiation reçue le {}";
@@ -73,7 +74,7 @@ impl Open {
             items.push(of_own_task(visit, file, task, said, items.is_empty()));
         }
         for (task, said) in of_colleagues.iter().zip(sentence::of_all(visit, of_colleagues).await) {
-            items.extend(of_colleague(visit, task, said));
+            items.extend(of_colleague(visit, file, task, said));
         }
         let is_task = |id: String| own.iter().any(|task| task.about == id);
         let ballots = file.ballots.iter().filter(|ballot| ballot.is_open() && !is_task(ballot.id.to_string()));
@@ -114,7 +115,7 @@ fn of_own_task(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence, is_f
     let mut sentences = vec![said.note, said.advice.to_owned()];
     sentences.extend(ballot.map(|ballot| next::sentences(language, ballot).join(" ")));
     sentences.retain(|sentence| !sentence.is_empty());
-    let is_here = said.to == visit.path;
+    let is_here = is_this_page(visit, file, &said.to);
     let to = match task.kind.code {
         Some(TaskKind::FinishDraft { .. }) if is_here => format!("{}/edit", said.to),
         _ if is_here => String::new(),
@@ -132,17 +133,24 @@ fn of_own_task(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence, is_f
     }
 }
 
-/// It states what is open, because a task's own sentence speaks to the person who must act. `None` for the amendment
-/// that the page shows.
-fn of_colleague(visit: &Visit, task: &Task, said: Sentence) -> Option<OpenItem> {
+/// A proposal's page is also at the address of its case.
+fn is_this_page(visit: &Visit, file: &CaseFile, address: &str) -> bool {
+    let is_of_proposal = file.opened.as_ref().is_some_and(|(record, _)| address == format!("/proposals/{}", record.id));
+    is_of_proposal || address == visit.path
+}
+
+/// It states what is open, because a task's own sentence speaks to the person who must act. `None` for the draft that
+/// the page shows.
+fn of_colleague(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence) -> Option<OpenItem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let link = |text: &str, about: &str| Cell::link(fill(text, &[about]), &said.to);
     let author = task.approval.as_ref().map(|approval| visit.colleague(&approval.author.to_string()));
     let (what, who) = match (&task.kind.code, author) {
-        (Some(TaskKind::FinishDraft { .. }), _) if said.to == visit.path => return None,
+        (Some(TaskKind::FinishDraft { .. }), _) if is_this_page(visit, file, &said.to) => return None,
         (Some(TaskKind::FinishDraft { .. }), _) => {
             let title = task.names.first().unwrap_or(&task.about);
-            (link(words.amendment, title).note(&said.note), words.operator.to_owned())
+            let text = if file.entry.is_some() { words.amendment } else { words.draft };
+            (link(text, title).note(&said.note), words.operator.to_owned())
         }
         (Some(TaskKind::AnswerQuestion { asker, .. }), _) => {
             (link(words.asked, language.member(asker.as_str())), words.operator.to_owned())
