@@ -15,7 +15,7 @@ pub(crate) trait Explain {
     fn explain(self) -> Failure;
 }
 
-/// A result with such an error.
+/// Converts the error of a result with [`Explain`].
 pub(crate) trait Explained<T> {
     fn explained(self) -> Result<T, Failure>;
 }

@@ -30,7 +30,7 @@ pub(crate) trait Feed {
     /// The next leaf to read, or another number that grows with what was read.
     fn next(&self) -> u64;
 
-    /// From where it goes on, for people.
+    /// The position at which the stream continues, as it is shown to people.
     fn place(&self) -> String {
         format!("leaf {}", self.next())
     }

@@ -36,7 +36,7 @@ pub(crate) enum Role {
     /// It is read with the main file of its set.
     PartOfSet(&'static str),
     Customers,
-    /// It says what the columns of the customers have.
+    /// A TOML file that says what each column of the customers' file contains.
     Map,
 }
 

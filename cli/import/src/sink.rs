@@ -28,7 +28,7 @@ pub struct Stopped;
 pub struct Tally {
     /// The date of the list, if the file has one.
     pub published: Option<PartialDate>,
-    /// Designations.
+    /// The number of designations.
     pub records: u64,
     /// Names, including primary ones.
     pub names: u64,

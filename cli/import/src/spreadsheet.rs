@@ -34,7 +34,7 @@ pub struct NewDraft {
     /// 32 hexadecimal digits that identify the subject: by its name and reference, or without a reference by its name, kind and dates of
     /// birth. Sorting the file or editing other cells does not change it.
     pub key: String,
-    /// It passed [`Proposal::check`].
+    /// The draft's document, which has passed [`Proposal::check`].
     pub proposal: Proposal,
     /// The fields in which the row can correct an earlier draft.
     pub fields: Vec<Field>,

@@ -47,7 +47,7 @@ impl Folder {
                 }
                 let entry = entry.map_err(unreadable(&folder))?;
                 let last = entry.file_name();
-                // What a folder of NTFS lists can be older than the file's own size and times.
+                // On NTFS, the size and times in a folder's listing can be older than those of the file itself.
                 let found = if cfg!(windows) { fs::symlink_metadata(entry.path()) } else { entry.metadata() };
                 let found = found.map_err(unreadable(&folder))?;
                 let name = format!("{prefix}{}", last.display());

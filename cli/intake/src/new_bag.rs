@@ -59,7 +59,8 @@ impl NewBag {
         // One call for all files: there can be a million.
         let synced = sync_file_system(self.part.path());
         if cfg!(windows) {
-            // Not every file system there lets a folder take the place of an empty one. This removes no other.
+            // On Windows, not every file system lets a rename replace an empty folder. `remove_dir` removes only an
+            // empty one.
             fs::remove_dir(&self.path).ok();
         }
         synced.and_then(|()| rename(self.part.path(), &self.path)).map_err(|error| self.failed(error))

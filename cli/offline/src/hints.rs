@@ -11,7 +11,7 @@ pub const NEXT: &str = "next:  ";
 const COMMAND: &str = "comity ";
 /// Commands that call no node, or that another state's people type.
 const LOCAL: [&str; 6] = ["intake ", "screen ", "pki ", "demo", "list verify ", "member join "];
-/// With these, the reader is told to choose another context of their own.
+/// Advice with one of these phrases tells the reader to choose another context of their own.
 const OTHER_CONTEXT: [&str; 2] = ["--context", "with a context"];
 /// The commands after these phrases are for somebody else, who has their own context and files.
 const OTHER_PERSON: [&str; 6] =

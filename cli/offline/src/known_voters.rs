@@ -68,7 +68,7 @@ fn is_within(file: &Path, checked: &Path) -> bool {
 }
 
 impl OlderOption {
-    /// For whatever acts on a list as today's.
+    /// Refuses a list that must not be used as the current one, unless `--allow-older` was given.
     pub fn check(self, dir: &Path, list: &VerifiedList) -> Result<(), Failure> {
         if self.allow_older { Ok(()) } else { Ok(verdict::ensure_todays(dir, list)?) }
     }

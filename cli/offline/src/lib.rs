@@ -28,10 +28,10 @@ pub use self::command_line::{EXIT_CODES, Noun, run};
 use self::exit::Exit;
 use self::output::Output;
 
-/// That of the main thread on Linux. On Windows it has an eighth of this.
+/// The stack size of the main thread on Linux. The main thread on Windows has only an eighth of this.
 const STACK_BYTES: usize = 8 << 20;
 
-/// The whole small program.
+/// The entry point of the small program.
 pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
     let program = move || match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime.block_on(run(arguments, &mut Output::process())),

@@ -70,7 +70,7 @@ pub fn stable_path(dir: &Path) -> PathBuf {
     std::env::current_dir().map_or_else(|_| dir.to_owned(), |here| comity_publish::stable_path(&here, dir))
 }
 
-/// Only a publication on Linux moves a folder aside.
+/// Returns the path unchanged: only publishing moves a folder aside, and that runs on Linux alone.
 #[cfg(not(unix))]
 pub fn stable_path(dir: &Path) -> PathBuf {
     dir.to_owned()

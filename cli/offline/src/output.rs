@@ -71,7 +71,7 @@ struct Terminal {
     input: bool,
     out: bool,
     err: bool,
-    /// An old console of Windows would print the codes of colours.
+    /// Whether colours must be left out, because an old console of Windows would print their escape codes.
     lacks_colours: bool,
 }
 
@@ -116,7 +116,7 @@ impl Output {
         self.colour_allowed = colour_allowed && !self.terminal.lacks_colours;
     }
 
-    /// Data is marked as damaged whenever this holds.
+    /// Sets the test that says whether the output must be marked as incomplete because of corruption.
     pub fn mark_as_damaged_if(&mut self, misses_damaged: impl Fn() -> bool + Send + 'static) {
         self.misses_damaged = Box::new(misses_damaged);
     }

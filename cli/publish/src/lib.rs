@@ -33,13 +33,13 @@ mod xlsx;
 mod xml;
 mod zip;
 
-// What reads a folder.
+// These modules read a published folder.
 #[cfg(not(target_family = "wasm"))]
 mod reading;
 #[cfg(not(target_family = "wasm"))]
 mod verify;
 
-// What writes one.
+// These modules write a published folder.
 #[cfg(unix)]
 mod access;
 #[cfg(unix)]

@@ -24,7 +24,7 @@ const HEADING: &str = "# Pages of a list that comity published, edition ";
 pub(crate) struct SitePages {
     /// The edition of the pages; 0 if it is unknown.
     edition: u32,
-    /// By path.
+    /// The hash of each file, by its path.
     files: BTreeMap<String, Hex32>,
 }
 

@@ -93,7 +93,7 @@ pub enum UnprovenFolder {
 pub struct VerifiedFolder {
     pub proven: Proven,
     pub index: Index,
-    /// How many files the site in it has.
+    /// The number of files in the folder's site.
     pub pages: usize,
     /// Whether it has a site, and that is derived from the proof. The site of an older edition is only compared with
     /// `pages.sha256`, which nobody signs.
@@ -282,7 +282,7 @@ mod tests {
         proof: &'static [u8],
     }
 
-    /// It can be published in every edition.
+    /// A list under the first version of the rules, which can be published in every edition.
     const FIRST_RULES: Sample = Sample {
         genesis: include_bytes!("../tests/editions/genesis.json"),
         proof: include_bytes!("../tests/editions/proof.json"),

@@ -26,7 +26,7 @@ pub struct Answer<'a> {
     pub row: Option<u64>,
     pub name: String,
     pub verdict: Verdict,
-    /// With this, the verdict `none` does not clear the customer.
+    /// Why the customer was not checked in full. If this is set, the verdict `none` does not clear the customer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked: Option<Unchecked>,
     /// The party that could not be checked, if it is not the first.
@@ -73,13 +73,13 @@ impl Answer<'_> {
         self.not_checked.is_some() && self.not_checked_dismissal.is_none()
     }
 
-    /// Whether a hit is known again in another screening, so that it can be dismissed. A customer's row needs an id
-    /// for that, or the party of the hit an account.
+    /// Whether a hit can be recognised in a later screening, so that it can be dismissed. For that, the customer's row
+    /// needs an id, or the party of the hit needs an account.
     pub(crate) fn identifies(&self, hit: &ListHit<'_>) -> bool {
         self.is_identified() || self.party_with_account(hit).is_some()
     }
 
-    /// Whether the row itself is known again.
+    /// Whether the row itself can be recognised in a later screening.
     pub(crate) fn is_identified(&self) -> bool {
         self.own_id.is_some() || self.kind != RowKind::Customer
     }
@@ -138,7 +138,8 @@ pub struct ListHit<'a> {
     /// From 0 to 1.
     pub score: f64,
     pub reasons: Vec<Reason>,
-    /// Only in a screening with a receipt, for a customer with an id or a party with an account.
+    /// The code with which the hit is dismissed. It is set only in a screening with a receipt, for a customer with an
+    /// id or a party with an account.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alert: Option<Alert>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -65,7 +65,7 @@ impl fmt::Display for ColumnName {
 /// What a row of a file is.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum RowKind {
-    /// It has an answer in any case. The others have one only if something is found in them.
+    /// A customer's row always gets an answer. Other kinds of row get one only if they have a hit.
     #[default]
     Customer,
     /// The name of a sheet.

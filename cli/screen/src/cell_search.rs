@@ -18,7 +18,7 @@ const OVERLAP_CHARS: usize = 600;
 const NEIGHBOURS_MIN_SCORE: u8 = 92;
 /// Names with this score differ at most in their spaces, or in a legal form.
 const EQUAL_MIN_SCORE: u8 = 97;
-/// So many words before the number of a voyage are tried as the name of a ship.
+/// The most words before the number of a voyage that are tried as the name of a ship.
 const SHIP_WORDS_MAX: usize = 5;
 
 /// What the parties of a row have found.

@@ -28,7 +28,7 @@ pub enum CustomerField {
     BirthDate,
     Country,
     Identifier,
-    /// The bank account of a party. With it, that party is known again in another payment.
+    /// The bank account of a party, by which that party is recognised in another payment.
     Account,
     /// Any text in which names may stand, such as the reference of a payment.
     Text,

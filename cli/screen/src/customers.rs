@@ -207,10 +207,10 @@ pub struct CustomerFile {
     present: Option<Present>,
     /// How the rows are read that are below no header with names.
     without_names: Arc<Table>,
-    /// Of the last table.
+    /// How an earlier matcher read the last table, if that differs.
     earlier: Option<EarlierReading>,
     has_customers: bool,
-    /// Why the first table without names has none.
+    /// The error of the first table in which no column of names was found.
     refused: Option<CustomersError>,
     summary: FileSummary,
 }
@@ -239,7 +239,7 @@ impl CustomerFile {
         Self::open_for_matcher(MATCHER_VERSION, path, sheets, map, hints, progress)
     }
 
-    /// The same with the headers of an earlier version of the matcher, for its receipts.
+    /// Opens the file with the headers that an earlier version of the matcher knew, to verify that version's receipts.
     ///
     /// # Errors
     /// As [`Self::open`].
@@ -345,7 +345,7 @@ impl CustomerFile {
         table
     }
 
-    /// Also notes the map that reads a table as it was read while its references were ids.
+    /// How an earlier matcher read this table. Also notes the map that reads it as when its references counted as ids.
     fn earlier_reading(&mut self, sample: &Grid, columns_now: &[Column<PartyField>]) -> Option<EarlierReading> {
         let headers = self.headers.earlier()?;
         let columns = headers.columns(sample);

@@ -42,7 +42,7 @@ const ROLES: [(Role, &str, &[&str]); 6] = [
 const PLAIN_HOLDERS: [&str; 6] = ["accountholder", "holder", "customer", "client", "kontoinhaber", "titulaire"];
 /// The words for a holder in trade, each with the first version of the matcher that knows it.
 const IN_TRADE: [(&str, u32); 2] = [("soldto billto buyer supplier vendor", 1), ("shipper", FIRST_WITH_ACCOUNTS)];
-/// The same for a party to a payment.
+/// The words for a party to a payment, each with the first version of the matcher that knows it.
 const IN_PAYMENTS: [(&str, u32); 2] = [
     ("counterparty payee payer beneficiary empfänger", 1),
     (
@@ -149,13 +149,13 @@ impl PartyField {
         Self { role: Some(role), word: if is_plain { "" } else { word }, number, field }
     }
 
-    /// Whether this version of the matcher knows it.
+    /// Whether this version of the matcher knows the role.
     pub(crate) fn is_known_to(self, matcher: u32) -> bool {
         let is_later_word = || named_holders().any(|(word, first)| word == self.word && first > matcher);
         matcher >= FIRST_WITH_ACCOUNTS || !(self.field == CustomerField::Account || is_later_word())
     }
 
-    /// The same, if a reference is the customer's own number.
+    /// The field as it is read if a reference is the customer's own number.
     pub(crate) fn with_reference_as_id(self) -> Self {
         if self.field == CustomerField::Reference { Self { field: CustomerField::Id, ..self } } else { self }
     }

@@ -33,7 +33,7 @@ pub enum Unfinished<E> {
     /// The file is damaged.
     #[error("{0}. The customers that are not counted were NOT screened: screen the whole file again")]
     Read(ImportError),
-    /// It has no column of names, and no hit.
+    /// The file has no column of names, and no hit was found in its cells.
     #[error("{0}")]
     NoNames(CustomersError),
 }

@@ -10,7 +10,7 @@ use crate::customer_field::CustomerField;
 
 /// The most values of one field that are read for a party.
 pub(crate) const VALUES_MAX: usize = 50;
-/// Fewer digits are the end of a number, as in `ending 4471`.
+/// The fewest digits of an account. Fewer are only the end of a number, as in `ending 4471`.
 const ACCOUNT_DIGITS_MIN: usize = 6;
 
 /// Reads a date of birth. `07/02/1961` gives both of its readings. `None` if it is no date.

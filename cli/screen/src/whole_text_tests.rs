@@ -118,7 +118,7 @@ impl World {
         &self.history.state
     }
 
-    /// As a node works it out, even before it has deleted an erased text.
+    /// An entry's text as a node works it out, even before it has deleted an erased text.
     fn text(&self, id: &EntryId) -> Option<WholeText> {
         let entry = self.list().entry(id).filter(|_| !self.list().is_without_text(id))?;
         Lineage::of(self.list(), &self.list().mergers(), entry).whole_text(|digest| self.texts.get(&digest).cloned())

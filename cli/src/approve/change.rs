@@ -17,7 +17,7 @@ use crate::session::Session;
 /// The fields of documents and measures that can hold dates.
 const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];
 
-/// So many parties' codes fit into the column of labels.
+/// The most parties whose codes fit into the column of labels.
 const CODES_IN_LABEL: usize = 3;
 
 /// Warns if the details have fewer documents than there are records to approve.

@@ -19,7 +19,8 @@ use crate::session::Session;
 
 /// How often the node is asked about a set that it is carrying out.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The same for a node that answers slowly. Each answer has the whole set, and takes time from carrying it out.
+/// The longest interval, for a node that answers slowly. Each answer has the whole set, and takes time from carrying it
+/// out.
 const POLL_INTERVAL_MAX: Duration = Duration::from_secs(10);
 
 pub(super) async fn approve(

@@ -35,7 +35,7 @@ pub(super) fn show(page: &mut Page, view: &Approval) {
     }
 }
 
-/// Says nothing for an approval that is no review.
+/// Shows the reasons of a review. It shows nothing for any other approval.
 pub(super) fn show_review_reasons(page: &mut Page, view: &Approval) {
     if view.kind != Some(ApprovalKind::Review) {
         return;

@@ -26,7 +26,7 @@ pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
     print(session.output, Warnings::of_approval(Language::English, approval));
 }
 
-/// For a page or a table.
+/// The warnings as English paragraphs, for a page or a table.
 pub(super) fn paragraphs(cautions: &[Coded<Attention>]) -> impl Iterator<Item = String> + use<> {
     let warnings = Warnings::of(Language::English, cautions).for_terminal();
     warnings.map(|(heading, details)| format!("{heading}. {}", details.join(" ")))

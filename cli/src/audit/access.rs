@@ -23,7 +23,7 @@ pub(super) async fn each(
     .await
 }
 
-/// As the last three columns of a table.
+/// The number of accesses and the times of the first and the last, as three cells of a table.
 pub(super) fn cells(seen: &Seen) -> [String; 3] {
     [seen.times.to_string(), when::stated(seen.first.to_jiff()), when::stated(seen.last.to_jiff())]
 }

@@ -18,7 +18,8 @@ pub(super) struct CursorFile {
     path: PathBuf,
     /// The federation and the member whose log it is.
     log: String,
-    /// That of the first run. `--since 1d` would otherwise skip what a longer pause has missed.
+    /// The start time of the first run. It is kept because `--since 1d` would otherwise skip accesses after a longer
+    /// pause.
     pub(super) since: Option<Timestamp>,
     pub(super) read: Cursor,
 }

@@ -73,9 +73,9 @@ impl Period {
 /// A person or node, as typed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Person {
-    /// By the whole id.
+    /// A person who is named by their full SPIFFE id.
     Id(SpiffeId),
-    /// Of the own member, or of the party that tables show before the name.
+    /// A person of the own member, or of the party that tables show before the name.
     Named(Option<MemberId>, Role, String),
 }
 
@@ -230,7 +230,7 @@ impl Filter {
         }
     }
 
-    /// With the whole id of the person at this node.
+    /// The filter for the node, in which the person has their whole id at this node.
     pub(super) fn at(&self, node: &Node) -> Result<AccessFilter, Failure> {
         Ok(AccessFilter {
             who: self.person.as_ref().map(|person| person.at(node)).transpose()?,

@@ -150,7 +150,7 @@ struct RecordsView {
     records: Vec<LoggedAccess>,
 }
 
-/// One line each, whatever was logged.
+/// The cells of one access. Each stays on one line, whatever text was logged.
 fn cells(access: &LoggedAccess) -> Vec<String> {
     let who = match (access.who.as_str(), access.from.as_str()) {
         ("", from) => from.to_owned(),

@@ -20,7 +20,7 @@ impl Sections {
         self.rows(title, &headings, rows.into_iter().map(Vec::from).collect());
     }
 
-    /// The same with any number of columns.
+    /// Adds a table with any number of columns.
     pub(super) fn rows(&mut self, title: &str, headings: &[&str], rows: Vec<Vec<String>>) {
         if rows.is_empty() {
             return;

@@ -92,7 +92,7 @@ pub(crate) fn losses(losses: &Losses) -> Vec<LossView> {
 }
 
 impl LossView {
-    /// In one line.
+    /// Describes the loss in one line.
     pub(crate) fn line(&self) -> String {
         format!(
             "leaves {} to {} of {} are lost or unconfirmed; its node names {} and {} as responsible, in leaf {}: {}",

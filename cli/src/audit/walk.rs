@@ -70,7 +70,7 @@ where
 struct Walk<'a, T> {
     filter: &'a Filter,
     follows: bool,
-    /// It takes the place of the filter's.
+    /// The start time, which overrides that of the filter.
     since: Option<jiff::Timestamp>,
     began: jiff::Timestamp,
     order: InOrder,

@@ -41,7 +41,7 @@ pub(super) enum FileFormat {
 #[derive(Debug, Serialize)]
 struct ExportView {
     file: String,
-    /// At least as strict as that of each draft.
+    /// The marking of the export, which is at least as strict as that of each draft.
     marking: String,
     drafts: Vec<RecordId>,
 }

@@ -33,12 +33,12 @@ pub(super) struct ChosenEntries {
 }
 
 impl ChosenEntries {
-    /// One entry alone is not a set.
+    /// The entry, if exactly one was typed. A single entry is requested alone, and not as a batch.
     pub(super) fn only_one(&self) -> Option<&EntryId> {
         self.entry.first().filter(|_| self.entry.len() == 1)
     }
 
-    /// Those that are typed or in the file.
+    /// The entries that were typed as arguments or listed in the file.
     pub(super) fn named(&self) -> Result<Vec<EntryId>, Failure> {
         let mut entries = BTreeSet::from_iter(self.entry.iter().cloned());
         if let Some(file) = &self.file {

@@ -127,7 +127,7 @@ impl CommandsView {
         counted(self.commands, "command")
     }
 
-    /// Which of them were replayed.
+    /// Says how many of the log's entries were replayed.
     pub(super) fn replayed(&self) -> String {
         let after_state = |before| format!("{} replayed after a cosigned state", self.commands - before);
         self.state_commands.map_or_else(|| "all replayed".to_owned(), after_state)

@@ -27,7 +27,7 @@ pub(crate) struct CopyOptions {
 
 pub(super) async fn run(mut options: CopyOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let file = options.out.display().to_string();
-    // Nothing is logged as exported that cannot be written.
+    // Check the file first, because the node logs the export even if it cannot be written.
     if options.out.symlink_metadata().is_ok() {
         return Err(Failure::usage(format!("{file} already exists: choose another name")));
     }

@@ -30,7 +30,7 @@ pub(super) struct NodeLists {
     pub(super) local: Option<LocalNode>,
     /// The node of the context, if it has answered.
     pub(super) node: Result<Node, Failure>,
-    /// Those of both. `None` if neither could be read.
+    /// The revocation lists of `local` and `node` together. `None` if neither could be read.
     pub(super) lists: Option<Vec<RevocationList>>,
 }
 

@@ -219,7 +219,7 @@ struct View {
 struct ListView {
     file: PathBuf,
     number: String,
-    /// With those that were revoked before.
+    /// The number of revoked certificates, including those that were revoked earlier.
     revoked: usize,
     is_submitted: bool,
 }

@@ -26,7 +26,7 @@ pub(crate) enum Standing {
     /// It had expired when a list was made that has certificates which the folder lacks. One of them may be its renewal.
     /// The same holds for a person of whom the folder has no certificate at all, as a new folder has none.
     Unknown,
-    /// It is revoked, or another certificate for its key.
+    /// The certificate is revoked, or another certificate for the same key is.
     Revoked,
 }
 
@@ -67,12 +67,12 @@ impl Revoked {
         }
     }
 
-    /// By the newest certificate for this key.
+    /// The standing of the newest certificate for this key.
     pub(super) fn of_key(&self, public_key: &[u8]) -> Standing {
         self.of_newest(|known| known.public_key == public_key)
     }
 
-    /// By their newest certificate, because a person who stays gets a new one after a revocation.
+    /// The standing of a person's newest certificate, because a person who stays gets a new one after a revocation.
     pub(crate) fn of_person(&self, role: Role, name: &str) -> Standing {
         if !self.knows(role, name) && !self.with_unknown.is_empty() {
             return Standing::Unknown;

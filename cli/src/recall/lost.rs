@@ -143,7 +143,7 @@ impl Situation {
     }
 }
 
-/// Such as `DE until 2027-03-01 12:00, in proceedings, for: case 7/27`.
+/// Describes a party with its terms, such as `DE until 2027-03-01 12:00, in proceedings, for: case 7/27`.
 fn with_terms(terms: &ReportedTerms) -> String {
     let until = terms.until.map(|end| format!(" until {}", when::local_instant(end))).unwrap_or_default();
     let used = terms.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();

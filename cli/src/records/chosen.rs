@@ -67,7 +67,7 @@ pub(super) async fn proposals(node: &Node, title: String) -> Result<Vec<Record>,
     Ok(listed.map_err(|error| set_refused("proposals", error))?.0)
 }
 
-/// Oldest first.
+/// The drafts with this title, the oldest first.
 async fn drafts(node: &Node, title: String) -> Result<Vec<Named>, Failure> {
     let is_draft =
         |record: &Record| matches!(record.state, RecordState::Draft | RecordState::Shared) && record.ballot.is_none();

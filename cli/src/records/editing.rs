@@ -138,7 +138,7 @@ async fn correct(
     }
 }
 
-/// `etag` is the version that was to be replaced.
+/// Shows the result of an edit. `etag` is the version that was to be replaced.
 fn show_saved(session: &mut Session<'_>, etag: VersionId, saved: &Record) -> Result<(), Failure> {
     if saved.etag == etag {
         return session.output.show(saved, |_| format!("{}  {}  unchanged: version {etag}", saved.id, saved.banner));

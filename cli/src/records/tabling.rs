@@ -82,7 +82,7 @@ async fn table_one(
     approve::deferred(session, &node, approval.clone(), is_asked).await
 }
 
-/// Those that a filter may take, in the same order.
+/// Selects the proposals that a filter may table, in the same order.
 async fn taken_along(node: &Node, mut proposals: Vec<Named>, session: &mut Session<'_>) -> Result<Vec<Named>, Failure> {
     let ids: Vec<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let mut drafts = Draft::list(node, &ids).await.map_err(|error| set_refused("proposals", error))?;

@@ -17,7 +17,7 @@ pub(crate) struct ChangeView {
     what: DossierChange,
     message: String,
     time: Option<Timestamp>,
-    /// With the ground, where the list has it.
+    /// The event in words, with the ground of a delisting if the list has it.
     #[serde(skip)]
     event: String,
 }
@@ -66,7 +66,7 @@ fn ground_of(change: &DossierChange, entry: &EntryId, newer: &PublicList) -> Pub
     }
 }
 
-/// That of an entry, or of the one into which it was merged.
+/// The status of an entry, or of the one into which it was merged.
 pub(crate) fn status_in(list: &PublicList, entry: &EntryId) -> PublishedStatus {
     list.after_merges(entry).map_or(PublishedStatus::Withheld, |entry| entry.status.clone())
 }

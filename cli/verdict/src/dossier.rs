@@ -27,7 +27,7 @@ pub struct ProvenDossier<'a> {
     pub member: MemberId,
     entry: &'a EntryId,
     name: &'a str,
-    /// By the newer list, or else by the proof.
+    /// The entry's status according to the newer list, or to the dossier's proof if there is no such list.
     entry_status: Option<EndStatus>,
     /// The members' reasons, if they have delisted or annulled it.
     delisting_statement: Option<String>,
@@ -48,7 +48,7 @@ pub struct ProvenDossier<'a> {
     pub caveats: Vec<Caveat>,
     #[serde(skip)]
     findings: Findings,
-    /// By the dossier's own proof.
+    /// The entry's status according to the dossier's own proof.
     #[serde(skip)]
     status_then: PublishedStatus,
     #[serde(skip)]
@@ -222,7 +222,7 @@ impl<'a> ProvenDossier<'a> {
         fields
     }
 
-    /// One HTML file for printing, with the verdict and the entry as the proof has it.
+    /// Returns the report: one HTML file for printing, with the verdict and the entry as the proof has it.
     pub fn report(&self, advice_in_words: fn(&Advice) -> String) -> Result<String, Refusal> {
         let Basis { received, signed, genesis, ref proof, newer, now } = self.basis;
         let newer = newer.map(Proven::list);

@@ -46,7 +46,7 @@ fn is_reformatted(genesis: &Genesis, federation: Hex32) -> bool {
     forms.iter().flatten().any(|bytes| Genesis::from_bytes(bytes).is_ok_and(|first| first.federation() == federation))
 }
 
-/// For whatever acts on a list as today's.
+/// Refuses a list that must not be used as the current one.
 pub fn ensure_todays(file: &Path, list: &VerifiedList) -> Result<(), Refusal> {
     let Some(older) = &list.older else { return Ok(()) };
     let message = format!("{}: NOT TODAY'S LIST: {older}", file.display());

@@ -13,7 +13,7 @@ pub type Field = (&'static str, Vec<String>);
 /// Writes an instant with its zone.
 pub type TimeFormat = fn(Timestamp) -> String;
 
-/// For what is read in more than one time zone.
+/// Formats a time in UTC, for text that is read in more than one time zone.
 pub fn in_utc(time: Timestamp) -> String {
     time.to_jiff().strftime("%F %T UTC").to_string()
 }
@@ -37,12 +37,12 @@ pub struct Caveat {
 /// What the reader should do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Advice {
-    /// It is the same with every program.
+    /// Advice that is worded alike in the command and in the checker.
     Plain(&'static str),
     AskForStartingPoint,
     /// Give the digest of a second member.
     Compare,
-    /// The same, and if that fails, forget what was verified.
+    /// Give the digest of a second member, and if that fails, forget what was verified.
     CompareOrForget,
     /// Compare the list's digest with a second member. If they differ, forget what follows this position.
     ForgetAfter(ListDigest),

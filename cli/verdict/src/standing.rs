@@ -41,7 +41,7 @@ pub(crate) enum Changed {
 pub(crate) struct Findings {
     /// Until when the list that confirms the signer was current.
     pub(crate) confirmed: Result<Timestamp, Doubt>,
-    /// That of the entry, or of the one into which it was merged.
+    /// The status of the entry, or of the one into which it was merged.
     pub(crate) status: PublishedStatus,
     pub(crate) changed: Option<Changed>,
 }
@@ -94,7 +94,7 @@ impl Doubt {
     }
 }
 
-/// With the ground, where the proof has it.
+/// An entry's status in words, with the ground of a delisting if the proof has it.
 pub(crate) fn status_in_words(status: &PublishedStatus) -> String {
     match status {
         PublishedStatus::Listed => "listed",

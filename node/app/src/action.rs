@@ -16,7 +16,7 @@ pub struct Asked {
     pub summary: String,
     /// The version of the record that the author looked at, where it is about one.
     pub version: Option<VersionId>,
-    /// Those of a review. They are stored beside its approval.
+    /// The reasons of a review, which are stored beside its approval.
     pub(crate) reasons: Option<Box<ReviewReasons>>,
 }
 

@@ -107,7 +107,8 @@ struct InputVersions {
     /// The newest snapshot of each list.
     snapshots: Vec<Snapshot>,
     retired: BTreeSet<Slug>,
-    /// An import that changes no record can change these.
+    /// The lists whose notes may have a column that a desk has added. An import can change this without changing any
+    /// record.
     with_foreign_notes: BTreeSet<Slug>,
     /// How many publications the agreed list has.
     publications: u64,

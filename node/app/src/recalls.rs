@@ -80,9 +80,9 @@ pub struct RecallView {
     pub recall: StoredRecall,
     /// Each party's full answer, in the order of the parties.
     pub answers: Vec<Option<AnswerStatement>>,
-    /// Those for whom the record was approved in a dossier. No node can tell them.
+    /// The addressees for whom the record was approved in a dossier. No node can tell them of the recall.
     pub dossiers: Vec<Addressee>,
-    /// It covers the recall and those dossiers.
+    /// A marking that covers both the recall and the dossiers in `dossiers`.
     pub marking: Marking,
 }
 

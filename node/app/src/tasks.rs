@@ -58,9 +58,9 @@ type Fields = Rooms;
 pub struct TaskFilter {
     /// Only those with this [word](comity_core::task::TaskKind::word), each item as a task of its own.
     pub kind: Option<String>,
-    /// Only those about one of these ids. Empty for all.
+    /// Selects the tasks about one of these ids. If it is empty, all tasks are selected.
     pub about: BTreeSet<String>,
-    /// Only those, and those that concern this case, each item as a task of its own.
+    /// Selects the tasks in `about` and those that concern this case. Each item is then a task of its own.
     pub case: Option<CaseId>,
     /// Whether those that were ticked off are wanted, each on its own, instead of the open ones.
     pub ticked: bool,

@@ -60,7 +60,7 @@ impl TestNode {
         Self::among(3, folder, version).await
     }
 
-    /// The same in a federation of so many members.
+    /// Creates a node in a federation with this number of members.
     pub(crate) async fn among(members: usize, folder: TempDir, version: u32) -> Self {
         let fr = member("FR");
         let federation = Federation::with(members, |document| {

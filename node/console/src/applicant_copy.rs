@@ -51,11 +51,11 @@ struct Page {
 struct Record {
     heading: String,
     notes: Vec<String>,
-    /// Each with its heading.
+    /// The heading and the facts of each version.
     versions: Vec<(String, Vec<Fact>)>,
 }
 
-/// The whole file.
+/// Renders the whole HTML file.
 ///
 /// # Errors
 /// The template fails.

@@ -67,7 +67,7 @@ pub(crate) struct Case {
     /// What it is accused of, in one line. May be empty.
     pub(crate) involvement: String,
     pub(crate) subject: Vec<Fact>,
-    /// Those in `subject`, for `name_links`.
+    /// The links that are shown in `subject`, which `name_links` needs.
     pub(crate) links: Vec<Link>,
     /// The text, if it has translations, for `mark_outdated`.
     pub(crate) translated: Option<Box<PublicPart>>,

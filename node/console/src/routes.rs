@@ -24,7 +24,7 @@ use crate::tour_stops::Tour;
 use crate::visit::{REQUEST_ID, TOKEN};
 use crate::{branding, pages, people, tour};
 
-/// For a console on loopback, where a link signs people in.
+/// The routes of a console on loopback, where a link signs people in.
 pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
     all()
         .route("/enter", get(enter))
@@ -35,7 +35,7 @@ pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
         .route(Tour::BANK, get(tour::bank))
 }
 
-/// For a node, where a certificate or a card signs people in.
+/// The routes of a node's console, where a certificate or a card signs people in.
 pub(crate) fn on_node() -> Router<Arc<Shared>> {
     all().route("/role", get(choose_role))
 }

@@ -16,7 +16,7 @@ texts! { pub(crate) struct Words {
     stays: "Stays, from a merged entry", "Maintenu, car repris d’une inscription fusionnée";
 } }
 
-/// Of a longer value, a brief has only the sentences that differ.
+/// If a value is longer than this, a brief has only the sentences that differ.
 const SHORT_CHARS: usize = 120;
 
 /// The facts that differ.

@@ -25,7 +25,7 @@ pub(crate) async fn outdated<'a>(
     Ok(part.translations.iter().filter(is_outdated).collect())
 }
 
-/// Says so in their labels. The cases are texts of this entry, or would amend it.
+/// Marks the outdated translations in their labels. The cases are texts of this entry, or would amend it.
 pub(crate) async fn mark_outdated(
     visit: &Visit,
     cases: Vec<&mut Case>,

@@ -18,7 +18,7 @@ fn meaning(reason: Reason) -> String {
     format!("{}{comment}", Language::English.reason(reason))
 }
 
-/// Codes with the same meaning share a row.
+/// The codes that the manual's table of refusals explains. Codes with the same meaning share a row.
 fn refusals() -> BTreeSet<String> {
     let mut codes = BTreeMap::<String, BTreeSet<String>>::new();
     for reason in Reason::ALL.iter().copied() {

@@ -95,7 +95,8 @@ impl Designation {
         is_not_of_treasury || is_non_sdn || self.states_sanctions()
     }
 
-    /// Whether it is known to freeze no assets, and names no other sanction. So are those of the Entity List.
+    /// Whether the record is known to freeze no assets, and names no other sanction, like the records of the Entity
+    /// List.
     pub(crate) fn imposes_nothing(&self) -> bool {
         self.freezes_nothing() && !self.imposes.iter().any(Measure::is_kind)
     }

@@ -56,7 +56,7 @@ crate::code::codes! {
         Ballots = "BALLOTS",
         #[error("the record {record}, which refers to it or to its entry. A search for the name may no longer find it")]
         Record = "RECORD" { record: RecordId },
-        /// Only in a preview: released clients refuse the details of an approval that have it.
+        /// This appears only in a preview, because released clients refuse an approval whose details have it.
         #[error("the approval {approval}, which refers to it or to its entry")]
         Approval = "APPROVAL" { approval: String },
         #[error("the records that refer to it, which its preview still names, and other records, official lists, \
@@ -87,7 +87,8 @@ pub struct PlannedErasure {
     pub parties: Vec<MemberId>,
     /// The authorities that must first be told of its recall.
     pub authorities: Vec<Addressee>,
-    /// It has changed, has an obstacle, or a party keeps it. So it is not erased, and becomes a task.
+    /// Whether the record has changed, has an obstacle, or is kept by a party. It is then not erased, and becomes a
+    /// task.
     pub is_stopped: bool,
 }
 

@@ -63,7 +63,7 @@ pub use self::wrong_matches::duplicate_entry;
 pub struct Report {
     /// In the order of kind, entry and subject.
     pub gaps: Vec<Gap>,
-    /// In the same order.
+    /// The dismissed gaps, in the same order as `gaps`.
     pub dismissed: Vec<Gap>,
 }
 

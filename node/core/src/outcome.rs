@@ -37,14 +37,14 @@ crate::code::codes! {
             /// Only if there is exactly one.
             record: Option<RecordId>,
             count: usize,
-            /// Those that see something.
+            /// The parties that see something of the records.
             parties: Vec<MemberId>,
             partly: Vec<PartlyHidden>,
-            /// Those that may see nothing.
+            /// The parties that may see nothing of the records.
             denied: Vec<MemberId>,
-            /// For those of `denied` whose obstacle is not the policy.
+            /// The cause for each party in `denied` whose obstacle is not the policy.
             causes: Option<BTreeMap<MemberId, NoAccess>>,
-            /// Those that get it once their node is upgraded.
+            /// The parties that get the records once their node is upgraded.
             held_back: Vec<MemberId>,
         },
         /// The share expired before it was approved.

@@ -10,9 +10,9 @@ use crate::Role;
 
 /// Long, because the client parses the list while it sends it.
 const IMPORT_DEADLINE_MS: u64 = 600_000;
-/// For calls with up to 1,000 items, also on a node that is overloaded.
+/// The deadline of calls with up to 1,000 items, which is enough even on a node that is overloaded.
 const SET_DEADLINE_MS: u64 = 600_000;
-/// For a call that may have to wait until all names are indexed or compared.
+/// The deadline of a call that may have to wait until all names are indexed or compared.
 const COMPARISON_DEADLINE_MS: u64 = 600_000;
 
 const READERS: &[Role] = &[Role::Operator, Role::Approver];

@@ -10,7 +10,7 @@ use crate::{RecordId, Timestamp, VersionId};
 /// The terms of a share, a grant or a copy. The default has no purpose and no end.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ShareTerms {
-    /// Only a grant has one.
+    /// The purpose, which only a grant has.
     pub purpose: Option<Purpose>,
     pub until: Option<Timestamp>,
 }
@@ -25,7 +25,7 @@ pub struct EndedTerms {
     pub version: VersionId,
     pub intended_use: Option<IntendedUse>,
     pub until: Option<Timestamp>,
-    /// `None` if 0.7.0 has kept them, which did not note that.
+    /// Whether the terms had a purpose. `None` if they were kept by 0.7.0, which did not note that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub has_purpose: Option<bool>,
     /// The grant that has the text of the purpose, if that is known.
@@ -39,13 +39,13 @@ pub struct EndedTerms {
 /// All that a store knows of the terms of one party for one record. A new share replaces both.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct KnownTerms {
-    /// Those of its share, which may have expired.
+    /// The terms of the party's share, which may have expired.
     pub share: Option<ShareTerms>,
     pub kept: Option<EndedTerms>,
 }
 
 impl ShareTerms {
-    /// `purpose` is the text that passes between nodes, which begins with the use.
+    /// Creates terms from the text of a purpose as it passes between nodes, which begins with the use.
     pub fn new(purpose: Option<&str>, until: Option<Timestamp>) -> Self {
         Self { purpose: purpose.map(Purpose::from_text), until }
     }
@@ -74,7 +74,8 @@ impl ShareTerms {
 }
 
 impl EndedTerms {
-    /// Whether they differ, or are not known to be the same. `purpose` is that of their grant, while that is stored.
+    /// Whether these terms differ from the new ones, or are not known to be the same. `purpose` is that of their grant,
+    /// while the grant is stored.
     fn differ_from(&self, new: &ShareTerms, purpose: Option<&Purpose>) -> bool {
         let is_same_purpose = match &new.purpose {
             None => self.has_purpose == Some(false),
@@ -107,7 +108,7 @@ impl KnownTerms {
         self.share.as_ref().is_some_and(|share| share.loosens(copy))
     }
 
-    /// Those that people must be shown before they give the record on new terms. `is_paused` says that a restore has
+    /// The terms that people must be shown before they give the record on new ones. `is_paused` says that a restore has
     /// paused the share: beside such a share, 0.7.0 kept reported terms without marking them. `kept_purpose` is that of
     /// [`EndedTerms::grant`].
     #[must_use]

@@ -83,17 +83,19 @@ crate::code::codes! {
         /// `cause` is a restore or a provider's condition.
         #[error("share a record again, or leave it: {}", cause.in_words())]
         DecidePausedShare = "DECIDE_PAUSED_SHARE" { record: RecordId, parties: Vec<MemberId>, cause: NoAccess },
-        /// The parties have reported it after a restore, and the store has no share or no policy for that.
+        /// The parties have reported the record after a restore, and the store has no share or no policy that allows
+        /// their copies.
         #[error("share again, or take back, what partners had before the restore")]
         DecideLostShare = "DECIDE_LOST_SHARE" { record: RecordId, parties: Vec<MemberId> },
-        /// A file of erasures that was merged later says so.
+        /// A file of erasures that was merged after the restore says that the record had been taken back.
         #[error("take a record back again, or keep its share: it had been taken back before the restore")]
         TakeBackAgain = "TAKE_BACK_AGAIN" { record: RecordId, parties: Vec<MemberId> },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("have the earlier texts of an entry erased, which name an annulled subject")]
         EraseEarlierTexts = "ERASE_EARLIER_TEXTS" { entry: EntryId },
-        /// It is one of several records whose erasure was approved. Unless it `is_stopped`, a partner is silent.
+        /// The record is one of several whose erasure was approved. Unless `is_stopped` is set, a partner has not
+        /// answered.
         #[error(
             "decide on the erasure of a record: {}",
             if *is_stopped { "it was not erased with the others" } else { "a partner has not answered its recall" }

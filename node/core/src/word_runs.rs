@@ -37,7 +37,7 @@ pub struct WordRuns {
 }
 
 impl WordRuns {
-    /// All sequences in some texts.
+    /// Collects every sequence of `length` words in these texts.
     pub fn of<'a>(length: usize, divisions: &'static [Division], texts: impl IntoIterator<Item = &'a str>) -> Self {
         let empty = Self { length, divisions, runs: HashSet::new() };
         let runs = texts.into_iter().flat_map(|text| empty.runs_in(text)).map(|(run, _)| run).collect();

@@ -24,7 +24,8 @@ pub struct Given {
     pub list_size: u64,
     /// Entries that are known to be in its network, although the texts that show this may be erased.
     pub named: BTreeSet<EntryId>,
-    /// The same for the entries as which its subject was listed again.
+    /// The entries as which the subject is known to have been listed again, although the texts that show this may be
+    /// erased.
     pub relisted: BTreeSet<EntryId>,
 }
 
@@ -53,8 +54,8 @@ struct Comparison<'a> {
 }
 
 impl Given {
-    /// In the order of the list, and then who in its network is among the `annulled` of today. The differences of one
-    /// change are abridged to `max_chars`.
+    /// The changes in the order of the list, and then who in the entry's network is among the `annulled` of today. The
+    /// differences of one change are abridged to `max_chars`.
     pub fn changes(&self, history: &ListHistory, annulled: &BTreeSet<EntryId>, max_chars: usize) -> Vec<Change> {
         let (earlier, later) = history.steps.split_at(history.steps.partition_point(|it| it.leaf < self.list_size));
         let mut replay = Replay::new(history, &self.entry, self.sender);

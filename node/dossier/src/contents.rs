@@ -34,7 +34,8 @@ pub struct Statement {
 pub struct Contents {
     pub cover: Cover,
     pub entry: EntryFacts,
-    /// All but the statement and this file. A name that ends in `/` is a folder, with the hash of a delivery.
+    /// The hash of each file but the statement and this file. A name that ends in `/` is a folder, with the hash of a
+    /// delivery.
     pub files: BTreeMap<String, Hex32>,
 }
 
@@ -44,7 +45,7 @@ pub struct Cover {
     pub approval: String,
     pub to: Addressee,
     pub intended_use: IntendedUse,
-    /// It covers all exhibits. `None` if there are none.
+    /// A marking that covers all exhibits. `None` if there are none.
     pub marking: Option<Marking>,
     pub clearance: Clearance,
     /// By the node's clock.
@@ -54,7 +55,7 @@ pub struct Cover {
 }
 
 impl Cover {
-    /// What stands on each sheet. Empty without a marking.
+    /// The marking that is printed on each sheet. Empty if there is none.
     pub(crate) fn banner(&self) -> String {
         self.marking.as_ref().map(ToString::to_string).unwrap_or_default()
     }

@@ -4,7 +4,7 @@ use comity_core::list::{Authority, Decided, Publication, PublishedEvent, Publish
 
 use crate::facts::{state, time, words};
 
-/// `None` for what no ballot has decided, such as a measure.
+/// Describes a decision. `None` for an event that no ballot has decided, such as a measure.
 pub(crate) fn in_words(Publication { event, by, list_time }: &Publication) -> Option<String> {
     let Authority::Ballot(decided) = by else { return None };
     let what = match event {

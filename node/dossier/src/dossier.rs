@@ -22,7 +22,7 @@ pub struct Dossier<'a> {
     pub entry: EntryFacts,
     /// What mergers have added to the text of `entry`.
     pub merged_details: &'a [MergedDetail],
-    /// Those of `entry.history`, with who decided them.
+    /// The publications in `entry.history`, with who decided them.
     pub publications: &'a [Publication],
     /// The members' statement of reasons, if they have delisted the entry.
     pub delisting: Option<String>,

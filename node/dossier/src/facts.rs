@@ -74,7 +74,7 @@ impl Facts {
         facts
     }
 
-    /// The same, with the name in the index's heading, and with what only `dossier.json` has.
+    /// The facts of a text, with the name in the index's heading, and with what only `dossier.json` has.
     pub(crate) fn of_whole_entry(text: &PublicPart) -> Self {
         let mut facts = Self::default();
         let Subject { names, gender, contacts, programmes, craft, .. } = &text.subject;

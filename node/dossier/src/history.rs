@@ -27,9 +27,9 @@ pub(crate) struct Step {
     pub(crate) event: PublishedEvent,
     /// Who acted, or tabled the ballot.
     pub(crate) member: MemberId,
-    /// Of a listing or an amendment.
+    /// The new text, if the step is a listing or an amendment.
     pub(crate) text: Option<Arc<EntryText>>,
-    /// Of a delisting.
+    /// The reasons, if the step is a delisting.
     pub(crate) reasons: Option<String>,
 }
 
@@ -47,7 +47,7 @@ pub(crate) struct EntryText {
 pub(crate) struct Neighbourhood {
     /// The entry, and those that decide where its links and the links to it lead.
     pub(crate) near: BTreeSet<EntryId>,
-    /// Those that link to it. Unless it is near, each decides only its own ties.
+    /// The entries that link to the entry. One that is not also in `near` decides only its own ties.
     pub(crate) linking: BTreeSet<EntryId>,
 }
 
@@ -170,7 +170,7 @@ impl ListHistory {
         Neighbourhood { near: self.mergers.joined_with(&near), linking }
     }
 
-    /// Those that are known, the oldest first.
+    /// The known texts of an entry, the oldest first.
     pub(crate) fn texts_of(&self, entry: &EntryId) -> &[Arc<EntryText>] {
         self.by_entry.get(entry).map_or(&[], Vec::as_slice)
     }

@@ -49,7 +49,7 @@ struct EntryState<'a> {
 }
 
 impl<'a> Replay<'a> {
-    /// Before the first publication.
+    /// Starts a replay at the state before the first publication.
     pub(crate) fn new(history: &'a ListHistory, entry: &'a EntryId, sender: MemberId) -> Self {
         let contact = history.first_contacts.get(&sender);
         Self {
@@ -131,7 +131,7 @@ impl<'a> Replay<'a> {
         self.outdated.iter().copied().chain(self.erased_and_not_printed()).collect()
     }
 
-    /// Those of them whose known texts must not be shown as what came before a step, either.
+    /// Those of [`Self::unfit_as_after`] whose known texts must not be shown as what came before a step, either.
     pub(crate) fn unfit_as_before(&self) -> BTreeSet<&'a EntryId> {
         let outdated = self.outdated.iter().copied().filter(|id| !self.printed.contains(id));
         outdated.chain(self.erased_and_not_printed()).collect()

@@ -42,7 +42,7 @@ pub struct Report<'a> {
     pub verdict: Verdict,
     pub signed: &'a Signed,
     pub genesis: &'a Genesis,
-    /// The dossier's own.
+    /// The dossier's own proof.
     pub proof: &'a VerifiedList,
     pub newer: Option<&'a VerifiedList>,
     pub now: Timestamp,
@@ -74,7 +74,7 @@ struct ProvenEntry {
 }
 
 impl Report<'_> {
-    /// `read` gives the bytes of one of the dossier's files, by its name below `data`.
+    /// Renders the report. `read` gives the bytes of one of the dossier's files, by its name below `data`.
     pub fn to_html(&self, read: impl Fn(&str) -> Option<Vec<u8>>) -> Result<String, askama::Error> {
         let mut exhibits = Vec::new();
         let mut other_files = Vec::new();

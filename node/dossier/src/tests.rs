@@ -42,7 +42,7 @@ pub(super) fn files(history: &History, id: &EntryId, with_sources: bool) -> File
     files_with(history, id, with_sources, |_| ())
 }
 
-/// The same from a sender that may lie about each decision.
+/// The files of a dossier from a sender that may lie about each decision.
 pub(super) fn files_with(history: &History, id: &EntryId, with_sources: bool, change: fn(&mut Publication)) -> Files {
     let (list, at) = (proven(history), history.state.list_time());
     let evidence = json!({

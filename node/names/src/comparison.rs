@@ -85,7 +85,7 @@ const FULL_FIELD_CHARS: usize = 30;
 pub(crate) struct Comparison<'a> {
     asked: &'a Name,
     listed: &'a Name,
-    /// In the order of the customer's name.
+    /// The pairs of matching words, in the order of the customer's name.
     pairs: SmallVec<[Pair; 12]>,
     /// The words of each name that are in no pair.
     extra: Places,
@@ -282,12 +282,13 @@ impl<'a> Comparison<'a> {
         (is_within && has_first && has_surname).then_some((cost, lacks))
     }
 
-    /// Of the common words, in bits.
+    /// How rare the words are that both names have, in bits.
     pub(crate) fn rarity(&self) -> f32 {
         if self.is_other_romanisation() { self.listed.rarity(self.listed.all()) } else { self.rarity_of_pairs() }
     }
 
-    /// The same, to tell whether a text has them by chance. By their consonants alone, most Arabic names are common.
+    /// The rarity of the common words, to tell whether a text has them by chance. By their consonants alone, most
+    /// Arabic names are common.
     pub(crate) fn rarity_in_text(&self) -> f32 {
         if self.is_other_romanisation() {
             return self.rarity();

@@ -73,7 +73,7 @@ struct Piece<'a> {
     words: &'a [Token],
     name: Name,
     sort: Sort,
-    /// By their first and last places.
+    /// Runs of consecutive words as names, by the places of their first and last words.
     runs: FxHashMap<(usize, usize), Name>,
 }
 
@@ -269,7 +269,7 @@ impl Piece<'_> {
         [first.checked_sub(1), Some(last + 1)].into_iter().flatten().filter_map(|at| self.words.get(at))
     }
 
-    /// As in `M/V TERN`, `TERN VOYAGE 12` and `CREW WAGES TERN`.
+    /// Whether the words stand in a context of shipping, as in `M/V TERN`, `TERN VOYAGE 12` and `CREW WAGES TERN`.
     fn is_of_shipping(&self, first: usize, last: usize) -> bool {
         let before = self.words.get(first.saturating_sub(2)..first).unwrap_or_default();
         // `MT` is also a mountain, and a unit of weight.

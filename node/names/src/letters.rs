@@ -72,7 +72,7 @@ pub fn without_accents(text: &str) -> String {
     }
     let mut plain = String::with_capacity(text.len());
     for letter in text.nfd().filter(|letter| !is_combining_mark(*letter)) {
-        // Such as ø and ł, whose strokes are no marks of their own.
+        // Letters such as ø and ł need their own rule, because their strokes are not combining marks.
         if letter.script() == Unicode::Latin {
             plain.push_str(any_ascii::any_ascii_char(letter));
         } else {

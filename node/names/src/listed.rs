@@ -32,7 +32,7 @@ pub struct NameIndex {
     subjects: u32,
     /// The subjects whose list does not say whether they are people.
     without_kind: BTreeSet<usize>,
-    /// In the order of [`Class::ALL`].
+    /// The names of each class, in the order of [`Class::ALL`].
     classes: [Texts; 3],
     /// Each with its subject, and its position there if a screening compares it. One with leading zeros is there with
     /// and without them.
@@ -45,12 +45,12 @@ pub struct NameIndex {
 #[derive(Default)]
 struct Texts {
     written: String,
-    /// One on each line.
+    /// The names in lower case, one on each line.
     lower_case: String,
     names: Vec<Text>,
     /// Also the names by the hashes of their letters without spaces.
     indexed: OnceLock<(Index, Table)>,
-    /// Only screenings need them.
+    /// The names without their spaces. They are built on first use, because only screenings need them.
     glued: OnceLock<GluedNames>,
 }
 

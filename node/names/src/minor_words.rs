@@ -72,18 +72,18 @@ pub(crate) fn is_connective(letters: &[u8]) -> bool {
     WORDS.0.contains_key(letters)
 }
 
-/// As `SA`.
+/// Whether a word is a legal form, such as `SA`.
 pub(crate) fn is_legal_form(letters: &[u8]) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS]));
     WORDS.0.get(letters).is_some_and(|phrases| phrases.iter().any(|words| words.len() == 1))
 }
 
-/// As `Движение`.
+/// Whether a word means a group or movement, such as `Движение`.
 pub(crate) fn is_group_word(letters: &[u8]) -> bool {
     OF_GROUPS.0.contains_key(letters)
 }
 
-/// As `Movement`.
+/// Whether a word is an English one for a group, such as `Movement`.
 pub(crate) fn is_english_group_word(letters: &[u8]) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ENGLISH_GROUP_WORDS]));
     WORDS.0.contains_key(letters)
@@ -102,7 +102,7 @@ pub(crate) fn is_payee_word(letters: &[u8]) -> bool {
     WORDS.0.contains_key(letters)
 }
 
-/// As `Ltd` and `Limited`.
+/// Whether two words mean the same legal form, such as `Ltd` and `Limited`.
 pub(crate) fn are_same_form(one: &[u8], other: &[u8]) -> bool {
     static FORMS: LazyLock<[Phrases; 4]> = LazyLock::new(|| SAME_FORMS.map(|words| Phrases::of(&[words])));
     FORMS.iter().any(|form| form.0.contains_key(one) && form.0.contains_key(other))
@@ -114,7 +114,7 @@ pub(crate) fn is_title(word: &Token) -> bool {
     NO_NAMES.has(word)
 }
 
-/// As `al` and `van`, which stand in lower case within a name.
+/// Whether a word is a particle such as `al` or `van`, which stand in lower case within a name.
 pub(crate) fn is_particle(word: &Token) -> bool {
     static WORDS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PARTICLES]));
     WORDS.has(word)

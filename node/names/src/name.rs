@@ -212,7 +212,7 @@ impl Name {
         self.marks().any(|mark| !minor_words::is_group_word(mark))
     }
 
-    /// `Trading Company`.
+    /// Whether all words of the name are common ones, as in `Trading Company`.
     pub(crate) fn has_only_common_words(&self) -> bool {
         let mut words = self.words(self.main).map(|term| &term.word);
         self.main.count_ones() < 3 && words.all(|word| word.is_frequent && word.rarity < DISTINCTIVE_BITS)

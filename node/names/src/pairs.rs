@@ -17,9 +17,10 @@ use crate::word::Word;
 
 /// The lowest score of two names. Below [`SCORE_AT_ALLOWANCE`] they need a date, a country or a programme in common.
 const MIN_SCORE: u8 = 70;
-/// So many names of a list and class are kept while pairs are sought: reading one takes longer than comparing it.
+/// The most names of one list and class that are cached while pairs are sought: reading one takes longer than comparing
+/// it.
 const KEPT_NAMES_MAX: usize = 2_000;
-/// So many words of a class are kept meanwhile.
+/// The most words of one class that are cached while pairs are sought.
 const KEPT_WORDS_MAX: usize = 50_000;
 /// What a point of a score takes from the likeness of two names: 0.85 is left at [`SCORE_AT_ALLOWANCE`].
 const LIKENESS_PER_POINT: f64 = 0.0075;

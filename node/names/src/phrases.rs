@@ -6,10 +6,10 @@ use crate::letters::{Script, Token, may_be_initial};
 use crate::name::Class;
 use crate::{dictionary, minor_words};
 
-/// More words in a row are hardly one name of a person, or of a firm.
+/// The most words of a person's name, and of a firm's. A longer row of words is hardly one name.
 const PERSON_WORDS_MAX: usize = 9;
 const FIRM_WORDS_MAX: usize = 20;
-/// More single letters in a row are hardly initials.
+/// A longer row of single letters is hardly a person's initials.
 const INITIALS_MAX: usize = 3;
 /// A group's longer name is rare enough to be found without a mark.
 const GROUP_WORDS_MAX: usize = 2;
@@ -70,7 +70,7 @@ fn groups(words: &[Token]) -> impl Iterator<Item = Range<usize>> {
     starts.flat_map(|(start, _)| (start + 1..words.len()).take(GROUP_WORDS_MAX).map(move |last| start..last + 1))
 }
 
-/// Both phrases of `Dravenne, Oskar`.
+/// Joins two phrases if the first is a surname before a comma, as in `Dravenne, Oskar`.
 fn with_surname(words: &[Token], (first, second): (&Range<usize>, &Range<usize>)) -> Option<Range<usize>> {
     let is_after_comma = first.end == second.start && words.get(second.start)?.follows_comma;
     (first.len() == 1 && is_after_comma).then_some(first.start..second.end)
@@ -113,7 +113,7 @@ fn is_initial_beside_surname(word: &Token) -> bool {
     has_full_stop || (is_initial(word) && is_capitalised(word))
 }
 
-/// Unlike `M.A.`.
+/// Whether these words may be a name, which initials alone, such as `M.A.`, are not.
 fn may_be_name(words: &[Token]) -> bool {
     words.iter().any(|word| !is_initial(word) && !minor_words::is_particle(word))
 }

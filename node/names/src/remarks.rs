@@ -21,7 +21,7 @@ const BEFORE_NAME: [&str; 16] = [
 ];
 /// What begins a remark that names nobody.
 const BEFORE_REMARK: [&str; 3] = ["and any successor", "and its subsidiaries", "including"];
-/// So many words in brackets are a remark, which would count too much against the name outside.
+/// The fewest words in brackets that are a remark, which would count too much against the name outside.
 const BRACKETED_WORDS_MIN: usize = 4;
 
 /// The names in a text, without their remarks. Empty if it is only a name.

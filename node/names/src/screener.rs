@@ -31,7 +31,7 @@ pub const TEXT_MAX_CHARS: usize = 2_000;
 
 /// Listed subjects, indexed for screening.
 pub struct Screener {
-    /// Each with whether it is a former entry.
+    /// Each subject, with whether it is that of a former entry.
     subjects: Vec<(Subject, bool)>,
     index: NameIndex,
 }
@@ -286,7 +286,7 @@ impl NameIndex {
 }
 
 impl Leads {
-    /// Their positions in the index.
+    /// The positions in the index of the subjects that were found.
     pub fn subjects(&self) -> Vec<usize> {
         self.found.keys().copied().collect()
     }

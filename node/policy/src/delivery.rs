@@ -23,7 +23,7 @@ pub struct Situation {
 pub enum ShareState {
     /// They never shared it, or an edit has ended that.
     NotShared,
-    /// They took it back from this party.
+    /// People have taken the record back from this party.
     TakenBack,
     /// A share or a grant, which may have expired.
     Shared(Share),
@@ -47,14 +47,14 @@ pub struct Cap(pub Option<Action>);
 /// What a party has of a record once it has every item that was numbered for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Holding {
-    /// Also if it asks for its last item again.
+    /// The party has nothing, and gets nothing if it asks for its last item again.
     Nothing,
     /// Its last item was turned into a retraction. If it had stored that item as a copy, it still has it.
     Retracted,
     /// This view was sent before a loss of this node's store, and the party has not yet said what it has.
     Unconfirmed(Action),
     Copy(HeldCopy),
-    /// It has proven to have a copy whose version or share this node's store has lost.
+    /// The party has proven to have a copy whose version or share this node's store has lost.
     Lost(LostCopy),
 }
 
@@ -72,7 +72,7 @@ pub enum Loss {
 pub struct LostCopy {
     pub loss: Loss,
     pub view: Action,
-    /// Those on which it was sent.
+    /// The terms on which the copy was sent.
     pub terms: Share,
     /// Whether the file of erasures says that this version was replaced or withdrawn in its turn.
     pub is_taken_back: bool,
@@ -168,7 +168,7 @@ pub fn ends_pause_of_restore(situation: &Situation, permissions: &[(Timestamp, P
 }
 
 impl Situation {
-    /// The same for a party that is active. What two people approve for a suspended party is released on its
+    /// This situation, as if the party were active. What two people approve for a suspended party is released on its
     /// readmission, and nobody is asked again then.
     #[must_use]
     pub fn as_if_active(self) -> Self {
@@ -192,7 +192,7 @@ impl Situation {
         Self { share: ShareState::Shared(terms), pauses: Pauses::default(), holds, ..self }
     }
 
-    /// After a handover or a correction, which makes a new version and keeps the share.
+    /// The situation after a handover or a correction, which makes a new version and keeps the share.
     #[must_use]
     pub fn revised(self) -> Self {
         match self.holds {
@@ -203,7 +203,7 @@ impl Situation {
         }
     }
 
-    /// After the party has got this delivery.
+    /// The situation after the party has got this delivery.
     #[must_use]
     pub fn after(self, delivery: Delivery) -> Self {
         let holds = match delivery {

@@ -26,7 +26,7 @@ pub(crate) fn channel() -> broadcast::Sender<Scope> {
 pub struct Changed {
     /// The records and copies that they have named.
     pub records: BTreeSet<RecordId>,
-    /// Whether one of them has named none, and so may have changed any.
+    /// Whether a transaction has named no record, and so may have changed any.
     pub has_unnamed: bool,
 }
 

@@ -98,7 +98,7 @@ impl Copies {
         Ok(self.get_many(&[record]).await?.pop())
     }
 
-    /// Those of these copies that [`Self::get`] returns.
+    /// Like [`Self::get`] for several records. Those for which it would return nothing are skipped.
     #[boxed]
     pub async fn get_many(&self, records: &[RecordId]) -> Result<Vec<StoredCopy>, StoreError> {
         let keys: Vec<String> = records.iter().map(ToString::to_string).collect();

@@ -353,7 +353,8 @@ impl Writing {
             Some(write) => history::commit_as(connection, write).await.map(|()| history.saw(write)),
             None => crate::sql::query("COMMIT").execute(connection).await.map(drop),
         };
-        // After the commit, so that watchers can read it. A commit that failed may have been stored.
+        // Watchers are told after the commit, so that they can read the change. They are also told of a commit that
+        // failed, because it may have been stored.
         if effect != Effect::Unchanged
             && let Some(scope) = &self.database.scope
         {

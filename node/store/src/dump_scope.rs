@@ -32,14 +32,14 @@ const ADDITIONS: &str = "WITH own AS (SELECT oid FROM pg_class WHERE relname = A
 /// What `pg_dump` is to take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DumpScope {
-    /// The options that select it.
+    /// The options of `pg_dump` that select those parts.
     pub options: Vec<String>,
     /// What others have attached to the store's tables, in English. It is in the dump, without what it needs.
     pub additions: Vec<String>,
 }
 
 impl DumpScope {
-    /// For a loaded store. A file needs no dump, and has no options.
+    /// The scope of a dump of this store, which must exist. A SQLite file needs no dump, and gets no options.
     ///
     /// # Errors
     /// The database cannot be read.

@@ -53,11 +53,11 @@ pub(crate) struct Lines {
     pub(crate) destroyed: Vec<RecordId>,
     /// For each party, the last change of each share among the lines that are new to the database.
     pub(crate) share_changes: BTreeMap<MemberId, BTreeMap<RecordId, ShareChange>>,
-    /// Those of the new lines.
+    /// What was taken back according to the lines that are new to the database.
     pub(crate) taken_back: BTreeSet<TakenBack>,
-    /// Those of the whole file.
+    /// What was taken back according to the whole file.
     pub(crate) ever_taken_back: BTreeSet<TakenBack>,
-    /// Of the file, in bytes.
+    /// The length of the file, in bytes.
     pub(crate) length: u64,
 }
 
@@ -132,7 +132,7 @@ impl Erasures {
         self.known().contains(taken_back)
     }
 
-    /// All that the file has about own records.
+    /// Every taking back of an own record that the file has.
     fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
         self.taken_back.lock().unwrap_or_else(PoisonError::into_inner)
     }

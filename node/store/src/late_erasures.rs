@@ -88,7 +88,7 @@ impl NationalStore {
         Ok(result)
     }
 
-    /// Those that are in force.
+    /// The shares in force that were made after a restore, although their record had been taken back before it.
     #[boxed]
     pub async fn shares_after_lost_take_backs(&self) -> Result<Vec<ShareAfterLostTakeBack>, StoreError> {
         let select = query(
@@ -107,7 +107,7 @@ impl NationalStore {
     }
 }
 
-/// The lines that do not depend on their order.
+/// The new lines about records, whose order does not matter.
 fn new_lines_about_records<'a>(own: &'a str, late: &'a str) -> Vec<&'a str> {
     let mut known = BTreeSet::from_iter(own.lines());
     let about_records = late.lines().filter(|line| is_whole(line) && parse_share(line).is_none());

@@ -2,7 +2,7 @@ use super::*;
 use crate::records::{NewShare, StoredShare};
 use crate::test_store::{TestStore, at, member, record, revision, version};
 
-/// The restore. [`TestStore::share`] is before it.
+/// The time of the restore. [`TestStore::share`] uses an earlier one.
 fn restored() -> Timestamp {
     at(5)
 }

@@ -22,7 +22,7 @@ pub struct ToolConnection {
 }
 
 impl ToolConnection {
-    /// Takes what [`crate::StoreLocation::server`] takes.
+    /// Reads the settings from the same arguments as [`crate::StoreLocation::server`].
     ///
     /// # Errors
     /// As that.

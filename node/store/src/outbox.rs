@@ -179,7 +179,7 @@ impl Outbox {
         }
     }
 
-    /// Those of the records for which anything was ever released to a party.
+    /// Selects the records of which anything was ever released to a party.
     #[boxed]
     pub async fn ever_released(&self, party: MemberId, records: &[RecordId]) -> Result<BTreeSet<RecordId>, StoreError> {
         release::ever_released(&mut self.database.read().await?, party, records).await

@@ -180,7 +180,7 @@ impl Records {
         rows::load(&mut self.database.read().await?, &self.sealer, id).await
     }
 
-    /// Those of these records that exist.
+    /// Loads these records, and skips the ids that do not exist.
     #[boxed]
     pub async fn get_many(&self, ids: &[RecordId]) -> Result<Vec<StoredRecord>, StoreError> {
         rows::load_all(&mut self.database.read().await?, &self.sealer, ids).await
@@ -280,7 +280,7 @@ impl Records {
         lost_shares::all(&mut self.database.read().await?).await
     }
 
-    /// The terms of those copies of one record. None if they are damaged.
+    /// The terms of the lost shares of one record. The result is empty if they are damaged.
     #[boxed]
     pub async fn terms_of_lost_shares(&self, id: RecordId) -> Result<BTreeMap<MemberId, ShareTerms>, StoreError> {
         let terms = lost_shares::terms(&mut self.database.read().await?, &self.sealer, id).await;
@@ -300,7 +300,7 @@ impl Records {
         lost_version::expect_up_to_date(&self.erasures, row)
     }
 
-    /// Those of these records that have a [`LostVersion`].
+    /// Loads those of these records that have a [`LostVersion`].
     #[boxed]
     pub async fn with_lost_versions(&self, ids: &[RecordId]) -> Result<Vec<StoredRecord>, StoreError> {
         let mut connection = self.database.read().await?;

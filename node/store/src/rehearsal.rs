@@ -16,13 +16,13 @@ use crate::open_error::OpenError;
 use crate::reachability::{Reachability, close};
 use crate::seal::{KeyFile, Sealer};
 
-/// What could be read. It names no record, because administrators may know of none.
+/// What the rehearsal could read. It names no record, because administrators may know of none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Rehearsed {
     /// The member's own, without erased ones.
     pub records: usize,
     pub versions: usize,
-    /// Those of partners' records that people could read.
+    /// The number of partners' records that people could read.
     pub copies: usize,
     /// How many records and copies could not be read.
     pub unreadable: usize,

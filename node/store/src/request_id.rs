@@ -11,17 +11,17 @@ use crate::sql::query;
 
 pub(crate) const ANSWER: &str = "answer";
 pub(crate) const DIGEST: &str = "digest";
-/// In place of the time of an answer that is never deleted.
+/// The value that stands in place of the time of an answer that is never deleted.
 pub(crate) const NEVER_DELETED: i64 = i64::MAX;
 
-/// How the id begins under which a draft for a key of a spreadsheet is created.
+/// The prefix of the request id under which a draft for a key of a spreadsheet is created.
 pub const OF_KEY: &str = "key/";
 
 /// The id that a caller gave a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RequestId {
     pub text: String,
-    /// Of the request. Another request with the same id is refused.
+    /// The digest of the request. Another request with the same id is refused.
     pub digest: Hex32,
 }
 

@@ -22,13 +22,13 @@ const MARK: &str = "CREATE TABLE comity_rehearsal ()";
 
 const IS_MARKED: &str = "SELECT to_regclass('comity_rehearsal') IS NOT NULL";
 
-/// Those of extensions do not count.
+/// Selects the database's tables, without those that belong to an extension.
 const TABLES: &str = "SELECT CAST(c.relname AS TEXT) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^(pg_|information_schema$)'
     AND c.relname <> 'comity_rehearsal' AND NOT EXISTS (SELECT 1 FROM pg_depend d
         WHERE d.classid = CAST('pg_class' AS regclass) AND d.objid = c.oid AND d.deptype = 'e')";
 
-/// A rehearsal that is running has the lock.
+/// Deletes the mark of a rehearsal, unless one is running, which holds the lock.
 const UNMARK: &str = "DO $$ DECLARE mark regclass; BEGIN
     FOR mark IN SELECT oid FROM pg_class WHERE relname = 'comity_rehearsal' AND relkind = 'r' LOOP
         IF pg_try_advisory_xact_lock(109330311443577) THEN EXECUTE 'DROP TABLE ' || mark; END IF;

@@ -82,7 +82,7 @@ pub(crate) async fn end_shares_again(
     }
     if is_late {
         let keys = Vec::from_iter(renewed_otherwise.iter().map(RecordId::to_string));
-        // Neither gives the party anything new.
+        // Neither of these cases gives the party anything new.
         for select in [
             "SELECT record FROM lost_copy WHERE party = $1 AND record IN ",
             "SELECT record FROM outbox_withheld WHERE party = $1 AND record IN ",

@@ -20,13 +20,14 @@ pub struct NewFile {
 }
 
 impl NewFile {
-    /// For a file that has one writer. It replaces what a crash has left at `part`. Under a random name, old secrets would stay there.
+    /// Begins a file that has one writer. It replaces what a crash has left at `part`. Under a random name, old secrets
+    /// would stay there.
     pub fn at(part: PathBuf, mode: u32) -> io::Result<Self> {
         fs::remove_file(&part).ok();
         Ok(Self { file: create_new(&part, mode)?, part })
     }
 
-    /// For a file that several programs or threads may write at the same time.
+    /// Begins a file that several programs or threads may write at the same time.
     pub fn beside(path: &Path, mode: u32) -> io::Result<Self> {
         static COUNT: AtomicU64 = AtomicU64::new(0);
         let ending = format!(".part-{}-{}", std::process::id(), COUNT.fetch_add(1, Ordering::Relaxed));

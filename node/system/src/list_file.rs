@@ -29,7 +29,7 @@ pub fn verify(export: &mut dyn BufRead, genesis: &Arc<Genesis>, known: &Known) -
     ListExport::verify_from(export, genesis, known, &temporary_file)
 }
 
-/// For the parts of an export that are too large for the memory.
+/// Creates a temporary file, for the parts of an export that are too large for the memory.
 pub fn temporary_file() -> io::Result<Box<dyn TemporaryFile>> {
     Ok(Box::new(crate::fs::temporary_file()?))
 }

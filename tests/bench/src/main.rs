@@ -38,7 +38,7 @@ fn main() -> ExitCode {
     if arguments.get(1).is_some_and(|first| first == comity_cli::NODE_PROCESS) {
         return comity::main_with(arguments);
     }
-    // And as the console.
+    // Benchmarks also start this executable again to run a command, such as the console.
     if arguments.get(1).is_some_and(|first| first == COMMAND) {
         arguments.remove(1);
         return comity::main_with(arguments);

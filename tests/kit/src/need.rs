@@ -15,7 +15,7 @@ pub enum Need<'a> {
     Data(&'a str),
     /// The path of a released program in `COMITY_TEST_DATA`, compressed with xz.
     Released {
-        /// As the release's folder in `tests/released` is named.
+        /// The release's commit, as its folder in `tests/released` is named.
         commit: &'a str,
         /// `comity` or `comity-node`.
         program: &'a str,
@@ -120,7 +120,7 @@ fn how_to_build(commit: &str, program: &str) -> String {
     )
 }
 
-/// With the names of Debian's packages.
+/// Advice on how to install a program, with the name of Debian's package.
 fn how_to_install(program: &str) -> String {
     let package = match program {
         "grpcurl" => return "conda-forge has it, and https://github.com/fullstorydev/grpcurl".to_owned(),

@@ -124,7 +124,7 @@ async fn an_entry_leaves_the_list_by_time_or_by_ballot() {
     let dead = setup.listed("FR", &VOTERS, "DOE, Ada").await;
     let mistaken = setup.listed("FR", &VOTERS, "ROE, Rita").await;
 
-    // Its proposer's motion: adopted by time, unless all the others vote to keep it.
+    // The proposer's motion to delist is adopted by time, unless all the others vote to keep the entry.
     let delist = |ground| ["list", "delist", dead.as_str(), "--ground", ground, "--statement", "Died on 3 May."];
     let kept = setup.moved("FR", &delist("death")).await;
     let shown = flat(&setup.read("FR", Operator, &["ballot", "show", &kept]).await);

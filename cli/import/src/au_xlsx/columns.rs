@@ -11,7 +11,7 @@ use crate::workbook::{Cell, Row};
 pub(super) struct Columns {
     /// Known columns have the format's spelling.
     names: BTreeMap<usize, String>,
-    /// The positions of those that are read. `None` if all are.
+    /// The positions of the columns that are read. `None` if all are read.
     official: Option<BTreeSet<usize>>,
 }
 

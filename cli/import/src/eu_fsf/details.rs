@@ -93,7 +93,7 @@ fn add_birth(birth: &Element, subject: &mut Subject, unread: &mut Unread) {
             None => is_all_read &= calendar.is_none() && parts.iter().all(Option::is_none),
         }
     }
-    // That is another calendar, a range with one end, or a month without a year.
+    // A date is left unread if it is in another calendar, a range with one end, or a month without a year.
     if !is_all_read {
         let names = ["calendarType"].into_iter().chain(stated);
         let said = names.zip([calendar, date, year, month, day, from, to]);

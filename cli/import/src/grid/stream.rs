@@ -23,7 +23,7 @@ pub trait Headers {
     /// Whether a row begins a table. `present` is the header above it in its sheet.
     fn is_header(&self, cells: &[String], present: Option<&[String]>) -> bool;
 
-    /// Whether each sheet is one table without a header.
+    /// Whether headers are absent, so that each sheet is one table without a header.
     fn are_absent(&self) -> bool;
 }
 
@@ -64,7 +64,7 @@ pub struct Tables<H> {
 
 enum Source {
     Table(Box<StreamedTable>),
-    /// With the names of the sheets to read, or none for all.
+    /// A workbook, with the names of the sheets to read, or no names to read all.
     Workbook(Box<dyn Rows>, Vec<String>),
     Ended,
 }

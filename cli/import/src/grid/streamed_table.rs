@@ -22,9 +22,9 @@ pub enum Shape {
 pub(super) struct StreamedTable {
     rows: Rows,
     number: u64,
-    /// Of the present header, or 0 before the first.
+    /// The number of columns of the current header, or 0 before the first header.
     columns: usize,
-    /// The same, without the empty cells at its end.
+    /// The number of columns of the current header, without the empty cells at its end.
     named_columns: usize,
     /// The fewest cells that a row had so far, and at least `columns`. Some programs end each row with a separator.
     separated: usize,
@@ -58,7 +58,7 @@ impl StreamedTable {
         self.rows.set_columns(self.columns);
     }
 
-    /// Takes all rows as one table with so many columns.
+    /// Reads all rows as one table with this number of columns.
     pub(super) fn begin_without_header(&mut self, columns: usize) {
         self.columns = columns;
         self.rows.set_columns(columns);

@@ -112,9 +112,9 @@ impl<F: ColumnField> ColumnMap<F> {
 /// A column of a spreadsheet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column<F = Field> {
-    /// From 0.
+    /// The column's position, counted from 0.
     pub at: usize,
-    /// In one line.
+    /// The column's header, joined into one line.
     pub header: String,
     /// `None` if it is not mapped.
     pub field: Option<F>,

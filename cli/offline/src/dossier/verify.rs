@@ -59,7 +59,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
     let known = compared.known(session, (&genesis, genesis_file), dir)?;
     let dossier = ProvenDossier::new(&received, &signed, &genesis, known, newer, comity_system::now())?;
     if let Some(path) = report {
-        // It has the exhibits, and their marking.
+        // The report contains the exhibits, which may be classified, so only its owner may read the file.
         file::write(path, dossier.report(verdicts::advised)?.as_bytes(), file::PRIVATE)
             .map_err(|error| Failure::error(format!("{}: cannot be written: {error}", path.display())))?;
     }
@@ -86,7 +86,8 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
     Ok(())
 }
 
-/// An earlier report may be on a court's file, and a folder with an added file is no longer proven.
+/// Refuses to replace a file, which may be a report on a court's file, and to write into the dossier, which would then
+/// no longer be proven.
 fn ensure_free(report: &Path, dossier: &Path, list: Option<&Path>) -> Result<(), Failure> {
     let refused = |problem: &str| Failure::error(format!("{}: {problem}", report.display()));
     if report.symlink_metadata().is_ok() {

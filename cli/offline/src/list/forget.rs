@@ -1,4 +1,4 @@
-//! `comity list forget`: takes back what this machine has verified.
+//! `comity list forget`: deletes this machine's memory of the lists that it has verified.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 

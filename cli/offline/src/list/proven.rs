@@ -51,7 +51,7 @@ impl ProvenEntries {
         proven.map_err(|unproven| unproven_folder(dir, genesis, unproven))
     }
 
-    /// Of a `proof.json` or an export.
+    /// Reads and verifies a `proof.json` or an export.
     pub fn of_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
         let bytes = read_bounded(file, LIST_MAX_BYTES)?;
         let list = proven(file, genesis, Proven::after(&bytes, genesis, known, None))?;

@@ -231,7 +231,7 @@ struct VerifiedView {
     /// The index, if a folder was verified.
     #[serde(skip_serializing_if = "Option::is_none")]
     folder: Option<Index>,
-    /// How many files the site in it has.
+    /// The number of files in the folder's site.
     #[serde(skip_serializing_if = "Option::is_none")]
     pages: Option<usize>,
     /// Whether the folder has a site that is derived from the proof.

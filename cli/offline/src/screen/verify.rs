@@ -45,7 +45,7 @@ struct VerifiedView<'a> {
     customers: u64,
     not_checked: u64,
     hits: usize,
-    /// Of the hits.
+    /// The number of hits that were dismissed.
     dismissed: u64,
     left_out: &'a BTreeSet<LeftOut>,
     /// Set if this machine knows of a newer agreed list.

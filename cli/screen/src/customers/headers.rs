@@ -57,7 +57,8 @@ impl CustomerHeaders {
         Self { map: map.clone(), matcher, names, above: RefCell::default() }
     }
 
-    /// The same map for the last matcher without accounts, unless this is one. Dismissals may rest on what it read.
+    /// These headers as the last matcher without accounts read them, because dismissals may rest on that reading.
+    /// `None` if they are already that matcher's.
     pub(super) fn earlier(&self) -> Option<Self> {
         (self.matcher >= FIRST_WITH_ACCOUNTS).then(|| Self::new(&self.map, FIRST_WITH_ACCOUNTS - 1))
     }

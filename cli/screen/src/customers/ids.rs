@@ -12,7 +12,8 @@ use crate::party::{PartyField, Role, is_word_of_payments};
 const SUPPLIERS: [&str; 2] = ["vendor", "supplier"];
 const NUMBERS: [&str; 4] = ["no", "nr", "num", "number"];
 
-/// Corrects the fields that the usual headers have given to columns. `is_mapped` tells those of a map, which stay.
+/// Corrects the fields that the usual headers have given to columns. Those for which `is_mapped` is true come from a
+/// map, and stay.
 pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapped: impl Fn(&str) -> bool) {
     let (parties, _) = parties::assign(read_columns(sample, columns));
     let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
@@ -42,7 +43,7 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
         column.field.is_none() && supplier_of_number(&column.header).is_some_and(is_of_party)
     };
     if let Some(number) = columns.iter_mut().find(is_its_number) {
-        // With a role, it does not take the place of a reference as the `id` of the answers.
+        // Giving the number a role keeps it from replacing a reference as the `id` of the answers.
         number.field = Some(PartyField { role: party.role.or(Some(Role::Holder)), field: Field::Id, ..party });
     }
 }
@@ -53,7 +54,8 @@ fn only_party(parties: &[PartyColumns]) -> Option<PartyField> {
     party.names.first().map(|name| name.of)
 }
 
-/// Also under a header that is no party's, such as `Payee/Payer`: a hit in its cell can be dismissed as well.
+/// Whether a column names a party to a payment. That includes headers such as `Payee/Payer`, because a hit in their
+/// cells can be dismissed as well.
 fn is_of_party_to_payment(sample: &Grid, column: &Column<PartyField>) -> bool {
     let Some(known) = column.field else {
         let mut cells = sample.rows.iter().filter_map(|row| row.cells.get(column.at));

@@ -35,7 +35,7 @@ impl ReadColumn {
 #[derive(Debug)]
 pub(super) struct PartyColumns {
     pub(super) role: Role,
-    /// Those of its name, from left to right.
+    /// The columns of the party's name, from left to right.
     pub(super) names: Vec<ReadColumn>,
 }
 

@@ -20,7 +20,7 @@ pub(super) struct Table {
     pub(super) parties: Vec<PartyColumns>,
     pub(super) data: Vec<DataColumn>,
     texts: Vec<ReadColumn>,
-    /// For each of `data`.
+    /// The order of day and month in each column of `data`, where it is known.
     day_orders: Vec<Option<DayOrder>>,
     /// The columns without a party that may name people whose dates of birth the table has.
     strangers: Vec<usize>,

@@ -101,7 +101,7 @@ impl Baseline {
             self.absent.remove(&line.customer);
         }
         for (at, (hit, now)) in answer.hits.iter_mut().zip(&mut line.hits).enumerate() {
-            // The earlier screening may have been an earlier matcher's.
+            // The earlier screening may have been made by an earlier matcher, which gave the hit another code.
             let as_earlier = earlier.hit(at).filter(|then| self.hits.contains_key(&then.alert));
             let HitLine { alert, measures, undone, .. } = *as_earlier.unwrap_or(now);
             self.missing.remove(&alert);
@@ -128,7 +128,7 @@ impl Baseline {
         }
     }
 
-    /// Also returns what the next screening must have, if this one has lost something.
+    /// Returns the changes, and the extent that the next screening must reach if this one has lost something.
     pub(super) fn finish(self, now: &Run, decisions: &Decisions) -> (Changes, Option<Extent>) {
         let gone = self.missing.iter().map(|(&alert, customer)| Gone {
             alert,

@@ -8,13 +8,14 @@ use crate::key::ReceiptKey;
 /// The earlier codes of one row under one id.
 #[derive(Default)]
 pub(super) struct EarlierCodes {
-    /// For each hit of the present answer, if it was one then.
+    /// For each hit of the present answer, the earlier hit, if there was one.
     pub(super) hits: Vec<Option<HitLine>>,
     pub(super) not_checked: Option<Alert>,
 }
 
 impl EarlierCodes {
-    /// Those whose decisions still hold: the row's id then is still one, or it needed none.
+    /// The earlier codes whose decisions still hold, because the row's earlier id still counts as an id, or because the
+    /// row needed none.
     pub(super) fn still_valid(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
         match answer.earlier.as_deref() {
             Some(earlier) if !has_lost_id(answer, earlier) => Self::of(key, answer, earlier, earlier.own_id.as_deref()),
@@ -22,7 +23,7 @@ impl EarlierCodes {
         }
     }
 
-    /// Those that rested on a reference or a payer's number, while that counted as an id.
+    /// The earlier codes that rested on a reference or a payer's number, which no longer counts as an id.
     pub(super) fn lapsed(key: &ReceiptKey, answer: &Answer<'_>) -> Vec<Self> {
         let earlier = answer.earlier.as_deref().unwrap_or(answer);
         let reference = earlier.has_reference.then_some(earlier.id.as_str());

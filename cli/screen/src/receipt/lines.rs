@@ -58,7 +58,7 @@ pub(super) struct CustomerLine {
     /// It is a title or another row that has a hit and is no customer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     no_customer: bool,
-    /// Only for a customer with an id.
+    /// The code with which a customer that was not checked can be dismissed. Only a customer with an id has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) not_checked_alert: Option<Alert>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -91,7 +91,7 @@ impl CustomerLine {
         Self::with_id(key, answer, answer.own_id.as_deref())
     }
 
-    /// The same, as if the row had this id.
+    /// The line of an answer, with the codes that it would have if the row had this id.
     pub(super) fn with_id(key: &ReceiptKey, answer: &Answer<'_>, id: Option<&str>) -> Self {
         let customer = key.customer(id, answer);
         let hits = answer.hits.iter().zip(key.alerts(customer, answer)).map(|(hit, alert)| HitLine {
@@ -134,7 +134,7 @@ impl CustomerLine {
 pub(super) struct EndLine {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) left_out: BTreeSet<LeftOut>,
-    /// After a loss: what the next screening must have.
+    /// If this screening has lost customers or entries: the extent that the next one must reach.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) due: Option<Extent>,
 }

@@ -108,8 +108,8 @@ impl ReceiptWriter {
         self.write(&line)
     }
 
-    /// INVARIANT: only a hit that is known again has decisions. Otherwise one namesake would clear the listed person,
-    /// too.
+    /// INVARIANT: only a hit that can be recognised in a later screening has decisions. Otherwise dismissing one
+    /// namesake would clear the listed person, too.
     fn decide_hits(&self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &mut EarlierCodes) {
         for then in earlier.hits.iter_mut().flatten() {
             then.undone = self.decisions.undone_dismissals(then.alert);

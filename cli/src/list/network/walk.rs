@@ -16,7 +16,7 @@ pub(super) struct Walk<'a> {
     start: End,
     #[serde(skip_serializing_if = "Option::is_none")]
     on: Option<DateRange>,
-    /// Each once, the nearest first.
+    /// The links that were reached, without duplicates, the nearest first.
     links: Vec<Step<'a>>,
 }
 

@@ -24,7 +24,7 @@ struct JoinView {
     folder: String,
     member_file: String,
     config: String,
-    /// With `--keys`, the administrator's.
+    /// The path of the file of contexts. With `--keys`, it is the administrator's file.
     contexts: String,
     #[serde(flatten)]
     commands: Option<CommandsView>,

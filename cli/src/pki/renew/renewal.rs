@@ -22,7 +22,7 @@ pub(super) struct Rules {
     pub(super) now: Timestamp,
 }
 
-/// In the order of precedence, if a holder's files differ.
+/// The status of a certificate. If a holder's files differ, the variants take precedence in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Status {

@@ -57,7 +57,7 @@ pub(crate) fn time(at: Timestamp) -> Option<prost_types::Timestamp> {
     Some(prost_types::Timestamp { seconds: at.as_seconds(), nanos })
 }
 
-/// Its instant, and its last day if it is a day.
+/// The instant of a deadline, and its last day if the deadline is a day.
 pub(crate) fn deadline(due: Option<Deadline>) -> (Option<prost_types::Timestamp>, String) {
     let day = if let Some(Deadline::Day(day)) = due { day.to_string() } else { String::new() };
     (due.and_then(|due| time(due.instant())), day)

@@ -87,7 +87,7 @@ pub(crate) fn record(shown: ShownRecord, scope: &AccessScope) -> v1::Record {
     record_because(shown, Vec::new(), scope)
 }
 
-/// The same, with the reasons for which the reader may have it.
+/// Converts a record, with the reasons for which the reader may have it.
 pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &AccessScope) -> v1::Record {
     scope.touch(Touched { because, ..Touched::record(shown.id, Some(shown.version)).by(shown.view()) });
     let views = shown.views().into_iter();

@@ -18,7 +18,7 @@ pub(super) fn ballot_due(list: &ListState, action: &Action) -> Option<Timestamp>
 }
 
 impl Approvals {
-    /// For an approval that waits. A request that is hidden from the person does not count.
+    /// The deadline of a pending approval. Requests that are hidden from the person are ignored.
     pub(crate) async fn deadline(
         &self,
         person: &SpiffeId,

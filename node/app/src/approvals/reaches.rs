@@ -22,7 +22,8 @@ struct Giving<'a> {
 }
 
 impl<'a> Giving<'a> {
-    /// With a page, a share and an answer have only the records on it. `waiting` is the text of a correction.
+    /// What an action gives. With a `page`, a share or an answer has only the records on that page. `waiting` is the
+    /// text of a correction.
     fn of(action: &Action, page: Option<&[RecordId]>, waiting: Option<&'a Document>) -> Option<Self> {
         let Action::Record(action) = action else { return None };
         let is_wanted = |record: &RecordId| page.is_none_or(|page| page.contains(record));

@@ -158,7 +158,7 @@ impl Approvals {
         Ok(Some(reasons))
     }
 
-    /// The reasons of the review that an approval requests. `None` if there is no such approval, too.
+    /// The reasons of the review that an approval requests. `None` if it has none, or if there is no such approval.
     ///
     /// # Errors
     /// The store cannot be read.

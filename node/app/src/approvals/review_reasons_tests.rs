@@ -25,7 +25,7 @@ fn given(tier: Tier) -> Option<NewReviewReasons> {
     Some(NewReviewReasons { text: REASONS.to_owned(), tier, compartments: BTreeSet::new() })
 }
 
-/// Returns the id of the approval.
+/// Requests a review with reasons, and returns the id of the approval.
 async fn ask(node: &TestNode, author: &SpiffeId, entry: &EntryId, tier: Tier) -> Result<String, AppError> {
     let asked = node.ballots.ask_review(author, entry.clone()).await?;
     Ok(node.approvals.ask(node.approvals.with_reasons(asked, given(tier)).await?).await?.approval.id)

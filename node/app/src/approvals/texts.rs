@@ -56,7 +56,7 @@ impl Approvals {
         records: &BTreeSet<RecordId>,
     ) -> Result<Vec<(Remainder, Option<Marking>)>, AppError> {
         let candidates = Candidates::new(None);
-        // The erasure itself takes the texts out of those that are about a record.
+        // Approvals about an erased record are left out, because the erasure removes their texts.
         let erased: Vec<_> = records.iter().map(|id| self.recalls.with_ballots(*id)).collect();
         self.send_texts(person, &|action| !erased.iter().any(|record| record.concerns(action)), &candidates).await?;
         let mut ids = BTreeSet::new();

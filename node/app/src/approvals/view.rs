@@ -36,7 +36,8 @@ pub struct ApprovalView {
     pub(crate) named_ballots: Vec<BallotId>,
     /// While it waits, the next deadline of the ballots that it answers.
     pub ballot_due: Option<Timestamp>,
-    /// While it waits, the earliest of that, of its expiry, and of the requests that it sends or answers.
+    /// The deadline of a pending approval: the earliest of its ballots' deadlines, its expiry, and the last days of
+    /// the requests that it sends or answers.
     pub due: Option<Deadline>,
 }
 
@@ -101,7 +102,7 @@ impl ApprovalView {
 pub(super) enum Depth {
     /// What a list shows.
     List,
-    /// All that its decision rests on. That leaves out the warnings for which every text of a set is read.
+    /// Everything that a decision rests on. This omits the warnings that need every text of a batch to be read.
     Decision,
     Whole,
 }
@@ -148,9 +149,10 @@ pub struct ApprovalWarnings {
     pub names_in_links: BTreeSet<String>,
     /// For an annulment, the entries that name its subject.
     pub still_named_in: Vec<EntryId>,
-    /// For a single command or a share, as far as the reader may know them.
+    /// The cautions of a single command or a share, as far as the reader may know them.
     pub cautions: Vec<Attention>,
-    /// Those of the providers' conditions and of the grants among the cautions, and of the dossiers that it names.
+    /// The markings of the providers' conditions and of the grants among the cautions, and of the dossiers that the
+    /// approval names.
     pub markings: Vec<Marking>,
 }
 

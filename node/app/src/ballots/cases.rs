@@ -19,7 +19,7 @@ pub struct CaseView {
     pub entry: Option<EntryView>,
     /// The oldest first.
     pub ballots: Vec<BallotView>,
-    /// Those of the ballots that belong to the case, in their order.
+    /// The proposals of the ballots that belong to the case, in their order.
     pub proposals: Vec<RecordId>,
 }
 

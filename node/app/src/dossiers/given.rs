@@ -24,7 +24,7 @@ use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
 use crate::records::notes::Note;
 
-/// That a dossier was written. Its key is the id of the approval.
+/// A note that a dossier was written. Its key is the id of the approval.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Written {
@@ -44,7 +44,7 @@ impl Note for Written {
 pub struct DossierView {
     pub approval: String,
     pub selection: Selection,
-    /// It covers the records of the approval.
+    /// A marking that covers all records of the approval.
     pub marking: Option<Marking>,
     pub requested: Timestamp,
     pub approved: Timestamp,
@@ -57,9 +57,9 @@ pub struct DossierView {
 /// The authorities and cases that got a record, as one reader may know them.
 #[derive(Debug, Default)]
 pub(crate) struct Addressees {
-    /// Of the dossiers that the reader may see.
+    /// The addressees of the dossiers that the reader may see.
     pub(crate) named: BTreeSet<Addressee>,
-    /// Of those dossiers.
+    /// The markings of the dossiers that the reader may see.
     pub(crate) markings: Vec<Marking>,
     hidden: Vec<Addressee>,
 }
@@ -74,7 +74,7 @@ impl Addressees {
         !self.hidden.is_empty()
     }
 
-    /// Those that must be removed from a stored text before the reader gets it.
+    /// The addressees that must be removed from a stored text before the reader gets it.
     pub(crate) fn to_remove(&self) -> impl Iterator<Item = &Addressee> {
         self.hidden.iter().filter(|to| !self.named.contains(to))
     }
@@ -173,7 +173,8 @@ impl Dossiers {
         Ok(copies)
     }
 
-    /// Without a note, what came after the approval counts. `was_told` gets the key of a change.
+    /// The changes of the list since a dossier was written, or since its approval if `written` is `None`. `was_told` is
+    /// called with the key of each change.
     async fn changes_of_list(
         &self,
         entry: &EntryId,
@@ -288,7 +289,7 @@ impl Dossiers {
         Ok(loss.is_some_and(|leaf| !leaf.record().is_ok_and(|loss| loss.at < time)))
     }
 
-    /// Newest first.
+    /// The approved dossiers with their selections, the newest first.
     pub(crate) async fn approved_dossiers(&self) -> Result<Vec<(Approval, Selection)>, AppError> {
         let mut found = Vec::new();
         let mut below = None;

@@ -17,7 +17,8 @@ use crate::policies::situations::Reading;
 use crate::policies::terms::terms_of;
 
 impl Exchange {
-    /// One for each candidate. `situations` are theirs, in the same order, and `reading` is how those were read.
+    /// Returns one decision for each candidate. `situations` are in the same order as `candidates`, and `reading` says
+    /// how they were read.
     pub(super) async fn decide_all(
         &self,
         party: &Party,

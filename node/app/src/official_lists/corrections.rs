@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::code::Code as _;
 use comity_core::gaps::{Gap, GapKind, Remedy};
 
-/// The requested gaps, and the other halves of their corrections among the `open` ones. One can be there twice.
+/// The requested gaps, with the other halves of their corrections among the `open` ones. A gap can be returned twice.
 pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
     let mut gaps = requested.to_vec();
     gaps.extend(of_details(open, requested));
@@ -18,8 +18,8 @@ pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
     gaps
 }
 
-/// A withdrawn detail takes along what its record has instead, and a new one the withdrawn one, if the record has
-/// withdrawn only one of that sort.
+/// The other halves among details. A withdrawn detail is paired with what its record has instead. A new detail is
+/// paired with a withdrawn one only if the record has withdrawn exactly one of that sort.
 fn of_details<'a>(open: &'a [Gap], requested: &'a [Gap]) -> Vec<Gap> {
     let halves = |gap: &'a Gap| {
         let is_removed = gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some();
@@ -39,7 +39,8 @@ fn of_details<'a>(open: &'a [Gap], requested: &'a [Gap]) -> Vec<Gap> {
     others.flatten().copied().cloned().collect()
 }
 
-/// A record's new posts take along its old ones, and its new remarks and reasons the quotations of the old ones.
+/// The other halves among sentences. New posts are paired with the record's old posts, and new remarks and reasons with
+/// the quotations of the old ones.
 fn of_sentences(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
     let mut new = BTreeMap::<_, Vec<&Gap>>::new();
     for gap in requested.iter().filter(|gap| gap.kind == GapKind::NewAtSource) {

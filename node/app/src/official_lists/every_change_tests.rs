@@ -451,7 +451,7 @@ async fn a_change_between_drafting_and_tabling_is_a_gap() {
 
 #[derive(Debug, Clone)]
 enum Step {
-    /// Each flag changes one part of the record. Without flags, the list lacks it.
+    /// Imports the record, in which each flag changes one part. With `None`, the imported list lacks the record.
     Import(Option<[bool; 6]>),
     RemovePassport,
     EndMeasure,

@@ -23,9 +23,9 @@ pub enum Drafting {
     Singly(Marking),
     /// All measures get one approval.
     Together {
-        /// Of the proposals. Without it, only measures are drafted.
+        /// The marking of the drafted proposals. Without it, only measures are drafted.
         marking: Option<Marking>,
-        /// For the measures.
+        /// What the person has given for the measures.
         given: GivenParts,
     },
     /// Only this member's measures that differ from its list and from these parts are drafted again.

@@ -35,17 +35,17 @@ const OF_TEXTS: [GapKind; 6] = [
 /// Which gaps are wanted. All of these must match; empty matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct GapFilter {
-    /// With these ids.
+    /// Selects the gaps with these ids.
     pub ids: BTreeSet<GapId>,
-    /// Of these kinds.
+    /// Selects the gaps of these kinds.
     pub kinds: BTreeSet<GapKind>,
     /// About one of these members' lists or measures.
     pub members: BTreeSet<MemberId>,
-    /// Of these entries.
+    /// Selects the gaps of these entries.
     pub entries: BTreeSet<EntryId>,
-    /// Of subjects under one of these programmes, of any authority.
+    /// Selects the gaps of subjects under one of these programmes, of any authority.
     pub programmes: BTreeSet<String>,
-    /// Of subjects with this name.
+    /// Selects the gaps of subjects with this name.
     pub name: Option<NameSearch>,
 }
 

@@ -37,9 +37,9 @@ pub(super) struct Joined {
     pub(super) judged: u64,
     pub(super) decisions: Vec<Decision>,
     pub(super) groups: Arc<Groups>,
-    /// Without the rules about record ids that were reused.
+    /// The scope, without its rules about record ids that a list has reused.
     pub(super) scope: Scope,
-    /// Those rules, in words.
+    /// The rules that were left out of `scope` because their record id was reused, in words.
     pub(super) lapsed_rules: Vec<String>,
     /// For the position of each subject that a rule is about: whether it is in the scope, and why.
     pub(super) standing: HashMap<usize, (bool, Arc<str>)>,

@@ -32,7 +32,7 @@ pub(super) struct StoredDraft {
 #[derive(Debug, Default)]
 pub(crate) struct OpenDrafts {
     by_gap: BTreeMap<String, String>,
-    /// One amendment of an entry at a time.
+    /// The open amendment of each entry. An entry gets only one at a time.
     amendments: BTreeMap<EntryId, String>,
     /// The entries on which the end of a measure waits for approval, each with its member and the approval.
     pub(super) ending: BTreeMap<EntryId, (MemberId, String)>,

@@ -126,7 +126,7 @@ fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<Joined
     (!pairs.is_empty()).then_some(JoinedByName { pairs })
 }
 
-/// The gaps of each proposal. One amendment has all of its entry.
+/// Groups the gaps by the proposal that closes them. One amendment closes all gaps of its entry.
 fn by_proposal(gaps: &[Gap]) -> Vec<Vec<&Gap>> {
     let mut proposals = Vec::new();
     let mut amendments = BTreeMap::<_, Vec<_>>::new();

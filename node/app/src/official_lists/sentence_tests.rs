@@ -11,7 +11,7 @@ use super::following_tests::{drafted, gaps};
 use crate::official_lists::gap_drafts::Drafting;
 use crate::test_node::operator;
 
-/// It refers to no record that the node lacks.
+/// A record that refers to no other record, since the node would lack that.
 fn own_record() -> Designation {
     let mut record = whole_record();
     record.subject.source_records.truncate(1);

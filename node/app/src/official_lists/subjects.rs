@@ -26,9 +26,9 @@ const STEP_ROWS: usize = 500;
 /// Every subject that some list has.
 pub(crate) struct Subjects {
     pub(crate) groups: Arc<Groups>,
-    /// Without the rules about record ids that were reused.
+    /// The scope, without its rules about record ids that a list has reused.
     pub(crate) scope: Scope,
-    /// Those rules, in words.
+    /// The rules that were left out of `scope` because their record id was reused, in words.
     pub(crate) lapsed_rules: Vec<String>,
     /// The agreed list.
     pub(crate) entries: Vec<EntryView>,

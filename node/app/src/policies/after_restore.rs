@@ -33,7 +33,7 @@ impl Policies {
         Ok(found)
     }
 
-    /// The same for one record, with the terms that each party has reported.
+    /// The lost shares of one record, with the terms that each party has reported.
     pub(crate) async fn lost_shares_of(
         &self,
         record: RecordId,
@@ -56,7 +56,7 @@ impl Policies {
         Err(AppError::Precondition { reason: Reason::ShareWithheld, problem })
     }
 
-    /// Those of these pairs on which a restore has left a decision.
+    /// Selects the pairs of record and party on which people must decide after a restore.
     pub(crate) async fn after_restore(
         &self,
         pairs: Vec<(RecordId, MemberId)>,

@@ -23,7 +23,7 @@ impl Policies {
         (deliver(situation, permission, now), level)
     }
 
-    /// Those of the records that exist, each with its situation and with what a party gets of it now.
+    /// Loads the records that exist, each with its situation and with what a party gets of it now.
     pub(crate) async fn deliveries(
         &self,
         party: &Party,

@@ -37,7 +37,7 @@ pub(crate) enum Proposed<'a> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Inactive {
     GetsNothing,
-    /// For an approver, whose decision takes effect on a readmission.
+    /// Treats a suspended party as active. This is for an approver, whose decision takes effect on a readmission.
     AsIfActive,
 }
 
@@ -116,7 +116,7 @@ impl Policies {
         Ok(later.into_cautions())
     }
 
-    /// Those of the records that exist, each with its situation once an action is carried out.
+    /// Loads the records that exist, each with the situation that it has once an action is carried out.
     async fn situations_after(
         &self,
         party: &Party,

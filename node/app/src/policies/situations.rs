@@ -12,7 +12,7 @@ use crate::policies::Policies;
 use crate::policies::terms::{is_within_terms, share_of};
 use crate::restored;
 
-/// For whom situations are read.
+/// The purpose for which situations are read, which decides how much is loaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reading {
     ForPeople,
@@ -24,12 +24,12 @@ pub(crate) enum Reading {
 }
 
 impl Reading {
-    /// For items that get new numbers.
+    /// Reads situations for items that are about to get new sequence numbers.
     pub(crate) const NEW_ITEMS: Self = Self::ForPage { asked_after: None };
 }
 
 impl Policies {
-    /// One for each candidate, in their order.
+    /// Returns the situation of each candidate, in the same order.
     pub(crate) async fn situations(
         &self,
         party: &Party,
@@ -79,7 +79,7 @@ impl Policies {
         Ok(situations.collect())
     }
 
-    /// Those of the records that exist, each with its situation for an answer to a person.
+    /// Loads the records that exist, each with its situation for an answer to a person.
     pub(super) async fn situations_of(
         &self,
         party: &Party,
@@ -103,7 +103,7 @@ impl Policies {
         Some(LostCopy { loss, view: item.level, terms: reported.terms, is_taken_back })
     }
 
-    /// Those of the records whose shares a restore has paused.
+    /// Selects the records whose shares a restore has paused.
     async fn shared_before_restore(
         &self,
         party: MemberId,

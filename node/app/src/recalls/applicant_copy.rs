@@ -9,15 +9,15 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
 
-/// An answer ends with the version that brings it beyond this size.
+/// A page ends with the first version that brings it beyond this size.
 const PAGE_BYTES: usize = 1_000_000;
 
 /// Some versions of a record.
 #[derive(Debug, Clone)]
 pub struct ExportedRecord {
-    /// That of its document.
+    /// The kind of the record's document.
     pub kind: RecordKind,
-    /// Only those that the reader is cleared for, the earliest first.
+    /// The versions that the reader is cleared for, the earliest first.
     pub versions: Vec<ExportedVersion>,
     /// The number of the version with which the next page begins.
     pub next: Option<u64>,
@@ -25,9 +25,9 @@ pub struct ExportedRecord {
     pub is_tabled: bool,
     /// Whether a loss of this node's store may hide what was sent.
     pub may_have_more_receivers: bool,
-    /// Those of the dossiers that have it, if they were asked for.
+    /// The authorities whose dossiers have the record, if they were asked for.
     pub authorities: Vec<Addressee>,
-    /// It covers the record, these versions and those dossiers.
+    /// A marking that covers the record, the exported versions and the named dossiers.
     pub marking: Marking,
 }
 

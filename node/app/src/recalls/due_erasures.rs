@@ -27,17 +27,17 @@ use crate::records::notes::Note;
 
 /// The least time between two looks at the erasures that wait.
 const PAUSE: Duration = Duration::from_secs(1);
-/// The reason of the recalls. That of the erasure is in its approval.
+/// The reason that partners get in the recalls. The reason of the erasure stays in its approval.
 const RECALL_REASON: &str = "It is to be erased.";
 
-/// That two people have decided to erase a record.
+/// A note that two people have decided to erase a record.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct DueErasure {
     version: VersionId,
     author: SpiffeId,
-    /// That of [`Erasures`], so the same for all records of one approval.
+    /// The seed of the approved [`Erasures`], which is the same for all records of one approval.
     seed: Hex32,
-    /// The node does not erase it any more. People must decide again.
+    /// Whether the node has given up this erasure, so that people must decide again.
     is_stopped: bool,
 }
 
@@ -48,9 +48,9 @@ impl Note for DueErasure {
 /// An approved erasure for which a person is needed.
 pub(crate) struct UnfinishedErasure {
     pub(crate) record: RecordId,
-    /// Otherwise a party is silent.
+    /// Whether the node has given up the erasure. If not, it is waiting for a party that has not answered.
     pub(crate) is_stopped: bool,
-    /// It differs for another approval.
+    /// Identifies the approval, so that a second approval for the same record gives a new task.
     pub(crate) occasion: Hex32,
 }
 
@@ -118,7 +118,7 @@ impl Recalls {
     /// Takes every step that is due.
     pub(crate) async fn continue_erasures(&self) -> Result<(), AppError> {
         let _alone = self.erasing.lock().await;
-        // One record's step can be what another waits for.
+        // Erasing one record can remove the obstacle of another, so repeat until nothing changes.
         let mut has_stepped = true;
         while std::mem::take(&mut has_stepped) {
             let all = self.due_erasures().await?;
@@ -191,7 +191,7 @@ impl Recalls {
             Step::Erase => {
                 let erased = self.store.eraser().erase(self.with_ballots(record), due.version, comity_system::now());
                 match erased.await {
-                    // It was edited or fetched just now, which the next step sees.
+                    // The record was edited or fetched just now. The next step deals with that.
                     Err(RecordError::Conflict { .. }) => return Ok(()),
                     erased => erased?,
                 }
@@ -202,7 +202,7 @@ impl Recalls {
         Ok(())
     }
 
-    /// Those that are stopped, and those whose recall a party has not answered in the time that a node needs.
+    /// The erasures that are stopped, and those whose recall a party has not answered in the time that a node needs.
     pub(crate) async fn unfinished_erasures(&self) -> Result<Vec<UnfinishedErasure>, AppError> {
         let mut found = Vec::new();
         for (record, DueErasure { is_stopped, seed, .. }) in self.due_erasures().await? {

@@ -272,7 +272,7 @@ pub(crate) fn ensure_has_reason(reason: &str) -> Result<(), AppError> {
     Ok(())
 }
 
-/// The reason outlasts the record.
+/// Checks the reason of an erasure, which is kept after the record is gone.
 pub(super) fn ensure_fit_reason(reason: &str, row: &StoredRecord) -> Result<(), AppError> {
     ensure_has_reason(reason)?;
     match &row.document {
@@ -281,7 +281,7 @@ pub(super) fn ensure_fit_reason(reason: &str, row: &StoredRecord) -> Result<(), 
     }
 }
 
-/// The reason of an erasure outlasts it.
+/// Refuses a reason that names the subject, because the reason is kept after the erasure.
 pub(crate) fn ensure_not_named(reason: &str, subject: &Subject) -> Result<(), AppError> {
     if Mention::is_named(subject, reason) {
         let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");

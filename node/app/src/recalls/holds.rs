@@ -76,7 +76,7 @@ impl Recalls {
         Ok(found)
     }
 
-    /// How many of those are recalled, so that no search reads them.
+    /// Counts the retained copies that are recalled, and that therefore no search reads.
     ///
     /// # Errors
     /// The store cannot be read.

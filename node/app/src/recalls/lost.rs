@@ -32,9 +32,9 @@ const STEP: usize = 200;
 pub struct UndecidedRecord {
     /// Its id.
     pub record: RecordId,
-    /// Each with its parties.
+    /// Each situation of the record, with the parties that are in it.
     pub situations: BTreeMap<AfterRestore, Vec<MemberId>>,
-    /// Those of the copies whose share is lost, or that the policy has ended.
+    /// The terms of the copies whose share is lost, or that the policy has ended.
     pub terms: BTreeMap<MemberId, ShareTerms>,
 }
 
@@ -109,7 +109,7 @@ impl Recalls {
         Ok(undecided)
     }
 
-    /// Those of the records that go nowhere because of what happened to them after the backup.
+    /// Selects the records that go nowhere because of what happened to them after the backup.
     async fn out_of_date(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, AfterRestore>, AppError> {
         let records = self.store.records();
         let mut found = BTreeMap::new();

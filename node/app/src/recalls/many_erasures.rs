@@ -21,16 +21,17 @@ use crate::recalls::uses::UsesFor;
 /// What the erasure of several records would do, as far as one person may know.
 #[derive(Debug, Clone)]
 pub struct ErasuresPreview {
-    /// Each with what would refuse the request.
+    /// Each record's plan, with the obstacles that would make the node refuse the request.
     pub records: Vec<(PlannedErasure, Vec<ErasureObstacle>)>,
-    /// What stays of any of them.
+    /// What remains of any of the records after their erasure.
     pub remains: Vec<Remainder>,
-    /// It covers the records, and the others and the dossiers that are named.
+    /// A marking that covers the records, and the other records and the dossiers that the preview names.
     pub marking: Option<Marking>,
 }
 
 impl Recalls {
-    /// What the erasure of several own records would do, and what would remain, but for approvals.
+    /// What the erasure of several own records would do, and what would remain. The caller adds the remaining
+    /// approvals.
     #[boxed]
     pub(crate) async fn preview_erasures(
         &self,
@@ -61,7 +62,8 @@ impl Recalls {
         Ok(Asked::new(author, RecallAction::EraseMany(erasures), summary, None))
     }
 
-    /// Only the request is refused. After it, an obstacle stops no other record than its own.
+    /// Refuses the request if any record has an obstacle. After the request, an obstacle stops only the erasure of its
+    /// own record.
     pub(super) async fn plan_erasures(&self, occasion: Occasion<'_>, erasures: &Erasures) -> Result<(), AppError> {
         let Occasion::Request(author) = occasion else { return Ok(()) };
         let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
@@ -79,7 +81,7 @@ impl Recalls {
         Err(AppError::Precondition { reason: Reason::NotErasable, problem })
     }
 
-    /// Records that are erased already are left out.
+    /// Builds the preview, without the records that are erased already.
     pub(crate) async fn preview_of(
         &self,
         person: &SpiffeId,
@@ -120,7 +122,7 @@ impl Recalls {
         Ok(ErasuresPreview { records, remains: each_once(remains), marking })
     }
 
-    /// What an erasure leaves that waits for the answer of every party that is asked.
+    /// What remains after an erasure that waits until every party has answered its recall.
     pub(super) async fn remains_after_answers(
         &self,
         reader: Option<&SpiffeId>,
@@ -133,7 +135,7 @@ impl Recalls {
         Ok(remains)
     }
 
-    /// A recall goes with its record, and so is left out beside it.
+    /// Loads the chosen records. A recall of a chosen record is left out, because it is erased with that record.
     async fn chosen_rows(
         &self,
         person: &SpiffeId,

@@ -41,7 +41,7 @@ impl Records {
         Ok(row.document.links().iter().filter(|link| !hidden.contains(link)).cloned().collect())
     }
 
-    /// Without a reader, hidden links count, too.
+    /// The annulled entries that these records are about. Without a `reader`, hidden links are followed, too.
     pub(super) async fn annulled_among(
         &self,
         reader: Option<&SpiffeId>,

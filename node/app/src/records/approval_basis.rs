@@ -37,7 +37,8 @@ impl Records {
         if let Action::Recall(RecallAction::CannotComply { recall, .. }) = action {
             let recalls = self.store.received_recalls().list(Some(*recall), 1).await.map_err(InternalError::Store)?;
             records = vec![recalls.first().map_or(*recall, |it| it.record)];
-            // It shows nothing of the record. Its author may have a printout, and no clearance for later versions.
+            // This answer shows nothing of the record. Its author may have a printout, but no clearance for later
+            // versions.
             only = approval.resource_version;
         }
         let histories = self.store.markings().histories(&records).await.map_err(InternalError::Store)?;

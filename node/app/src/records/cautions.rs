@@ -46,7 +46,7 @@ impl Records {
         Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
     }
 
-    /// Those of the text that waits in a correction, and the annulled entries that its record is about.
+    /// The cautions about the text that waits in a correction, and about the annulled entries that its record concerns.
     pub(crate) async fn cautions_of_correction(
         &self,
         reader: &SpiffeId,

@@ -86,7 +86,7 @@ impl Records {
         self.conditions_of_all(reader, released).await
     }
 
-    /// The same for the evidence of which a partner would see more under a new policy.
+    /// The providers' conditions for the evidence of which a partner would see more under a new policy.
     pub(crate) async fn conditions_of_policy(
         &self,
         reader: &SpiffeId,

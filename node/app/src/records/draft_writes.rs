@@ -42,7 +42,7 @@ pub enum DraftTarget {
 /// The result for one draft.
 #[derive(Debug)]
 pub enum DraftWritten {
-    /// It could be stored, but was not.
+    /// The draft is valid, but was not stored.
     Valid,
     Stored {
         id: RecordId,
@@ -56,7 +56,7 @@ pub enum DraftWritten {
 }
 
 enum Checked {
-    /// For an amendment, with the present text of its entry.
+    /// A new draft. An amendment comes with the present text of its entry.
     New(Box<NewRecord>, Option<Base>),
     Revised(Box<(RecordId, VersionId, Revision)>),
     Existing(RecordId),

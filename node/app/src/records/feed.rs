@@ -27,7 +27,7 @@ use crate::watchers::{Readers, WatchPermit};
 
 /// A batch ends when its records reach this size, so that clients can read it with gRPC's default limit.
 const BATCH_FULL_BYTES: usize = 1024 * 1024;
-/// So much of a tick is given to a comparison of all records, which then cannot delay the next tick.
+/// The part of each tick that a comparison of all records may use, so that it cannot delay the next tick.
 const SWEEP_PER_TICK: Duration = Duration::from_millis(150);
 /// Changes that come together, such as a retraction and its recall, get this long to arrive.
 const GATHER_FOR: Duration = Duration::from_secs(1);
@@ -52,7 +52,7 @@ pub enum GoneReason {
 pub struct FeedBatch {
     pub changes: Vec<FeedChange>,
     pub cursor: String,
-    /// Whether it has the last change that the comparisons have found.
+    /// Whether the batch ends with the last change that the comparisons have found.
     pub is_current: bool,
 }
 

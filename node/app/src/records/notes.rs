@@ -154,7 +154,7 @@ impl Records {
         notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
     }
 
-    /// Those of these drafts that a filter has left out, and whose marking nobody has lowered since.
+    /// Selects the drafts that a filter has left out, and whose marking nobody has lowered since.
     pub(crate) async fn left_out_among(&self, rows: &[StoredRecord]) -> Result<BTreeSet<RecordId>, AppError> {
         let notes = self.notes_on_proposals::<LeftOut>(rows).await?.into_iter();
         Ok(notes.filter(|(row, note)| note.holds_for(row.document.marking())).map(|(row, _)| row.id).collect())

@@ -17,7 +17,7 @@ use crate::records::{ROWS_PER_PAGE, Records};
 /// Terms on which a party has or last had a record, and which differ from the new ones.
 struct Replaced {
     caution: Attention,
-    /// That of the version to which they applied, unless they are those of the present share.
+    /// The marking of the version to which the terms applied. `None` for the terms of the present share.
     marking: Option<Marking>,
     /// Whether that is higher than the marking of the present version.
     is_higher: bool,
@@ -36,7 +36,7 @@ impl Records {
         Ok((found.into_iter().map(|it| it.caution).collect(), markings))
     }
 
-    /// The same for a preview, which has only the markings of the present versions.
+    /// The terms that a share would replace, for a preview, which has only the markings of the present versions.
     pub(super) async fn replaced_terms_in_preview(
         &self,
         reader: &SpiffeId,

@@ -9,7 +9,7 @@ use crate::error::{AppError, InternalError};
 use crate::records::Records;
 
 impl Records {
-    /// Those of these own records that exist and that this person may see.
+    /// Loads the own records among these that exist and that this person may see.
     pub(crate) async fn visible_rows(
         &self,
         person: &SpiffeId,

@@ -27,7 +27,7 @@ const SHARE_MAX_RECORDS: usize = 1_000;
 /// What a share would do.
 #[derive(Debug, Clone)]
 pub struct SharePreview {
-    /// For each party and record.
+    /// What each party would get of each record.
     pub reached: Vec<Reached>,
     /// The terms and the lost versions that it would replace.
     pub cautions: Vec<Attention>,

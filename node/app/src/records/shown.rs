@@ -57,7 +57,7 @@ pub struct OwnFacts {
     pub created: Timestamp,
     pub updated: Timestamp,
     pub shares: BTreeMap<MemberId, StoredShare>,
-    /// The terms of the shares that only their parties' reports show, after a restore. None in a list.
+    /// The terms of the shares that only their parties' reports show, after a restore. Empty in lists of records.
     pub lost_shares: BTreeMap<MemberId, ShareTerms>,
     /// The partners with which it is shared but that get nothing of it now.
     pub blind: BTreeMap<MemberId, NoAccess>,
@@ -69,7 +69,7 @@ pub struct OwnFacts {
     pub ballot: Option<BallotId>,
     /// Whether an approver struck this version from a set.
     pub is_struck: bool,
-    /// That set, if the reader may see it.
+    /// The batch from which this version was struck, if the reader may see that batch.
     pub struck_from: Option<String>,
     /// Whether a filter has left it out for its marking, which is not lower since.
     pub was_left_out: bool,

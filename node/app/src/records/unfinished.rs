@@ -13,10 +13,10 @@ use crate::records::{ROWS_PER_PAGE, Records};
 
 /// Which drafts are wanted.
 pub(crate) struct WantedDrafts {
-    /// `None` stands for all.
+    /// The proposals to consider. `None` stands for all.
     pub(crate) among: Option<Vec<RecordId>>,
     pub(crate) except: BTreeSet<RecordId>,
-    /// So many of each group are named. The others are only counted.
+    /// The most ids that are returned for each group. Further drafts are only counted.
     pub(crate) ids_max: usize,
 }
 
@@ -24,7 +24,7 @@ pub(crate) struct WantedDrafts {
 pub(crate) struct Drafts {
     pub(crate) author: SpiffeId,
     pub(crate) marking: Marking,
-    /// The first of them, in ascending order. It is not empty.
+    /// The first ids of the group, in ascending order. There is at least one.
     pub(crate) ids: Vec<RecordId>,
     pub(crate) count: usize,
 }

@@ -26,7 +26,7 @@ pub(crate) struct OwnRecord {
     pub(crate) holders: Vec<Holder>,
     /// Whether an approver struck this version from a set.
     pub(crate) is_struck: bool,
-    /// That set, if the reader may see it.
+    /// The batch from which this version was struck, if the reader may see that batch.
     pub(crate) struck_from: Option<String>,
     /// Whether a filter has left it out for its marking, which is not lower since.
     pub(crate) was_left_out: bool,
@@ -35,7 +35,7 @@ pub(crate) struct OwnRecord {
 /// An own record or a copy.
 #[derive(Debug, Clone)]
 pub(crate) enum RecordView {
-    /// This member's.
+    /// One of this member's own records.
     Own(Box<OwnRecord>),
     /// A partner's, as far as it was released.
     Received(Box<ReceivedCopy>),
@@ -45,7 +45,7 @@ pub(crate) enum RecordView {
 #[derive(Debug, Clone)]
 pub(crate) struct ReceivedCopy {
     pub(crate) record: RecordId,
-    /// That it exists, its marking, and on what terms this member has it.
+    /// The view that says that the record exists, its marking, and on what terms this member has it.
     pub(crate) discover: DiscoverView,
     /// Its content, if that was released.
     pub(crate) body: Option<ReadBody>,
@@ -88,14 +88,14 @@ pub enum RecordStanding {
     Withdrawn,
     /// This member's record, recalled from everybody who received it.
     Recalled,
-    /// A partner's.
+    /// A partner's record.
     Received,
 }
 
 /// Which records are wanted. All of it must match; what is left out matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct RecordFilter {
-    /// Of this kind or base kind.
+    /// Selects the records of this kind or base kind.
     pub kind: Option<RecordKind>,
     /// Responses to this record, evidence about it or this entry, or the incidents of that evidence.
     pub about: Option<LinkTarget>,
@@ -103,7 +103,7 @@ pub struct RecordFilter {
     pub id_begins: String,
     /// A part of the title, in any letter case, with or without its accents.
     pub title: String,
-    /// With this status.
+    /// Selects the records with this status.
     pub standing: Option<RecordStanding>,
 }
 
@@ -112,7 +112,7 @@ impl RecordFilter {
         Self { kind: Some(kind), ..Self::default() }
     }
 
-    /// By all but `about`.
+    /// Whether a record matches every field of the filter except `about`, which the caller checks.
     pub(super) fn wants(&self, record: &RecordView) -> bool {
         let by_title = |title: String| self.wants_name(record.id(), &title);
         self.kind.is_none_or(|kind| kind == record.id().kind() || kind == record.upgraded_kind())

@@ -6,8 +6,8 @@ use comity_store::approvals::Approval;
 
 use crate::error::InternalError;
 
-/// It still has the links that are hidden from its readers. `None` if the approval is of another kind, is decided, or
-/// its record was erased.
+/// The document that waits in a correction, still with the links that are hidden from its readers. `None` if the
+/// approval is of another kind or is decided, or if its record was erased.
 pub(crate) fn waiting_document(approval: &Approval) -> Result<Option<Document>, InternalError> {
     approval.action().map_err(InternalError::Store)?.correction().map_or(Ok(None), document_of)
 }

@@ -15,7 +15,7 @@ use crate::tasks::rooms::{Asking, Rooms};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Whose {
     Own,
-    /// Those of the person's colleagues.
+    /// The tasks of the person's colleagues.
     Others,
 }
 
@@ -45,7 +45,8 @@ impl Rooms {
         Ok(item.notified(key).due(self.approvals.deadline(of.person, approval, action).await?))
     }
 
-    /// Two actions name their case only through something else that is stored, which is read only for a case.
+    /// The item for an approval. Two kinds of action name their case only through another stored record, which is read
+    /// only if a case is asked for.
     async fn item_of(&self, kind: TaskKind, undecided: &Undecided, of: &Asking<'_>) -> Result<Item, AppError> {
         let item = item(kind, undecided);
         match &undecided.action {

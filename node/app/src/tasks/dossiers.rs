@@ -9,7 +9,7 @@ use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
-/// More changes of one dossier are one task.
+/// If a dossier has more changes than this, they are shown as one task.
 const CHANGES_SEPARATE_MAX: usize = 3;
 
 impl Rooms {

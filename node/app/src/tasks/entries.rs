@@ -17,7 +17,7 @@ use crate::tasks::rooms::{Asking, Rooms};
 
 /// How many days before it is due a review or the end of a measure is a task.
 const SOON_DAYS: u32 = 30;
-/// More entries of one kind are one task.
+/// If more entries than this have the same kind of task, they are shown as one task.
 const SEPARATE_MAX: usize = 5;
 /// How many measures a task describes.
 const MEASURES_MAX: usize = 5;

@@ -13,7 +13,7 @@ use crate::approvals::view::Undecided;
 
 /// How many days before a deadline the second notification is sent.
 const AGAIN_DAYS: i64 = 2;
-/// The same for what takes longer to renew.
+/// Like [`AGAIN_DAYS`], for what takes longer to renew.
 const EXPIRY_AGAIN_DAYS: i64 = 7;
 
 #[derive(Debug, Clone)]
@@ -46,7 +46,7 @@ pub(super) enum Name {
     Subject(Hex32),
     /// The title of a record. The access log says that it was shown.
     Title(RecordId, String),
-    /// The same, for a title that has yet to be read.
+    /// The title of a record, which has yet to be read.
     Record(RecordId),
     Approval(Box<Undecided>),
 }

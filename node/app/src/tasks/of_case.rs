@@ -56,7 +56,7 @@ impl Rooms {
         self.concerning_case(of, case, items).await
     }
 
-    /// Those that can still be tabled, also while partners are consulted on them.
+    /// The drafted amendments that can still be tabled, including those on which partners are being consulted.
     async fn drafted_amendments(&self, of: &Asking<'_>, case: &BTreeSet<String>) -> Result<Vec<Item>, AppError> {
         let mut proposals: Vec<RecordId> = case.iter().filter_map(|id| id.parse().ok()).collect();
         self.agreed_list.consensus().read(|list| proposals.retain(|id| list.ballot_of(*id).is_none()));

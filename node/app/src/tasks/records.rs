@@ -25,9 +25,9 @@ use crate::records::unfinished::WantedDrafts;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
-/// More drafts are one task.
+/// If there are more drafts than this, they are shown as one task.
 const DRAFTS_SEPARATE_MAX: usize = 10;
-/// More recalls by one partner are one task.
+/// If one partner has made more recalls than this, they are shown as one task.
 const RECALLS_SEPARATE_MAX: usize = 3;
 /// For how many days versions without ticks showed a recall or a refusal.
 const DAYS_WITHOUT_TICKS: u32 = 14;
@@ -85,7 +85,7 @@ impl Rooms {
         Ok(items.collect())
     }
 
-    /// One for each proposal.
+    /// Returns one item for each proposal that has unanswered questions.
     pub(super) async fn questions(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let questions = self.records.unanswered_questions(of.person).await?;
         let titles = self.titles(of, questions.iter().map(|question| question.proposal)).await?;

@@ -78,7 +78,7 @@ pub(super) struct Asking<'a> {
     pub(super) patience: Duration,
     /// The ids that are asked for, if any are. A source may leave out what can concern none of them.
     pub(super) about: &'a BTreeSet<String>,
-    /// Those of them that are ids of a case. Records that refer to them are wanted, too.
+    /// The ids in `about` that belong to a case. Records that refer to them are wanted, too.
     pub(super) case: Option<&'a BTreeSet<String>>,
     /// Whether items that were ticked off are wanted. Otherwise a source may leave them out.
     pub(super) with_ticked: bool,
@@ -91,7 +91,7 @@ pub(super) struct Asking<'a> {
 #[derive(Default)]
 pub(super) struct Pending {
     pub(super) approvals: Vec<Undecided>,
-    /// Those that can never be approved. They settle nothing.
+    /// The pending approvals that can never be carried out. They do not settle any task.
     pub(super) dead: Vec<Undecided>,
     /// The records that would be shared or tabled.
     pub(super) sent: BTreeSet<RecordId>,

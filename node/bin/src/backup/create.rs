@@ -132,7 +132,7 @@ fn make(
     if manifest.damage.is_empty() { Ok(()) } else { Err(BackupError::Damaged { path, damage: manifest.damage }) }
 }
 
-/// Also returns whether the key that signed is known to be the member's.
+/// Writes the backup, and also returns whether the key that signed it is known to be the member's.
 fn write(
     config_path: &Path,
     config: &Config,
@@ -148,7 +148,7 @@ fn write(
     let (database, key_file) = (config.data_dir.join("national.db"), &config.store_key());
     let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
     let mut snapshot = config.store.url.is_none().then(take).transpose()?;
-    // Before the archives are read, which must be at least as new.
+    // The dump is made before the archives are read, because they must be at least as new as it is.
     let (dump, store_key) = match (&snapshot, with_dump) {
         (Some(_), true) => return Err(BackupError::NotPostgres),
         (Some(snapshot), false) => (None, Zeroizing::new(snapshot.key().to_vec())),

@@ -17,7 +17,7 @@ use crate::materials::{store_location, store_password};
 pub(crate) const LOAD_OPTIONS: [&str; 4] =
     ["--single-transaction", "--no-owner", "--no-privileges", "--no-tablespaces"];
 
-/// What these leave out would need roles or rights that the next server may lack.
+/// These options leave out what would need roles or rights that the next server may lack.
 const DUMP_OPTIONS: [&str; 6] = [
     "--format=custom",
     "--no-privileges",
@@ -31,7 +31,7 @@ const DUMP_OPTIONS: [&str; 6] = [
 pub(super) struct Dump {
     pub(super) file: File,
     pub(super) bytes: u64,
-    /// As [`DumpScope::additions`].
+    /// What others have attached to the store's tables: see [`DumpScope::additions`].
     pub(super) additions: Vec<String>,
 }
 
@@ -47,7 +47,8 @@ impl<'a> Server<'a> {
         Ok(Self { config, federation, runtime: runtime()? })
     }
 
-    /// The file of the store's key, for a backup without a dump. That is made even while the server is down.
+    /// Reads the file of the store's key, for a backup without a dump. Such a backup is made even while the server is
+    /// down.
     pub(super) fn key(&self) -> Result<Zeroizing<Vec<u8>>, BackupError> {
         let key = self.read_key()?;
         match self.location().and_then(|location| self.test_key(&location, &key)) {

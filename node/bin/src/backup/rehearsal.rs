@@ -38,7 +38,7 @@ pub(super) struct Rehearsal<'a> {
     pub(super) own_store: Option<StoreLocation>,
 }
 
-/// While it exists, Ctrl-C does not end the program, so that the copy is deleted first.
+/// While this value exists, Ctrl-C does not end the program at once, so that the copy is deleted first.
 struct Interruptible {
     runtime: Runtime,
     signals: [Signal; 2],
@@ -52,7 +52,7 @@ impl Interruptible {
         Ok(Self { runtime, signals })
     }
 
-    /// A signal that came earlier counts, too.
+    /// Runs `work` until it ends or a signal arrives. A signal that arrived earlier counts, too.
     fn unless_interrupted<T>(&mut self, work: impl Future<Output = T>) -> Result<T, RehearsalError> {
         let [interrupt, terminate] = &mut self.signals;
         self.runtime.block_on(async {
@@ -66,7 +66,7 @@ impl Interruptible {
 }
 
 impl Rehearsal<'_> {
-    /// Returns the rows to print.
+    /// Runs the rehearsal, and returns the rows to print.
     pub(super) fn run(&self, temporary: &Path) -> Result<Vec<(&'static str, String)>, BackupError> {
         self.ensure_options_fit()?;
         let mut work = Interruptible::new()?;
@@ -104,7 +104,7 @@ impl Rehearsal<'_> {
         }
     }
 
-    /// A migration says for itself how much more it needs.
+    /// Checks that the folder has room for the store. A migration checks separately how much more it needs.
     fn ensure_room(&self, folder: &Path) -> Result<(), RehearsalError> {
         let needed = self.manifest.bytes;
         let Some(free) = free_bytes(folder).filter(|free| *free < needed) else { return Ok(()) };
@@ -171,7 +171,7 @@ fn load(connection: &ToolConnection, folder: &Path) -> Result<(), RehearsalError
     }
 }
 
-/// The store's own words would blame `store.url`.
+/// Converts an error about the scratch database. The store's own message would wrongly blame `store.url`.
 fn of_url(error: OpenError) -> BackupError {
     match error {
         OpenError::Url(problem) => RehearsalError::Url(problem).into(),

@@ -11,14 +11,14 @@ use super::rehearsal_error::RehearsalError;
 
 const PREFIX: &str = "comity-rehearsal-";
 
-/// It is deleted when dropped. It is locked until then, so that the next rehearsal knows one that was left.
+/// The folder is deleted on drop, and locked until then. So an unlocked one was left by a killed rehearsal.
 pub(super) struct RehearsalFolder {
     folder: TempDir,
     _lock: File,
 }
 
 impl RehearsalFolder {
-    /// Makes one in `parent`, after deleting those that killed rehearsals of this user have left there.
+    /// Makes the folder in `parent`, after deleting those that killed rehearsals of this user have left there.
     pub(super) fn new(parent: &Path) -> Result<Self, RehearsalError> {
         let unusable = |source| RehearsalError::Folder { path: parent.to_owned(), source };
         for entry in fs::read_dir(parent).map_err(unusable)?.flatten() {
@@ -45,11 +45,11 @@ impl RehearsalFolder {
     }
 }
 
-/// Anybody can make a link or a folder with such a name, and those stay.
+/// Deletes a folder that a killed rehearsal has left. Links and other users' folders with such a name stay.
 fn delete_if_left(path: &Path) -> io::Result<()> {
     let user = rustix::process::geteuid().as_raw();
     let is_own = fs::symlink_metadata(path).is_ok_and(|found| found.is_dir() && found.uid() == user);
-    // Its own rehearsal may be deleting it just now.
+    // The folder may vanish before it is opened, because the rehearsal that made it is deleting it.
     let Some(folder) = is_own.then(|| File::open(path).ok()).flatten() else { return Ok(()) };
     match folder.try_lock() {
         Ok(()) if path.exists() => fs::remove_dir_all(path),

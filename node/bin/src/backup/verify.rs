@@ -58,7 +58,7 @@ pub(super) fn run(args: &VerifyArgs) -> Result<String, BackupError> {
     Ok(format!("{}: ok\n{}\n{}", path.display(), describe(&manifest), lines(&rows)))
 }
 
-/// Without its password, it can still be told from another database by its address.
+/// The location of the node's own store. Even without its password, its address tells it from another database.
 fn own_store(config: &Config) -> Option<StoreLocation> {
     store_location(config).ok().or_else(|| StoreLocation::server(config.store.url.as_deref()?, None).ok())
 }

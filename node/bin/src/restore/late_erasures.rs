@@ -8,7 +8,8 @@ use crate::backup::manifest::{ERASURES, Manifest};
 use crate::config::Config;
 use crate::materials::store_location;
 
-/// `None` if the store has not been restored from this backup, or is lost again. Nothing is changed then.
+/// Merges the files. Returns `None`, and changes nothing, if the store was not restored from this backup or is lost
+/// again.
 pub(super) fn merge(
     config: &Config,
     backup: &Manifest,

@@ -20,7 +20,7 @@ pub struct ApplicantCopy {
     pub with_sources: bool,
     /// Whether a loss of the node's store may hide versions, or what was sent.
     pub may_be_incomplete: bool,
-    /// It covers everything in it. `None` if there is no own record.
+    /// A marking that covers the whole copy. `None` if it has no own record.
     pub marking: Option<Marking>,
 }
 

@@ -40,7 +40,7 @@ states! {
         /// It was approved, and is being carried out.
         Running = "running",
         Done = "done",
-        /// By an approver, or withdrawn by its author.
+        /// An approver has refused it, or its author has withdrawn it.
         Refused = "refused",
         /// It was approved, and could not be carried out.
         Failed = "failed",
@@ -69,7 +69,8 @@ pub struct Approval {
     /// The next deadline of the ballots that it answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ballot_due_time: Option<Timestamp>,
-    /// While it waits, the earliest of those two and of the requests that it sends or answers.
+    /// The deadline of a pending approval: the earliest of its ballots' deadlines, its expiry, and the last days of
+    /// the requests that it sends or answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_time: Option<Timestamp>,
     /// The last day, if that deadline is a day.
@@ -244,9 +245,9 @@ fn english_or_empty<S: Serializer>(outcome: &Option<Coded<Outcome>>, serializer:
 /// Which approvals are listed. By default, all that nobody has decided.
 #[derive(Debug, Clone, Default)]
 pub struct ApprovalFilter {
-    /// Also those that were decided.
+    /// Whether to include approvals that are already decided.
     pub decided: bool,
-    /// Only those about this [resource](Approval::resource) or record.
+    /// Selects the approvals about this [resource](Approval::resource) or record.
     pub about: Option<String>,
 }
 

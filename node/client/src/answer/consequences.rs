@@ -75,13 +75,13 @@ impl Consequences {
         self.codes().any(|it| matches!(it, Consequence::Refused { .. }))
     }
 
-    /// Without the effects that a page has `told` already, and without those of an adoption that is still uncertain,
-    /// which are the same for most answers to one ballot.
+    /// These consequences without the effects that a page has `told` already, and without those of an adoption that is
+    /// still uncertain, which are the same for most answers to one ballot.
     #[must_use]
     pub fn beside(&self, told: &Self) -> Self {
         let certain = self.0.iter().take_while(|step| step.code != Some(Consequence::IfAdopted));
         let is_repeated = |step: &&Coded<Consequence>| match &step.code {
-            // The outcome is worded by it.
+            // This consequence stays, because the wording of the outcome depends on it.
             Some(Consequence::StaysOffList { .. }) | None => false,
             Some(code) => code.is_effect() && told.0.iter().any(|other| other.code.as_ref() == Some(code)),
         };

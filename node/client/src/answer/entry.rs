@@ -97,7 +97,7 @@ states! {
 /// Which entries are listed. The default is those that are on the list now.
 #[derive(Debug, Clone, Default)]
 pub struct EntryFilter {
-    /// Also those that were delisted or merged.
+    /// Whether to include entries that were delisted or merged.
     pub all: bool,
     /// A part of one of the subject's names. Empty for all.
     pub name: String,
@@ -142,7 +142,8 @@ impl Entry {
         full_page(size, token, |size, token| list_entries(node, filter, size, token)).await
     }
 
-    /// Those of these entries that exist, whatever their status, without their texts. They are read from the node's own copy.
+    /// Gets the entries among these that exist, whatever their status, without their texts. They are read from the
+    /// node's own copy.
     pub async fn several(node: &Node, ids: &[EntryId]) -> Result<Vec<Self>, CallError> {
         let mut found = Vec::new();
         for some in ids.chunks(IDS_MAX) {

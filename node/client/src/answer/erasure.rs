@@ -69,22 +69,22 @@ pub struct ErasuresPreview {
     pub remains: Vec<Coded<Remainder>>,
 }
 
-/// What becomes of one of them.
+/// What becomes of one of several records that are erased together.
 #[derive(Debug, Clone, Serialize)]
 pub struct PlannedErasure {
     pub record: RecordId,
-    /// What refuses the request.
+    /// The obstacles that make the node refuse the request.
     pub obstacles: Vec<Coded<ErasureObstacle>>,
-    /// Those that must first answer that they have destroyed it.
+    /// The parties that must first answer that they have destroyed the record.
     pub parties: Vec<MemberId>,
-    /// Those that must first be told of its recall.
+    /// The authorities that must first be told of the record's recall.
     pub authorities: Vec<String>,
-    /// It has an obstacle, or a party keeps it.
+    /// Whether the record will not be erased, because it has an obstacle or a party keeps it.
     pub is_stopped: bool,
 }
 
 impl ErasuresPreview {
-    /// For at least two records.
+    /// Asks the node for the preview. `records` must have at least two ids.
     pub async fn get(node: &Node, records: &[RecordId]) -> Result<Self, CallError> {
         let mut ids = records.iter().map(ToString::to_string);
         let request = v1::PreviewErasureRequest { record: ids.next().unwrap_or_default(), more_records: ids.collect() };

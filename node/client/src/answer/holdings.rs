@@ -17,7 +17,7 @@ const PAGE_MAX: usize = 1_000;
 #[derive(Debug, Clone, Serialize)]
 pub struct Holdings {
     pub holdings: Vec<Holding>,
-    /// It includes those beyond the limit.
+    /// The number of holdings that were found, including those beyond the limit.
     pub total: u64,
     pub searched: Vec<Coded<Searched>>,
     pub not_searched: Vec<Coded<NotSearched>>,

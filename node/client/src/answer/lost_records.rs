@@ -63,7 +63,7 @@ pub struct LostRecord {
 #[derive(Debug, Clone, Serialize)]
 pub struct WithheldShare {
     pub record: RecordId,
-    /// Those of all its situations. They get nothing new of it.
+    /// The parties in any of the record's situations. They get nothing new of it.
     pub parties: Vec<MemberId>,
     /// Nodes before 0.7.0 name none, and then it has the situation `unknown`.
     pub situations: Vec<SituationAfterRestore>,
@@ -78,7 +78,7 @@ pub struct WithheldShare {
 pub struct SituationAfterRestore {
     pub situation: AfterRestore,
     pub parties: Vec<MemberId>,
-    /// For a lost share, and for a copy that the policy has ended.
+    /// The terms that parties have reported for a lost share, or for a copy that the policy has ended.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub terms: Vec<ReportedTerms>,
 }
@@ -89,7 +89,7 @@ pub struct ReportedTerms {
     pub party: MemberId,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Timestamp>,
-    /// That of an onward release.
+    /// The purpose, if the party got the record by an onward release.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub purpose: String,
     #[serde(rename = "use", skip_serializing_if = "Option::is_none")]

@@ -111,7 +111,7 @@ pub struct Record {
     /// Whether a filter has left a proposal out for its marking, which is not lower since.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub was_left_out: bool,
-    /// That set, if the reader may see it.
+    /// The batch from which this version was struck, if the reader may see that batch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub struck_from: Option<ApprovalId>,
     #[serde(skip)]
@@ -149,7 +149,7 @@ impl Record {
         shares.map(|share| share.party).collect()
     }
 
-    /// Those of its cautions that are about a version which the node's store has lost.
+    /// The record's cautions about a version which the node's store has lost.
     pub fn cautions_of_lost_version(&self) -> Vec<Coded<Attention>> {
         let is_of_lost = |caution: &&Coded<Attention>| caution.code.as_ref().is_some_and(Attention::is_of_lost_version);
         self.cautions.iter().filter(is_of_lost).cloned().collect()
@@ -276,7 +276,7 @@ pub struct Share {
     /// Why the party gets nothing now.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<NoAccess>,
-    /// A restore has lost it, and these are the terms that the party has reported.
+    /// Whether a restore has lost the share. Its terms are then those that the party has reported.
     #[serde(rename = "lost", skip_serializing_if = "std::ops::Not::not")]
     pub is_lost: bool,
 }

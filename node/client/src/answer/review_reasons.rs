@@ -28,7 +28,7 @@ pub struct ReviewReasons {
     pub author: SpiffeId,
     pub write_time: Option<Timestamp>,
     pub text: String,
-    /// Their marking, in one line.
+    /// The marking of the reasons, in one line.
     pub banner: String,
     pub entries: Vec<ExaminedEntry>,
 }
@@ -44,7 +44,7 @@ pub struct ExaminedEntry {
 }
 
 impl NewReviewReasons {
-    /// The field of a request.
+    /// Converts the reasons into the field of a request.
     ///
     /// # Errors
     /// `Unimplemented` from a node before 0.8.0, which would record the review and drop its reasons.
@@ -60,18 +60,19 @@ impl NewReviewReasons {
 }
 
 impl ReviewReasons {
-    /// Those of the reviews that were recorded for an entry's case, the oldest first.
+    /// The reasons of the reviews that were recorded for an entry's case, the oldest first.
     pub async fn of_entry(node: &Node, entry: &EntryId) -> Result<Vec<Self>, CallError> {
         Self::list(node, v1::ListReviewReasonsRequest { entry: entry.to_string(), ..Default::default() }).await
     }
 
-    /// `None` if the approval is no review, or has no reasons that the caller may read.
+    /// The reasons of the review that an approval requests. `None` if it is no review, or has no reasons that the
+    /// caller may read.
     pub async fn of_approval(node: &Node, id: &ApprovalId) -> Result<Option<Self>, CallError> {
         let request = v1::ListReviewReasonsRequest { approval: id.to_string(), ..Default::default() };
         Ok(Self::list(node, request).await?.pop())
     }
 
-    /// A node before 0.8.0 has none.
+    /// Asks the node for reasons. A node before 0.8.0 lacks the call, and so has none.
     async fn list(node: &Node, request: v1::ListReviewReasonsRequest) -> Result<Vec<Self>, CallError> {
         let page = |page_size, page_token| {
             let request = v1::ListReviewReasonsRequest { page_size, page_token, ..request.clone() };

@@ -26,7 +26,7 @@ pub struct RequestedSet {
 /// Something that was named in a request and is not in the set.
 #[derive(Debug, Clone, Serialize)]
 pub struct LeftOut {
-    /// Of the proposal, ballot or entry.
+    /// The id of the proposal, ballot or entry that was left out.
     pub id: String,
     /// Empty if it has none, does not exist, or the caller may not see it.
     pub name: String,

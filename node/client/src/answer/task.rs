@@ -38,13 +38,13 @@ pub struct Task {
     /// The word by which its kind is selected.
     #[serde(rename = "kind")]
     pub word: String,
-    /// With the arguments of the first item.
+    /// The kind of task, with the arguments of its first item.
     #[serde(rename = "summary")]
     pub kind: Coded<TaskKind>,
     /// The id of the first item.
     pub about: String,
     pub count: u32,
-    /// Those of the first three items, as far as they have one.
+    /// The names of the first three items, as far as they have one.
     pub names: Vec<String>,
     /// The earliest deadline.
     pub due_time: Option<Timestamp>,
@@ -67,9 +67,9 @@ pub struct TaskFilter {
     pub kind: String,
     /// Only those about one of these entries, ballots or records. Empty for all.
     pub about: Vec<String>,
-    /// Only those, and those that concern this case, each item as a task of its own.
+    /// Selects the tasks in `about` and those that concern this case. Each item is then a task of its own.
     pub case: Option<CaseId>,
-    /// Those that were ticked off, each on its own, instead of the open ones.
+    /// Whether to list the items that were ticked off, each on its own, instead of the open ones.
     pub ticked: bool,
     /// Whether to wait for the comparison with official lists.
     pub wait: bool,

@@ -65,7 +65,7 @@ texts! { pub(super) struct Words {
 } }
 
 const TEXT: &str = "reasons.text";
-/// Of more entries, only the number is shown before they are unfolded.
+/// With more entries than this, the page shows only their number until they are unfolded.
 const UNFOLDED_MAX: usize = 3;
 
 /// The reasons of some reviews: `review_reasons.html`.
@@ -89,7 +89,7 @@ struct Review {
 }
 
 impl Shown {
-    /// `None` for an approval that is no review.
+    /// The reasons of the review that an approval requests. `None` if it is no review.
     pub(super) async fn of_approval(visit: &Visit, approval: &Approval) -> Result<Option<Self>, Problem> {
         if approval.kind != Some(ApprovalKind::Review) {
             return Ok(None);
@@ -141,7 +141,7 @@ fn facts_of(words: &Words, examined: &ExaminedEntry) -> Vec<Fact> {
     ]
 }
 
-/// No tier is chosen in advance, because only the author knows what the text gives away.
+/// The form's fields. No tier is chosen in advance, because only the author knows what the text gives away.
 pub(super) fn fields(visit: &Visit) -> Vec<Item> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), language.term("tier", tier.as_str())));
@@ -161,7 +161,7 @@ pub(super) fn typed(visit: &Visit) -> Result<NewReviewReasons, Problem> {
     Ok(NewReviewReasons { text: visit.typed(TEXT).to_owned(), tier, compartments: Vec::new() })
 }
 
-/// The problem of a request with reasons.
+/// Turns the node's refusal of a request with reasons into a problem for the page.
 pub(super) fn refused(visit: &Visit, error: CallError) -> Problem {
     match error.code() {
         Some(StatusCode::Unimplemented) => Problem::field(TEXT, Words::of(visit.language).old_node),

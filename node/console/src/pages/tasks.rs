@@ -186,7 +186,7 @@ struct List {
     other: Option<Cell>,
 }
 
-/// With `kind`: the items that one task stands for.
+/// Shows the person's tasks, or with the parameter `kind` the items that one task stands for.
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let (kind, about) = (visit.asked("kind"), Some(visit.asked("about")).filter(|id| !id.is_empty()));

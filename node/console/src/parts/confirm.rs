@@ -10,7 +10,7 @@ pub(crate) struct Confirm {
     pub(crate) sentence: String,
     pub(crate) button: String,
     pub(crate) is_warning: bool,
-    /// It comes before the usual button, which is then the secondary one.
+    /// A button that comes before the usual one, which then becomes secondary.
     pub(crate) preferred: Option<Preferred>,
 }
 

@@ -27,7 +27,7 @@ pub struct Act {
 }
 
 impl Act {
-    /// Its own entry, or else that of its motion.
+    /// The entry that is acted on, or else the entry of the motion.
     pub fn any_entry(&self) -> Option<&EntryId> {
         self.entry.as_ref().or_else(|| self.motion.as_ref()?.entry())
     }
@@ -79,13 +79,13 @@ pub enum ActKind {
     CannotComply,
     Erase,
     EraseMany,
-    /// Those of a review.
+    /// Erases the reasons of a review.
     EraseReasons,
     TakeBack {
         is_all: bool,
     },
     Policy,
-    /// One text for several partners.
+    /// Sets one policy for several partners.
     Policies,
     People,
     Pins,

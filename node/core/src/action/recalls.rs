@@ -53,7 +53,7 @@ pub enum RecallAction {
     EraseReasons {
         /// The id of the review's approval.
         review: String,
-        /// That of the reasons. Only people who may read them see this request.
+        /// The marking of the reasons. Only people who may read them see this request.
         marking: Marking,
         /// Why, for this member's own people. It outlasts the reasons.
         reason: String,
@@ -99,7 +99,7 @@ pub struct Erasure {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Erasures {
-    /// Each with the version that the author saw.
+    /// The records to erase, each with the version that the author saw.
     pub records: BTreeMap<RecordId, VersionId>,
     /// Why, for this member's own people. It outlasts the records.
     pub reason: String,

@@ -94,7 +94,7 @@ pub struct PlannedReply {
     /// The records that are shared together with it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub records: Vec<SharedVersion>,
-    /// Those that the asker has already. They keep their terms.
+    /// The records that the asking party has already. They keep their terms.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub shared_before: Vec<SharedVersion>,
 }

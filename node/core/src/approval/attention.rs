@@ -35,7 +35,7 @@ crate::code::codes! {
         OtherAuthor = "OTHER_AUTHOR" { author: String },
         #[error("an approver struck it from {approval}, and it has not been edited since")]
         StruckBefore = "STRUCK_BEFORE" { approval: String },
-        /// The same, for a reader who may not see that set.
+        /// Like `StruckBefore`, for a reader who may not see that set.
         #[error("an approver struck it, and it has not been edited since")]
         Struck = "STRUCK",
         /// `a` and `b` are official records, such as `us-ofac-sdn:9352`.

@@ -57,10 +57,10 @@ pub struct Details {
     /// For a policy for several partners: what it replaces and changes for each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub policies: Vec<PolicyPreview>,
-    /// For such a policy: the records of which partners would see more.
+    /// For a policy for several partners: the records of which partners would see more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gained: Option<GainedRecords>,
-    /// For such a policy: the suspended members of its groups. They keep any policy that they have.
+    /// For a policy for several partners: the suspended members of its groups. They keep any policy that they have.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub suspended: Vec<MemberId>,
     /// For a recall: those for whom the record was approved in a dossier.
@@ -194,7 +194,7 @@ pub struct Change {
 impl Change {
     /// In `after` of a declared loss: the number of own records within the reader's clearance, if they get counts.
     pub const RECORDS: &str = "records";
-    /// Beside it: the time of the last leaf of the access log that the restored store has.
+    /// In `after` of a declared loss: the time of the last leaf of the access log that the restored store has.
     pub const NEWEST_LEAF: &str = "newest_leaf";
 
     /// Takes these two out of a declared loss, and leaves its clearances and policies.

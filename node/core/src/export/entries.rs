@@ -316,7 +316,8 @@ impl PublicList {
         entry.statement.as_deref().filter(|_| is_shown)
     }
 
-    /// The same, whether or not the texts are erased. It is for a reader who still has the accusation.
+    /// Like [`Self::delisting_statement`], whether or not the texts are erased. It is for a reader who still has the
+    /// accusation.
     pub fn delisting_statement_also_if_erased(&self, id: &EntryId) -> Option<&str> {
         let entry = self.after_merges(id).filter(|entry| matches!(entry.status, PublishedStatus::Delisted(_)))?;
         entry.statement.as_deref()

@@ -27,7 +27,7 @@ type Sort<T> = fn(&Subject) -> &Vec<T>;
 enum Backing<'a> {
     /// A record has it, or it is the members' own.
     Stands,
-    /// These records had it, their last texts lack it, and no live record states it as firmly as the entry.
+    /// These records once had the fact, their last texts lack it, and no live record states it as firmly as the entry.
     Withdrawn(Vec<&'a History>),
     /// Records have it, but they or the entry call it weak or forged.
     Disputed,

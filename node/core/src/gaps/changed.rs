@@ -88,7 +88,7 @@ impl Changes {
         changes
     }
 
-    /// Also notes what the record has in its place.
+    /// Adds a fact that the record has lost, and what the record has in its place.
     fn add_old(&mut self, old: &Fact, (earlier, now): (&Text<'_>, &Text<'_>), imported: Timestamp) {
         let change = self.of_field(old.field, imported);
         push_once(&mut change.old, old);

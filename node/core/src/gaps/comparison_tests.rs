@@ -109,7 +109,7 @@ pub(super) struct Scene {
     pub(super) voted: Vec<VotedText>,
     pub(super) measures: Vec<Measure>,
     pub(super) tabled: usize,
-    /// `None` if it is the present one.
+    /// The text that listed the entry. `None` if that is the present one.
     pub(super) first_text: Option<PublicPart>,
     pub(super) removed: Removed,
     pub(super) unread: BTreeSet<Slug>,
@@ -174,8 +174,8 @@ proptest! {
         let was_imported = |detail: &Detail, until: usize| {
             imported.iter().any(|(at, record)| *at <= until && record.subject.notes.contains(&detail.text))
         };
-        // A node that has never seen a remark cannot tell it from the members' words. One that the record had at the
-        // tabling was before the drafter.
+        // A node that has never seen a remark cannot tell it from the members' words. A remark that the record had at
+        // the tabling was known to the drafter.
         let is_shown_gone = |it: &&Detail| it.field != "notes" || was_imported(it, usize::MAX);
         let is_shown_new = |it: &&Detail| it.field != "notes" || !was_imported(it, tabled);
         let gone = drafted.iter().filter(|detail| !last.contains(detail)).filter(is_shown_gone);

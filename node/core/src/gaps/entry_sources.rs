@@ -23,17 +23,19 @@ pub struct EntrySources<'a> {
     pub part: &'a WholeText,
     /// When the text that listed it was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
-    /// That text. `None` if it is erased.
+    /// The text that listed the entry. `None` if it is erased.
     pub first_text: Option<&'a PublicPart>,
     /// The records that its text cites, and those of the entries that were merged into it.
     pub cited: &'a [SourceRecord],
-    /// Its voted texts, and those of the same entries. It may be empty if this node has drafted none of them.
+    /// The adopted texts of the entry, and of those that were merged into it. It may be empty if this node has drafted
+    /// none of them.
     pub voted: &'a [VotedText],
-    /// Of all records of its subject.
+    /// The history of each official record about the entry's subject.
     pub histories: &'a [History],
-    /// Of the records that its text names, and that are not about its subject.
+    /// The histories of the records that the entry's text names, and that are not about its subject.
     pub strangers: &'a [History],
-    /// Those of [`Survey::measures_of`](crate::gaps::Survey::measures_of) that are about this entry, of any member.
+    /// The results of [`Survey::measures_of`](crate::gaps::Survey::measures_of) that are about this entry, of any
+    /// member.
     pub bases: &'a [&'a Gap],
     pub removed: &'a Removed,
     /// As in [`Survey`](crate::gaps::Survey).
@@ -56,7 +58,7 @@ pub struct EntrySources<'a> {
 #[derive(Debug, Clone)]
 pub struct VotedText {
     pub subject: Subject,
-    /// That of the text which it amended.
+    /// The subject in the text that this one amended.
     pub before: Option<Subject>,
     /// When this node drafted it. `None` for another member's text, and if the text before it is erased.
     pub drafted: Option<Timestamp>,
@@ -103,7 +105,7 @@ impl<'a> EntrySources<'a> {
         lacking + &self.unread_in_words()
     }
 
-    /// The same, for the lists that were not read in full alone.
+    /// Like [`Self::unknown_in_words`], but only for the lists that were not read in full.
     pub(super) fn unread_in_words(&self) -> String {
         let unread = self.unread.iter().filter(|list| self.histories.iter().any(|it| it.record().list == **list));
         unread.map(|list| format!("; {list} was not read in full")).collect()

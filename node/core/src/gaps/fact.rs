@@ -84,7 +84,7 @@ pub(super) struct Fact {
     pub(super) field: Field,
     /// For people.
     pub(super) text: String,
-    /// The same in any layout.
+    /// A key that is the same in any layout of the list.
     key: String,
     /// A link is also known by the record at its other end.
     other_key: Option<String>,
@@ -110,12 +110,12 @@ impl Fact {
         Self::new(Field::Contact, format!("{kind} {value}"), letters(value))
     }
 
-    /// Several authorities have a programme `SYRIA`.
+    /// The fact includes the authority, because several authorities have a programme `SYRIA`.
     pub(super) fn of_programme(Programme { authority, code }: &Programme) -> Self {
         Self::new(Field::Programme, code.clone(), format!("{code}\n{authority}").to_lowercase())
     }
 
-    /// That a name is strong.
+    /// The fact that a name is a strong one.
     pub(super) fn of_strength(name: &Name) -> Self {
         Self::new(Field::Name, name.full.clone(), format!("{}\nstrong", name.key().join(" ")))
     }
@@ -164,7 +164,7 @@ impl Fact {
         format!("{}\n{}", field.as_str(), self.key)
     }
 
-    /// The same as in the digests that 0.7.0 and earlier versions have stored, where that differs.
+    /// The fact's identity as it is in the digests that 0.7.0 and earlier versions have stored, where that differs.
     pub(super) fn former_identity(&self) -> Option<String> {
         (self.field == Field::Programme).then(|| format!("{}\n{}", self.field.as_str(), self.text.to_lowercase()))
     }
@@ -258,7 +258,7 @@ impl Facts {
         Self::new(all)
     }
 
-    /// Without the statement, which may quote a post or a remark that the subject no longer has.
+    /// The facts of an entry without its statement, which may quote a post or a remark that the subject no longer has.
     pub(super) fn of_entrys_subject(part: &PublicPart, network: &Network) -> Self {
         let mut subject = part.subject.clone();
         network.number(&mut subject.links);
@@ -289,7 +289,7 @@ impl Facts {
     }
 }
 
-/// Before a quotation stands only who is quoted.
+/// The paragraph without the words that introduce a quotation, which only say who is quoted.
 fn without_citation(paragraph: &str) -> &str {
     let Some((before, quoted)) = paragraph.split_once(": “") else { return paragraph };
     if [")", ", remark", ", position"].iter().any(|end| before.ends_with(end)) { quoted } else { paragraph }
@@ -333,7 +333,7 @@ fn of_subject(subject: &Subject) -> Vec<Fact> {
     all
 }
 
-/// Each with its name for people.
+/// The fields of a ship or aircraft, each with the label that people see.
 pub(super) fn parts_of_craft(craft: &mut Craft) -> [(&'static str, &mut Option<String>); 6] {
     let Craft { call_sign, craft_type, tonnage, gross_tonnage, flag, owner } = craft;
     [

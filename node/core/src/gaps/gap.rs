@@ -29,7 +29,7 @@ pub struct Gap {
     /// The ids that the gap can have had. A subject without an entry has one for each of its records, including those
     /// that left their lists.
     pub known_as: BTreeSet<GapId>,
-    /// The same as long as the gap is about the same thing.
+    /// The id stays the same as long as the gap is about the same thing.
     pub id: GapId,
     /// The detail that is missing, withdrawn or new, as a code.
     pub detail: Option<MissingDetail>,

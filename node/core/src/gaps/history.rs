@@ -71,8 +71,8 @@ impl History {
         self.is_live.then_some(&self.last.designation)
     }
 
-    /// The same, for a comparison with measures. OFAC's non-SDN list also has blocked parties, and only some of its
-    /// formats can say so. A text in another format leaves the sanctions as they were last stated.
+    /// The record's present text, for a comparison with measures. OFAC's non-SDN list also has blocked parties, and
+    /// only some of its formats can say so. A text in another format leaves the sanctions as they were last stated.
     pub fn stated(&self) -> Option<Designation> {
         let mut live = self.live()?.clone();
         if live.imposes.is_empty() && live.record.list.as_str() == NON_SDN {

@@ -45,7 +45,7 @@ impl<'a> Pairing<'a> {
         self.pairs.iter().find(|(paired, _)| paired.id == measure.id).map(|(_, record)| *record)
     }
 
-    /// The same, unless it has left.
+    /// The record that is paired with a measure, unless it has left its list.
     pub fn live_record_of(&self, measure: &Measure) -> Option<&'a History> {
         self.record_of(measure).filter(|record| record.is_live)
     }

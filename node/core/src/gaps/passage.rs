@@ -32,7 +32,7 @@ pub(super) struct Passage<'a> {
 /// Where a record has a text.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Place<'a> {
-    /// Its reasons, a remark or a position.
+    /// The record's reasons, a remark or a position.
     Prose(Field),
     /// The relation of a link. The text is empty: a name in a statement would stay if its own entry were annulled.
     Link(&'a str),
@@ -88,14 +88,14 @@ fn is_detail(note: &str) -> bool {
     has_own_label(note) || labelled(note).is_some_and(|(_, value)| value.split(' ').count() <= VALUE_MAX_WORDS)
 }
 
-/// Whether an importer has made a note of a value that fits no field, or of a date as it was written. An authority's
-/// own `Status: deceased` is none.
+/// Whether an importer has made a note of a value that fits no field, or of a date as it was written. A note in the
+/// authority's own words, such as `Status: deceased`, is not one of those.
 pub(super) fn is_left_over_value(note: &str) -> bool {
     let is_date = |date: &str| date.chars().all(|c| c.is_ascii_digit() || c == '-');
     has_own_label(note) || note.strip_prefix("DOB ").is_some_and(is_date)
 }
 
-/// Importers write their own labels in lower case.
+/// Whether a note begins with an importer's label. Importers write their own labels in lower case.
 fn has_own_label(note: &str) -> bool {
     labelled(note).is_some_and(|(label, _)| label.starts_with(|c: char| c.is_ascii_lowercase()))
 }

@@ -25,7 +25,8 @@ pub(super) fn with_posts(sources: &EntrySources<'_>, history: &History, new: &[F
     Revision { routine, of_grounds: Vec::new() }
 }
 
-/// The texts with new sentences go into the notes, and into the statement if a new draft would quote them.
+/// The edits that put the texts with new sentences into the notes, and into the statement if a new draft would quote
+/// them.
 pub(super) fn with_remarks(sources: &EntrySources<'_>, history: &History, new: &[Fact]) -> Revision {
     let mut now = history.last.designation.clone();
     if !sources.has_official_notes(history) {

@@ -91,7 +91,8 @@ fn unread_notes<'a>(sources: &EntrySources<'_>, history: &'a History) -> impl It
     notes.filter(move |note| !is_official || is_left_over_value(note))
 }
 
-/// `facts` are all posts or all not, and all removed or all not. `None` if there are none.
+/// The gap for these sentences, or `None` if there are none. `facts` must not mix posts with other sentences, or
+/// removed sentences with new ones.
 fn gap_of_sentences(sources: &EntrySources<'_>, history: &History, facts: &[Fact]) -> Option<Gap> {
     let first = facts.first()?;
     let text = as_written(&history.last.designation, facts);

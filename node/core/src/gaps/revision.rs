@@ -22,7 +22,7 @@ pub(super) enum Edit {
     DropPost(String),
     /// Adds a paragraph to the statement of case.
     Quote(Quotation),
-    /// The same, if the entry then has the post that it quotes.
+    /// Adds a paragraph to the statement of case, if the entry then has the post that it quotes.
     QuotePost(Quotation),
     AddNote(Quotation),
     /// Removes this paragraph from the statement of case.
@@ -54,13 +54,13 @@ impl Revision {
         !self.routine.is_empty()
     }
 
-    /// The part that a filter drafts.
+    /// The part of the revision that a filter may draft.
     #[must_use]
     pub fn routine_part(&self) -> Self {
         Self { routine: self.routine.clone(), of_grounds: Vec::new() }
     }
 
-    /// The rest.
+    /// The part of the revision that changes remarks or reasons, which only the gap's id drafts.
     #[must_use]
     pub fn part_of_grounds(&self) -> Self {
         Self { routine: Vec::new(), of_grounds: self.of_grounds.clone() }
@@ -80,7 +80,7 @@ pub fn revise<'a>(part: &mut PublicPart, revisions: impl IntoIterator<Item = &'a
     let edits: Vec<&Edit> = revisions.into_iter().flat_map(|it| it.routine.iter().chain(&it.of_grounds)).collect();
     let mut statement = Statement::of(&part.statement_of_case);
     let subject = &mut part.subject;
-    // What is dropped goes first, so that it does not pass for what replaces it.
+    // Removals are applied first, so that a removed text is not mistaken for its replacement.
     for edit in &edits {
         match edit {
             Edit::StrengthenName(key) => {
@@ -132,7 +132,7 @@ impl Statement {
         Self { paragraphs: paragraphs(text), place: None }
     }
 
-    /// A quotation can have several paragraphs.
+    /// Removes a quotation, which can have several paragraphs.
     fn remove(&mut self, quotation: &str) {
         let dropped = paragraphs(quotation);
         let Some(at) = self.paragraphs.windows(dropped.len()).position(|own| own == dropped) else { return };

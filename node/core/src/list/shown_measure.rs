@@ -31,7 +31,7 @@ pub struct ShownMeasure {
     /// The day on which its member ended it.
     #[serde(serialize_with = "or_empty")]
     pub ended: Option<PartialDate>,
-    /// At the time when it was read.
+    /// The measure's status at the time when it was read.
     #[serde(rename = "standing", serialize_with = "in_english")]
     pub status: MeasureStanding,
 }
@@ -44,7 +44,7 @@ impl ShownMeasure {
         Self { member, id, programme, legal_act, reference, imposes, from, until, ended, status }
     }
 
-    /// At the time when it was read.
+    /// Whether the measure was in force at the time when it was read.
     pub fn is_in_force(&self) -> bool {
         self.status.is_in_force()
     }

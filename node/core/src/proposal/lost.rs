@@ -28,7 +28,7 @@ pub struct Parts {
 impl Parts {
     pub const MORE: &str = "…";
 
-    /// Those of a text that cannot be read.
+    /// A placeholder for the parts of a text that cannot be read.
     pub fn unknown() -> Self {
         Self { texts: vec![Self::MORE.to_owned()], fields: Vec::new() }
     }

@@ -37,7 +37,7 @@ impl Candidate {
 /// The score of two records with similar names. It has no sentences, because hundreds of thousands are kept.
 #[derive(Debug, Clone)]
 pub struct NamePair {
-    /// That of the smaller record first.
+    /// The two names. That of the record with the smaller id comes first.
     names: [Box<str>; 2],
     is_one_name: bool,
     /// Whether the names alone keep it from being supported.
@@ -183,7 +183,8 @@ pub struct SimilarNames<'a> {
     pub rarity: f64,
     /// They may well be two names, as those of twins are.
     pub is_doubtful: bool,
-    /// They are one name, and so rare that a person must be asked even if the dates of birth differ.
+    /// Whether the two are the same name, and one so rare that a person must be asked even if the dates of birth
+    /// differ.
     pub is_distinctive: bool,
 }
 

@@ -23,7 +23,7 @@ impl TaskKind {
             | Self::AnswerQuestion { proposal: record, .. }
             | Self::FinishDraft { proposal: record, .. } => vec![record.to_string()],
             Self::DestroyPrintouts { recall, record } => vec![recall.to_string(), record.to_string()],
-            // `listed_as` may be a namesake.
+            // `listed_as` is left out, because it may be a namesake's entry.
             Self::TellDelisted { request: record, entry, .. }
             | Self::RecallAnnulled { record, entry, .. }
             | Self::AnswerDelisting { request: record, entry, .. }

@@ -8,7 +8,7 @@ use crate::minor_words::{are_same_form, is_group_word, is_legal_form};
 use crate::name::{Class, Name, Places, Term};
 use crate::word::{CLOSE_MAX, Likeness, Word};
 
-/// So many shorter words are alike that only their letters count.
+/// The fewest letters of a word that may be misspelt. Shorter words are so often alike that they must be equal.
 const MISSPELT_LETTERS: usize = 5;
 /// A shorter word in another script has too many Latin spellings.
 const OTHER_SCRIPT_LETTERS: usize = 4;
@@ -20,9 +20,9 @@ const LONG_LETTERS: usize = 8;
 const MISTYPED_LETTERS: usize = 6;
 /// In a text, a listed word of this length is found with two typing errors, and without a mark.
 const UNMARKED_LETTERS: usize = 8;
-/// So many Arabic letters say as much, because they leave out the short vowels.
+/// The same length for an Arabic word. It is shorter because Arabic leaves out the short vowels.
 const UNMARKED_ARABIC_LETTERS: usize = 6;
-/// In a text, a surname with initials must be so rare. Very many payees are `M. Ali`.
+/// The least rarity, in bits, of a surname with initials in a text. Very many payees are `M. Ali`.
 const INITIALS_BITS: f32 = 9.0;
 /// The most that it may differ, which is one close vowel.
 const SURNAME_COST: f32 = 1.0;
@@ -32,11 +32,11 @@ const ONE_WORD_SCORE: u8 = 97;
 /// What the asked words are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Setting {
-    /// They are given as a name.
+    /// The asked words are given as a name.
     Name,
-    /// They are all of a text.
+    /// The asked words are a whole text.
     Text,
-    /// They are a [phrase](crate::phrases) of a text.
+    /// The asked words are a [phrase](crate::phrases) of a text.
     Phrase,
     /// They are a part of a text, or of a longer name. Its other words may mark them as the name of a ship.
     Within { is_ship: bool },
@@ -45,7 +45,7 @@ pub(crate) enum Setting {
 impl Comparison<'_> {
     /// Whether it is no hit, whatever its score.
     pub(crate) fn is_by_chance(&self, setting: Setting) -> bool {
-        // The words of a remark make up for none of the name's own.
+        // The words of a listed name's remark cannot stand in for missing words of the name itself.
         if self.listed.has_remark && self.missing & self.listed.core() != 0 {
             return true;
         }
@@ -199,7 +199,7 @@ impl Comparison<'_> {
         self.is_marked(Setting::Text) && (self.missing == 0 || self.has_same_form())
     }
 
-    /// As `حركة` for `Movement`.
+    /// Whether the asked name has a word for a group that the listed one has, too, such as `حركة` for `Movement`.
     fn has_listed_group_word(&self) -> bool {
         self.asked.words(!self.extra).any(|term| is_group_word(&term.word.letters))
     }
@@ -219,12 +219,13 @@ impl Comparison<'_> {
         setting == Setting::Within { is_ship: true } || self.asked.marks().next().is_some()
     }
 
-    /// Of the asked words that the listed name has.
+    /// Whether all asked words that match the listed name are ordinary words.
     fn has_only_ordinary_words(&self) -> bool {
         !self.has_listed_code() && is_all_ordinary(self.asked, self.asked.main & !self.extra)
     }
 
-    /// Whether it has all of a primary name such as `VTB`. As an alias, three letters abbreviate too much else.
+    /// Whether the asked words have all of a short primary name such as `VTB`. Aliases do not count, because three
+    /// letters abbreviate too much else.
     fn has_listed_code(&self) -> bool {
         let letters = self.listed.letters(self.listed.main);
         self.listed.is_primary

@@ -52,7 +52,7 @@ async fn rewrite(
     let summary = erased.summary_without_name(&action, &summary).unwrap_or(summary);
     // The erasure that is carried out keeps its reason. After a crash, it is pending with an outcome.
     let is_underway = state == ApprovalState::Running || (state == ApprovalState::Pending && outcome.is_some());
-    // That of several records goes on after its approval is done.
+    // An erasure of several records continues after its approval is done.
     let goes_on = state == ApprovalState::Done && matches!(action, Action::Recall(RecallAction::EraseMany(_)));
     if erased.concerns(&action) && !(kind == ApprovalKind::Erase && (is_underway || goes_on)) {
         erased.erase_texts(&mut action);

@@ -34,7 +34,7 @@ pub struct Candidate {
     pub reported: Option<ReportedCopy>,
     /// What it points to.
     pub links: Vec<LinkTarget>,
-    /// For [`super::Outbox::documents`].
+    /// The sealed documents, which [`super::Outbox::documents`] opens.
     pub(crate) sealed: Option<SealedDocuments>,
 }
 
@@ -61,7 +61,7 @@ pub struct HeldRecord {
     pub version: VersionId,
     /// How much of the record the party has, and on what terms.
     pub access: PartyAccess,
-    /// That of an onward release.
+    /// The purpose, if the party got the record by an onward release.
     pub purpose: Option<String>,
     /// When its page was signed.
     pub released_at: Timestamp,

@@ -45,7 +45,7 @@ impl Outbox {
         Ok(row.is_some())
     }
 
-    /// Those of the records that were shared with a party by this time, and not since.
+    /// Selects the records that were shared with a party by this time, and not since.
     #[boxed]
     pub async fn shared_by_among(
         &self,
@@ -65,7 +65,7 @@ impl Outbox {
         Ok(found)
     }
 
-    /// Those of the records that are withheld from a party.
+    /// Selects the records that are withheld from a party.
     #[boxed]
     pub async fn withheld_among(
         &self,

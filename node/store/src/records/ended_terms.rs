@@ -42,7 +42,7 @@ pub(crate) async fn keep_shares(
     change(connection, sealer, rows, parties, at, kept).await
 }
 
-/// The same for many records that are taken back from one party. Damaged records and notes do not prevent that.
+/// Keeps the terms of many records that are taken back from one party. Damaged records and notes do not prevent that.
 pub(crate) async fn keep_taken_back(
     connection: &mut Connection,
     sealer: &Sealer,

@@ -162,7 +162,7 @@ async fn share(
         }
         // Two people have been shown the earlier terms now.
         ended_terms::change(connection, sealer, std::slice::from_ref(&found), &parties, new.at, |_, _, _| None).await?;
-        // They have been told of the lost version, too.
+        // Both people have also been told of the lost version, so the record is no longer in doubt.
         if found.lost_version.is_some() {
             rows::set_doubt(connection, *id, Doubt::None).await?;
         }

@@ -159,7 +159,8 @@ impl StoredRecord {
         self.expect_version(expected)
     }
 
-    /// The same, and that this document can be that version. `closed` is a ballot that has not adopted the record.
+    /// Also checks that this document can be the record's next version. `closed` is a ballot that has not adopted the
+    /// record.
     ///
     /// # Errors
     /// As [`Self::expect_revisable`], or the document is of another kind or does not continue the present one.

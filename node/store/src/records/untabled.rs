@@ -14,7 +14,7 @@ use crate::records::Records;
 use crate::records::types::RecordState;
 use crate::sql::{Builder, Row, query};
 
-/// So many ids go into one statement.
+/// The most ids in one SQL statement.
 const IDS_PER_STATEMENT: usize = 500;
 
 /// The untabled proposals that have one author, marking and state.
@@ -55,7 +55,7 @@ impl Records {
         select.build().fetch_all(&mut self.database.read().await?).await?.iter().map(read).collect()
     }
 
-    /// Those of these proposals that are in a group.
+    /// Selects those of these proposals that are in the group.
     #[boxed]
     pub async fn untabled_among(&self, group: &UntabledGroup, ids: &[RecordId]) -> Result<Vec<Untabled>, StoreError> {
         let mut connection = self.database.read().await?;

@@ -1,4 +1,4 @@
-//! The disk on Linux.
+//! File operations on Linux.
 
 pub use std::fs::{File, Metadata, metadata, read_dir, symlink_metadata};
 use std::io;

@@ -1,4 +1,4 @@
-//! The disk on Windows. A file has no mode there: it gets the permissions of its folder.
+//! File operations on Windows. A file has no mode there: it gets the permissions of its folder.
 
 pub use std::fs::{File, Metadata, create_dir_all as create_private_folder, metadata, read_dir, symlink_metadata};
 use std::io;

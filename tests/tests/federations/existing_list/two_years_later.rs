@@ -120,7 +120,7 @@ fn gaps_of(desk: &Ministry<'_>) -> Vec<Value> {
     desk.json(Operator, &["gaps"])["gaps"].as_array().unwrap().clone()
 }
 
-/// Returns how many were adopted.
+/// Tables and adopts the drafts, and returns how many were adopted.
 async fn adopt_drafts(ministries: &[Ministry<'_>]) -> usize {
     let tabled = ministries[0].request_and_approve(&["proposal", "table", "--all-drafts"]);
     vote(ministries).await;

@@ -28,7 +28,7 @@ pub enum About {
     Partner,
     /// Once, with the ids of all records of both members.
     AllRecords,
-    /// Once for each record of either member that fits.
+    /// The call is made once for each record, of either member, for which the function returns true.
     Record(fn(&Record) -> bool),
     /// Once for each recall, with its own id.
     Recall,

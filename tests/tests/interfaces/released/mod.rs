@@ -55,7 +55,8 @@ impl Release {
         !self.read("commands.tsv").contains("comity dossier verify")
     }
 
-    /// Whether this run may use its programs. Only the thorough run has those between the oldest and the newest.
+    /// Whether this run may use the release's programs. Only the thorough run has those between the oldest and the
+    /// newest.
     fn is_live(&self) -> bool {
         is_thorough() || [OLDEST, NEWEST].contains(&self.name.as_str())
     }

@@ -23,7 +23,7 @@ pub(super) struct Form {
     pub(super) typed: BTreeMap<String, String>,
     /// Its name and contents.
     pub(super) file: Option<(String, Vec<u8>)>,
-    /// The same for the map of its columns.
+    /// The name and contents of the map of the file's columns.
     pub(super) map: Option<(String, Vec<u8>)>,
 }
 

@@ -96,7 +96,7 @@ async fn a_false_alarm_stays_dismissed_until_the_customer_or_the_entry_changes()
     assert_eq!(with_receipt(&home, ONE, "").await.0, Exit::Hit);
     assert!(verify(&home, &results, ONE, "--key ~/key").await.1.contains("1 dismissed"));
 
-    // Not even with the code from the receipt.
+    // A customer without an id cannot be dismissed, not even with the alert's code from the receipt.
     let without_id = with_receipt(&home, "name\nOskar Dravenne\n", "").await.1;
     let receipt = fs::read_to_string(without_id["receipt"].as_str().unwrap()).unwrap();
     dismiss(&serde_json::from_str::<Value>(receipt.lines().nth(1).unwrap()).unwrap()["hits"][0]["alert"], "").await;

@@ -90,7 +90,7 @@ pub(super) struct Party {
     has_lost_share: [bool; RECORDS],
     /// Whether a policy for it has had a rule with an end. A paused copy on other terms may go with that.
     had_timed_rule: bool,
-    /// Then it does not accept the record again.
+    /// Whether the party may have destroyed its copy, after which it does not accept the record again.
     may_have_destroyed: [bool; RECORDS],
     /// The terms of its last copy, until both people have been shown that they end.
     unshown_terms: [Terms; RECORDS],
@@ -153,7 +153,7 @@ impl Model {
         if is_overtaken || self.goes_nowhere(record) {
             return Some(false);
         }
-        // The party may have reported terms since which the author could not be shown.
+        // If the party has reported its terms since the request, the author could not have been shown them.
         if self.parties[party].reported >= asked {
             return None;
         }

@@ -65,7 +65,7 @@ impl Desk {
         Self { records, entry, began }
     }
 
-    /// When what lasts until this hour ends.
+    /// The end time of a share or rule that lasts until this hour.
     pub(super) fn time(&self, hour: Hour) -> Timestamp {
         Timestamp::from_jiff(self.began + jiff::SignedDuration::from_mins(i64::from(hour) * 60 - 1))
     }

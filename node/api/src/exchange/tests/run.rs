@@ -30,7 +30,7 @@ struct Run {
 }
 
 struct Waiting {
-    /// As its author was shown it.
+    /// The approval as it was shown to its author.
     approval: ApprovalView,
     request: Request,
     asked: Number,

@@ -75,7 +75,7 @@ impl Policy {
 }
 
 impl Request {
-    /// With its hours counted from the beginning.
+    /// Converts the request's hours, which count from `now`, into hours from the start of the run.
     pub(super) fn made_at(mut self, now: Hour) -> Self {
         match &mut self {
             Self::Share(_, until) | Self::Grant(_, until) => *until = until.map(|hours| now + hours),
@@ -135,7 +135,7 @@ fn step(trouble: u32) -> impl Strategy<Value = Step> {
     ]
 }
 
-/// So many steps, in calm or in troubled times. Shrinking leaves steps out.
+/// Generates `length` steps, with few or with many faults. Shrinking removes steps.
 pub(super) fn sequence(length: usize) -> impl Strategy<Value = Vec<Step>> {
     let steps = prop_oneof![vec(step(1), length), vec(step(4), length)].no_shrink();
     (steps, vec(proptest::bool::weighted(1.0), length)).prop_map(|(steps, kept)| {

@@ -10,7 +10,7 @@ use crate::recalls::take_back_tests::Partner;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, operator};
 
-/// `linked` is the proposal to which the row's evidence links.
+/// The case of a row's action. `linked` is the proposal to which the row's evidence links.
 fn case_of(row: Row, scene: &Scene, linked: CaseId) -> Option<CaseId> {
     match row {
         Row::Renewal | Row::Grant | Row::Consent | Row::Refusal | Row::Handover | Row::Correction => Some(linked),
@@ -22,7 +22,7 @@ fn case_of(row: Row, scene: &Scene, linked: CaseId) -> Option<CaseId> {
         Row::Stale(ActionName::DeclareLoss) => None,
         Row::Listing | Row::Set | Row::Vote | Row::Withdrawal | Row::Stale(_) => scene.record.map(CaseId::Proposal),
         Row::Retain | Row::CannotComply => scene.copy.as_ref().map(|(id, _)| CaseId::Proposal(*id)),
-        // The request of the first names no entry, and the record of the second is lost.
+        // The request in `Decline` names no entry, and the record in `RecallLost` is no longer in the store.
         Row::Decline | Row::RecallLost => None,
         Row::Contact | Row::Policy | Row::Policies | Row::People | Row::Pins => None,
     }

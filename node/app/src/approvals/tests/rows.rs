@@ -121,7 +121,7 @@ impl Scene {
         Self::with_link(node, row, None).await
     }
 
-    /// Its evidence links to this proposal, unless it has an entry.
+    /// Builds the scene of a row. Its evidence links to this proposal, unless the row has an entry.
     pub(super) async fn with_link(node: &TestNode, row: Row, proposal: Option<RecordId>) -> Self {
         let mut scene = Self::default();
         if matches!(

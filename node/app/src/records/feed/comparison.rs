@@ -38,7 +38,7 @@ pub(super) struct Comparison {
 
 /// A comparison of all records, which is made page by page.
 pub(super) struct Sweep {
-    /// `None` after the last page.
+    /// Where the next page begins. `None` after the last page.
     place: Option<Position>,
     /// The records of the mirror that no page has had so far.
     unseen: BTreeSet<RecordId>,
@@ -134,7 +134,7 @@ impl Comparison {
         Ok(())
     }
 
-    /// Those of these own records and copies that exist.
+    /// Loads these own records and copies, and skips the ids that do not exist.
     async fn load(&self, ids: &[RecordId]) -> Result<Vec<RecordView>, AppError> {
         let store = &self.records.store;
         let rows = store.records().get_many(ids).await.map_err(InternalError::Store)?;
@@ -183,7 +183,7 @@ impl Comparison {
         }
     }
 
-    /// `None` if the record has just become hidden.
+    /// The digest of a record as the person sees it. `None` if the record has just become hidden.
     async fn digest_of(&self, record: RecordView) -> Result<Option<u64>, AppError> {
         match self.records.show(&self.person, record).await {
             Ok(shown) => Ok(Some(self.records.tokens.digest(&(self.encode)(shown)))),

@@ -9,9 +9,11 @@ use tokio::time::Instant;
 
 /// INVARIANT: changes are noticed and sent only at these fixed ticks, so a hidden one does not shift a visible one.
 pub(super) const TICK: Duration = Duration::from_millis(250);
-/// For what changes without a transaction, such as the end of a partner's policy.
+/// How often all records are compared anyway, for what changes without a transaction, such as the end of a partner's
+/// policy.
 const REGULAR_EVERY: Duration = Duration::from_secs(300);
-/// The period is this many times as long as a comparison works, which so takes about a tenth of the time at most.
+/// The period is this multiple of the time that a comparison takes, so comparisons use at most about a tenth of the
+/// time.
 const PERIOD_FACTOR: u32 = 10;
 
 /// Why all records are compared.

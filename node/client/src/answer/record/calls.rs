@@ -78,7 +78,7 @@ impl Record {
         Self::read(node.records().get_record(request).await?.into_inner())
     }
 
-    /// For whoever is about to take a record back.
+    /// Gets a record with its consents and onward grants, which a person should see before taking it back.
     pub async fn get_with_grants(node: &Node, id: RecordId) -> Result<Self, CallError> {
         let request = v1::GetRecordRequest { id: id.to_string(), with_grants: true };
         Self::read(node.records().get_record(request).await?.into_inner())

@@ -45,7 +45,7 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         Action::Record(RecordAction::Grant { grant, .. }) => {
             [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(until(&grant.until)).collect()
         }
-        // Their reason stays in the ministry.
+        // The reason of these actions stays in the ministry, so nothing is stated to others.
         Action::Recall(
             RecallAction::Recall { .. }
             | RecallAction::RecallLost { .. }

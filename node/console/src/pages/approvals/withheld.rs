@@ -26,7 +26,7 @@ const LOCATOR: &str = "locator";
 #[derive(Clone, Copy, Default)]
 pub(super) struct Sent<'a> {
     pub(super) reaches: &'a [Reached],
-    /// Those of the approval. They say who gets more when a rule ends.
+    /// The approval's cautions, which say who gets more when a rule ends.
     pub(super) cautions: &'a [Coded<Attention>],
 }
 

@@ -74,7 +74,7 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// Those that the first page offers.
+    /// The kinds of question that the first page offers.
     pub(super) const OFFERED: [Self; 4] = [Self::Records, Self::Person, Self::Partner, Self::Refused];
 
     pub(super) fn title(self, language: Language) -> &'static str {

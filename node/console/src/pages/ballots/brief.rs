@@ -207,7 +207,8 @@ async fn texts_of(visit: &Visit, tabled: &[Tabled]) -> Result<Texts, Problem> {
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
 }
 
-/// By the text that the entry would have, or else by the present ones. Empty for a motion about members or rules.
+/// Who the ballot is about, by the text that the entry would have, or else by the present ones. Empty for a motion
+/// about members or rules.
 fn who(language: Language, tabled: &Tabled, amendment: Option<&Amendment>, texts: &Texts) -> String {
     if let Some(amendment) = amendment {
         return gist::who(language, &amendment.after().subject);

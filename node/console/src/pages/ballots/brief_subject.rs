@@ -78,7 +78,7 @@ fn rest_of(text: &PublicPart) -> PublicPart {
     rest
 }
 
-/// Those with a role first, and without their findings.
+/// The attacks in a text, without their findings. Those in which the subject has a role come first.
 fn attacks(language: Language, text: &PublicPart) -> Vec<Cell> {
     let mut attacks: Vec<&IncidentMention> = text.incidents.iter().collect();
     attacks.sort_by_key(|attack| attack.roles.is_empty());
@@ -95,7 +95,7 @@ fn events(language: Language, text: &PublicPart) -> Vec<Cell> {
     SubjectEvent::in_order(&text.events).into_iter().rev().map(|event| event_cell(language, event)).collect()
 }
 
-/// As many as fit on the sheet, and the number of the others.
+/// As many cells as fit on the sheet, and the number of the others.
 fn first_few(language: Language, all: Vec<Cell>) -> Vec<Cell> {
     let shortened = all.into_iter().map(|cell| Cell { note: Excerpt::of(&cell.note, NOTE_CHARS).text, ..cell });
     let mut cells: Vec<Cell> = shortened.collect();

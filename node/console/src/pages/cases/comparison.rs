@@ -32,11 +32,12 @@ texts! { struct Words {
 struct FoldedEntry {
     summary: String,
     content: String,
-    /// Whether the reader is sorting or filtering one of its tables.
+    /// Whether the comparison is open, which it is while the reader sorts or filters one of its tables.
     is_unfolded: bool,
 }
 
-/// `None` unless the proposal is known to be an amendment that is not adopted, and its text was released.
+/// Compares an amendment with its entry. `None` unless the proposal is known to be an amendment that is not adopted,
+/// and its text was released.
 pub(super) fn of_amendment(visit: &Visit, file: &CaseFile, record: &Record) -> Option<Change> {
     let (entry, present) = file.amended()?;
     let title = fill(Words::of(visit.language).change, &[&entry.id.to_string()]);

@@ -23,7 +23,7 @@ pub(super) struct CaseFile {
     pub(super) opened: Option<(Record, ProposalStatus)>,
     /// A partner's proposal in the address, if the reader has only the opinions on it.
     pub(super) discussed: Option<RecordId>,
-    /// With its text.
+    /// The case's entry, with its text.
     pub(super) entry: Option<Entry>,
     /// The oldest first.
     pub(super) ballots: Vec<Ballot>,
@@ -31,10 +31,10 @@ pub(super) struct CaseFile {
     pub(super) tabled: Vec<RecordId>,
     /// The proposal that the opinions are about.
     pub(super) proposal: Option<RecordId>,
-    /// Those of the case's proposals.
+    /// The titles of the case's proposals.
     pub(super) titles: Titles,
     pub(super) evidence: Vec<Record>,
-    /// Those that the evidence links to.
+    /// The incidents that the case's evidence links to.
     pub(super) incidents: Vec<Record>,
     /// The oldest first.
     pub(super) opinions: Vec<Record>,
@@ -156,7 +156,7 @@ impl CaseFile {
         Some((entry, entry.text().ok().filter(|_| !is_decided)?))
     }
 
-    /// Of its ballots, and of the records that are only named.
+    /// The highest marking of the case's ballots, and of the records that are only named.
     pub(super) fn marking(&self) -> HighestMarking {
         let records =
             self.evidence.iter().chain(&self.incidents).chain(&self.opinions).map(|record| record.banner.as_str());
@@ -174,7 +174,7 @@ fn if_found<T>(answer: Result<T, CallError>) -> Result<Option<T>, Problem> {
     }
 }
 
-/// Of a released node's case, only the one ballot and entry that the id leads to.
+/// The outline of the case. From a released node, it has only the one ballot and entry that the id leads to.
 async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<CaseOutline, Problem> {
     let node = visit.node();
     if let Some(outline) = CaseOutline::get(node, id).await? {

@@ -39,9 +39,9 @@ texts! { pub(super) struct Words {
 
 pub(super) struct Open {
     pub(super) words: &'static Words,
-    /// Only for a reader without a task.
+    /// What the reader could do next. It is given only to a reader without a task.
     pub(super) advice: Option<Advice>,
-    /// That tasks may be missing, or that the reader has none. Otherwise empty.
+    /// A notice that tasks may be missing, or that the reader has none. Otherwise empty.
     pub(super) notice: String,
     pub(super) items: Vec<OpenItem>,
 }
@@ -52,14 +52,14 @@ pub(super) struct OpenItem {
     pub(super) sentences: Vec<String>,
     pub(super) who: String,
     pub(super) due: Option<Cell>,
-    /// Only the reader's first task has one.
+    /// A button that leads to the task. Only the reader's first task has one.
     pub(super) button: Option<Cell>,
-    /// The class of its box, if it is the reader's own.
+    /// The CSS class of the item's box, if the task is the reader's own.
     pub(super) tone: &'static str,
 }
 
 impl Open {
-    /// `found` is `None` from a node that is too old to list tasks.
+    /// Collects what is open. `found` is `None` if the node is too old to list tasks.
     pub(super) async fn of(
         visit: &Visit,
         file: &CaseFile,
@@ -139,8 +139,8 @@ fn is_this_page(visit: &Visit, file: &CaseFile, address: &str) -> bool {
     is_of_proposal || address == visit.path
 }
 
-/// It states what is open, because a task's own sentence speaks to the person who must act. `None` for the draft that
-/// the page shows.
+/// Describes a colleague's task by what is open, because the task's own sentence speaks to the person who must act.
+/// `None` for the draft that the page shows.
 fn of_colleague(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence) -> Option<OpenItem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let link = |text: &str, about: &str| Cell::link(fill(text, &[about]), &said.to);
@@ -174,7 +174,8 @@ fn of_ballot(language: Language, ballot: &Ballot) -> OpenItem {
     }
 }
 
-/// `None` once it is answered. While its delisting is being voted on, the ballot is what is open.
+/// Describes a request for a delisting. `None` once it is answered, and while its delisting is being voted on, because
+/// the ballot is then what is open.
 fn of_request(visit: &Visit, request: &DelistingRequest) -> Option<OpenItem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let member = match request.state {

@@ -59,7 +59,7 @@ pub(crate) struct StepForm {
     parts: Vec<Part>,
     /// Whether it belongs to a stored draft, which has a task list.
     is_stored: bool,
-    /// Then several folded parts can be open.
+    /// Whether the form shows errors. If it does, several folded parts can be open at once.
     has_errors: bool,
     confirm: Confirm,
 }

@@ -29,7 +29,7 @@ texts! { struct Words {
     dismiss: "Dismiss", "Classer sans suite";
 } }
 
-/// For the gaps of one kind and one step, among those that a search for `name` finds.
+/// The actions for the gaps of one kind and one step, among those that a search for `name` finds.
 pub(super) fn of_group(language: Language, kind: &str, step: GapStep, name: &str) -> Vec<Cell> {
     let (words, tag) = (Words::of(language), describe::step(language, step).text);
     let to = |path, kind: &str, tag: &str| {
@@ -55,7 +55,7 @@ pub(super) fn of_equal_changes(gap: &Gap, step: GapStep) -> String {
     address(Batch::of(step).unwrap_or(Batch::Dismiss).path(), [(LIKE, gap.id.to_string().as_str())])
 }
 
-/// For one gap, beside the form for a draft that its page may have.
+/// The actions for one gap, beside the form for a draft that its page may have.
 pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: bool) -> Vec<Cell> {
     let (words, id, entry) = (Words::of(language), gap.id.to_string(), text_or_empty(gap.entry.as_ref()));
     let with_gap = |text: &str, path| Cell::link(text, address(path, [(GAP, id.as_str())]));

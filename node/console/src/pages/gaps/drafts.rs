@@ -71,7 +71,7 @@ pub(super) fn tier_field(visit: &Visit) -> Item {
     field.into()
 }
 
-/// Why a gap that an amendment can close has got none.
+/// Explains why no draft was made for a gap that an amendment could close.
 pub(super) fn not_drafted(language: Language) -> &'static str {
     Words::of(language).not_amended
 }

@@ -17,7 +17,7 @@ use crate::{remainder, signatures};
 
 /// The name of the checkboxes.
 pub(super) const IDS: &str = "ids";
-/// The name of the number of partners' records that the search has found.
+/// The name of the field that has the number of partners' records which the search has found.
 const OF_PARTNERS: &str = "of_partners";
 
 texts! { struct Words {
@@ -131,7 +131,7 @@ pub(super) async fn send_copy(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done::show(PageContent::file(file)))
 }
 
-/// Their ids are in the address, which so has no name, and then in the form.
+/// The ticked records. Their ids come first in the address, which so contains no person's name, and then in the form.
 fn ticked(visit: &Visit) -> Result<Vec<RecordId>, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);

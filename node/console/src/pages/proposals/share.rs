@@ -113,7 +113,7 @@ fn earliest_end(cautions: &[Coded<Attention>]) -> Option<Timestamp> {
     cautions.iter().filter_map(end).filter(|end| *end > Timestamp::now()).min()
 }
 
-/// Whether a caution is of terms that the form offers again, because they are only this end.
+/// Whether a caution is only about an earlier end, which the form offers again anyway.
 fn is_only_the_end(caution: &Coded<Attention>, end: Option<Timestamp>) -> bool {
     matches!(caution.code, Some(Attention::ReplacesTerms { has_purpose: Some(false), until, .. })
         if until.map(|until| until.to_jiff()) == end)

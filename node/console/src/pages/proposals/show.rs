@@ -65,7 +65,7 @@ struct One {
     case: Option<Case>,
     change: Option<Change>,
     guess: Option<Guess>,
-    /// What unfolds its text. Empty if that is not folded.
+    /// The label that unfolds the proposal's text. Empty if the text is not folded.
     folded_as: &'static str,
     conversation: Conversation,
     about: Vec<Fact>,
@@ -74,7 +74,7 @@ struct One {
 /// What else the page has about the proposal's subject.
 pub(in crate::pages) struct Setting<'a> {
     pub(in crate::pages) entry: Option<&'a Entry>,
-    /// What it would change in that entry.
+    /// What the proposal would change in the entry that it amends.
     pub(in crate::pages) change: Option<Change>,
     pub(in crate::pages) guess: Option<Guess>,
 }

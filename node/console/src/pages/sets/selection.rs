@@ -40,7 +40,7 @@ const UNFOLDED_MAX: usize = 20;
 pub(in crate::pages) struct Selection<'a> {
     /// The rows of the second step.
     pub(in crate::pages) offered: BTreeSet<&'a str>,
-    /// Those of them that are ticked.
+    /// The ids of the items that are ticked.
     pub(in crate::pages) ticked: BTreeSet<&'a str>,
     /// Whether the form is that of the second step.
     pub(in crate::pages) is_confirmed: bool,

@@ -179,7 +179,7 @@ impl Motion {
         }
     }
 
-    /// That entry, and for a merger also the one that stays.
+    /// The entry of the motion, and for a merger also the entry that stays.
     pub fn entries(&self) -> impl Iterator<Item = &EntryId> {
         let into = if let Self::Merge { into, .. } = self { Some(into) } else { None };
         self.entry().into_iter().chain(into)

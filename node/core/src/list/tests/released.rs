@@ -46,7 +46,7 @@ const COSIGNED: [Cosigned; 2] = [
 struct Kept {
     genesis: String,
     envelopes: Vec<String>,
-    /// By size, of the command log and the public log.
+    /// The roots of the command log and of the public log, by the log's size.
     roots: BTreeMap<String, BTreeMap<u64, Hex32>>,
 }
 

@@ -10,7 +10,7 @@ pub(super) enum Event {
     Share,
     Grant,
     Edit,
-    /// A correction is the same for this function.
+    /// A handover. A correction has the same effect on delivery.
     Handover,
     Expiry,
     /// A wider or a narrower one. The evidence and its condition may be hidden from the approver.

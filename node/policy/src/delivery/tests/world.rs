@@ -32,7 +32,7 @@ pub(super) enum Terms {
 pub(super) enum Sharing {
     NotShared,
     TakenBack,
-    /// Also recalled.
+    /// The record is withdrawn or recalled.
     Withdrawn,
     Expired,
     On(Terms),

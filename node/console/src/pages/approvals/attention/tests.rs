@@ -40,7 +40,7 @@ fn example(code: &str, other: &Value) -> Attention {
     Attention::from_raw(&raw).unwrap_or_else(|| panic!("the examples lack an argument of {code}"))
 }
 
-/// One for each wording of a code.
+/// One example for each wording that a code can have.
 fn examples(code: &str) -> Vec<Attention> {
     let others = match code {
         "CANNOT_BE_DONE" => json!([{ "reason": "RECORD_WITHDRAWN", "message": "" }]),
@@ -53,7 +53,8 @@ fn examples(code: &str) -> Vec<Attention> {
     others.as_array().unwrap().iter().map(|other| example(code, other)).collect()
 }
 
-/// Each with its field in `Approval.warnings`. A new kind does not compile until it follows another one here.
+/// An example of each warning, with its field in `Approval.warnings`. A new kind of warning does not compile until it
+/// is added to this chain.
 fn of_approvals() -> impl Iterator<Item = (&'static str, ApprovalWarning)> {
     use ApprovalWarning as W;
     std::iter::successors(Some(("use_not_named", W::UseNotNamed)), |(_, last)| match last {
@@ -85,7 +86,7 @@ fn all_warnings(language: Language) -> String {
         }
     }
     let rows: String = sections.into_iter().map(|(heading, rows)| heading + &rows).collect();
-    // They must not depend on the time zone of whoever runs this.
+    // Times are replaced, so that the rows do not depend on the time zone of whoever runs the test.
     rows.replace(&language.time(TIME.parse().ok()), &language.day(jiff::civil::date(2026, 11, 24)))
 }
 
