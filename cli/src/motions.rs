@@ -19,7 +19,7 @@ pub(crate) async fn table(
     table_leaving(session, motion, statement, look, &[]).await
 }
 
-/// Tables a motion. If it raises the rules, `leaving` names the recipients that cannot follow them.
+/// Tables a motion. If it raises the rules, `behind` names the recipients that cannot follow them.
 pub(crate) async fn table_leaving(
     session: &mut Session<'_>,
     motion: &Motion,

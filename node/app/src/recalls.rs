@@ -333,7 +333,7 @@ impl Recalls {
             }
             RecallAction::TakeBack(take_back) => self.take_back(take_back).await,
             RecallAction::Erase(erasure) => self.erase(erasure).await,
-            RecallAction::EraseMany(erasures) => self.begin_erasures(author, erasures).await,
+            RecallAction::EraseMany(erasures) => self.begin_erasures(erasures, author, approver).await,
             RecallAction::EraseReasons { review, .. } => self.erase_reasons(review).await,
             RecallAction::CannotComply { recall, because } => self.cannot_comply(*recall, because.clone()).await,
         }

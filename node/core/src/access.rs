@@ -124,6 +124,10 @@ pub const PAGE_RECEIVED: &str = "receive page";
 pub const TABLED: &str = "table before the members";
 /// The action when a record that is or was shared with a partner does not go to it.
 pub const NOT_RELEASED: &str = "release";
+/// The action of a leaf with which the node says that it has carried out the approved erasure of a record.
+pub const RECORD_ERASED: &str = "erase record";
+/// In [`Touched::because`] of such a leaf, this is followed by the person who approved the erasure.
+pub const APPROVER_PREFIX: &str = "approver:";
 /// The reason there for a record that this member has withdrawn or recalled.
 pub const TAKEN_BACK: &str = "taken-back";
 /// The action when the access log can be written again after a failure.

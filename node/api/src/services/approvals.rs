@@ -62,6 +62,9 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
         Action::Recall(RecallAction::Erase(erasure)) if is_approved => {
             return [state, "erased"].map(|view| Touched::record(erasure.record, None).by(view)).into();
         }
+        Action::Recall(RecallAction::EraseReasons { review, .. }) if is_approved => {
+            return [state, "erased"].map(|view| Touched::resource(review).by(view)).into();
+        }
         // The node logs each erasure when it carries that out.
         Action::Recall(RecallAction::EraseMany(erasures)) => {
             resources.extend(erasures.records.keys().map(ToString::to_string));

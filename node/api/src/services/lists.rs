@@ -289,6 +289,9 @@ impl v1::list_service_server::ListService for Lists {
         let place = |review: &ReviewReasonsView| (review.written, review.approval.clone());
         let (found, next_page_token) = page(found.map_err(status::of)?, asked, place)?;
         scope.touch_all(found.iter().map(|review| Touched::resource(&review.approval).by("review_reasons")));
+        // An auditor asks who saw an entry, and does not know the ids of its reviews.
+        let entries: BTreeSet<_> = found.iter().flat_map(|review| review.reasons.entries.keys()).collect();
+        scope.touch_all(entries.into_iter().map(|entry| Touched::resource(entry.to_string()).by("review_reasons")));
         let reviews = found.into_iter().map(convert::review_reasons).collect();
         Ok(Response::new(v1::ListReviewReasonsResponse { reviews, next_page_token }))
     }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use comity_core::access::Touched;
+use comity_core::access::{APPROVER_PREFIX, RECORD_ERASED, Touched};
 use comity_core::action::Erasures;
 use comity_core::canonical::Hex32;
 use comity_core::document::Recall;
@@ -27,7 +27,7 @@ use crate::records::notes::Note;
 
 /// The least time between two looks at the erasures that wait.
 const PAUSE: Duration = Duration::from_secs(1);
-/// The reason that partners get in the recalls. The reason of the erasure stays in its approval.
+/// The reason that is stored with each recall. The reason of the erasure stays in its approval.
 const RECALL_REASON: &str = "It is to be erased.";
 
 /// A note that two people have decided to erase a record.
@@ -35,6 +35,7 @@ const RECALL_REASON: &str = "It is to be erased.";
 pub(crate) struct DueErasure {
     version: VersionId,
     author: SpiffeId,
+    approver: SpiffeId,
     /// The seed of the approved [`Erasures`], which is the same for all records of one approval.
     seed: Hex32,
     /// Whether the node has given up this erasure, so that people must decide again.
@@ -63,7 +64,12 @@ enum Step {
 }
 
 impl Recalls {
-    pub(super) async fn begin_erasures(&self, author: &SpiffeId, erasures: &Erasures) -> Result<Outcome, AppError> {
+    pub(super) async fn begin_erasures(
+        &self,
+        erasures: &Erasures,
+        author: &SpiffeId,
+        approver: &SpiffeId,
+    ) -> Result<Outcome, AppError> {
         let before = self.due_erasures().await?;
         let mut notes = Vec::new();
         let mut remains = Vec::new();
@@ -71,10 +77,14 @@ impl Recalls {
             remains.extend(self.remains_after_answers(None, record).await?);
             // An attempt before a crash may have stopped or erased it.
             if !self.is_erased(record).await? && before.get(&record).is_none_or(|due| due.seed != erasures.seed) {
-                notes.push((
-                    record,
-                    DueErasure { version, author: author.clone(), seed: erasures.seed, is_stopped: false },
-                ));
+                let due = DueErasure {
+                    version,
+                    author: author.clone(),
+                    approver: approver.clone(),
+                    seed: erasures.seed,
+                    is_stopped: false,
+                };
+                notes.push((record, due));
             }
         }
         self.records.add_notes(author, notes).await?;
@@ -195,8 +205,9 @@ impl Recalls {
                     Err(RecordError::Conflict { .. }) => return Ok(()),
                     erased => erased?,
                 }
-                let touched = vec![Touched::record(record, None).by("erased")];
-                self.access_log.record_own("erase record", "this node".to_owned(), None, touched).await?;
+                let because = vec![format!("{APPROVER_PREFIX}{}", due.approver)];
+                let touched = vec![Touched { because, ..Touched::record(record, None).by("erased") }];
+                self.access_log.record_own(RECORD_ERASED, "this node".to_owned(), None, touched).await?;
             }
         }
         Ok(())

@@ -1,7 +1,8 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
 
 use comity_core::access::{
-    AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, SEGMENT_ARCHIVED, TABLED, Touched,
+    APPROVER_PREFIX, AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, RECORD_ERASED, SEGMENT_ARCHIVED,
+    TABLED, Touched,
 };
 use comity_core::clearance::changes::ClearanceEvent;
 use comity_core::dossier::AUTHORITY_PREFIX;
@@ -19,6 +20,7 @@ use crate::accesses::{Access, Touch};
 const DECIDE: &str = Rpc::named("ApprovalService/DecideApproval").name;
 const EXPORT_DOSSIER: &str = Rpc::named("DossierService/ExportDossier").name;
 const EXPORT_DRAFTS: &str = Rpc::named("RecordService/ExportDrafts").name;
+const EXPORT_RECORD: &str = Rpc::named("PersonalDataService/ExportRecord").name;
 const FEED: &str = Rpc::named("RecordService/WatchRecords").name;
 const EXPORT_LOG: &str = Rpc::named("AuditService/ExportAccessLog").name;
 const FETCH_RECALLS: &str = Rpc::named("PeerService/FetchRecalls").name;
@@ -72,7 +74,9 @@ impl Section {
             // Nodes before 0.5.0 did not log which answer they got.
             Self::RecallsMade => &["requested", "recall", "destroyed", "retained", "cannot_comply", "answered"],
             Self::RecallsReceived => &["deleted", "destroyed", "retained", "cannot_comply"],
-            Self::Exports => &["drafts_exported", "records_fed", "log_exports", "records_erased", "archive_files"],
+            Self::Exports => {
+                &["drafts_exported", "records_copied", "records_fed", "log_exports", "records_erased", "archive_files"]
+            }
             Self::Weeks | Self::Refusals | Self::Changes | Self::Losses | Self::Leaves => &[],
         }
     }
@@ -180,9 +184,14 @@ impl Figure {
                 let shown = records.filter(|(.., view)| !matches!(*view, Some("left_out" | NOTHING_SHOWN)));
                 shown.for_each(|(it, ..)| count(S::Exports, &name(), "", kind, it));
             }
+            (Outcome::Allowed, EXPORT_RECORD) => count(S::Exports, &name(), "", "records_copied", first),
             (Outcome::Allowed, EXPORT_LOG) => count(S::Exports, &name(), "", "log_exports", first),
             // The rest was done even if its answer was withheld.
             (_, SEGMENT_ARCHIVED) => count(S::Exports, "", "", "archive_files", first),
+            (_, RECORD_ERASED) => things.for_each(|(it, thing, _)| {
+                let approver = thing.because.iter().find_map(|why| why.strip_prefix(APPROVER_PREFIX));
+                count(S::Exports, approver.unwrap_or_default(), "", "records_erased", it);
+            }),
             (_, START_RECALL | RECALL_LOST) => count(S::RecallsMade, party, "", "requested", first),
             (_, ANSWER_RECALL) => {
                 things.for_each(|(it, _, view)| count(S::RecallsMade, party, "", view.unwrap_or("answered"), it));

@@ -1,6 +1,7 @@
 use comity_core::access::review::{Review, SIGNED_OFF};
-use comity_core::access::{AccessRecord, NOT_RELEASED, Outcome, TAKEN_BACK, Touched};
+use comity_core::access::{APPROVER_PREFIX, AccessRecord, NOT_RELEASED, Outcome, RECORD_ERASED, TAKEN_BACK, Touched};
 use comity_core::canonical::Hex32;
+use comity_core::rpc::RPCS;
 
 use super::*;
 
@@ -137,6 +138,28 @@ fn each_leaf_is_in_one_row_and_an_own_recall_is_no_refusal() {
         "refusals : 1",
     ];
     assert_eq!(Vec::from_iter(rows), expected);
+}
+
+#[test]
+fn every_export_and_every_erasure_is_counted_under_its_person() {
+    let figures = |leaf: AccessRecord| {
+        let mut found = Vec::new();
+        Figure::each(&leaf, &TimeZone::UTC, |figure, _| found.push(figure));
+        found.retain(|figure| figure.section == Section::Exports);
+        Vec::from_iter(found.into_iter().map(|figure| (figure.subject, figure.kind)))
+    };
+    let read = Touched::resource("FR-P-0000000000000001").by("read");
+    let leaf = AccessRecord { touched: vec![read.clone()], ..read_on(15).unwrap() };
+    let person = leaf.who.clone().unwrap().to_string();
+    // Dossiers have a section of their own, and the agreed list is public.
+    let elsewhere = ["DossierService/ExportDossier", "ListService/ExportList"];
+    for rpc in RPCS.iter().filter(|rpc| rpc.name.contains("/Export") && !elsewhere.contains(&rpc.name)) {
+        let counted = figures(AccessRecord { action: rpc.name.to_owned(), ..leaf.clone() });
+        assert!(matches!(&counted[..], [(subject, _)] if *subject == person), "{}: {counted:?}", rpc.name);
+    }
+    let erased = Touched { because: vec![format!("{APPROVER_PREFIX}{person}")], ..read.by("erased") };
+    let by_the_node = AccessRecord { action: RECORD_ERASED.to_owned(), who: None, touched: vec![erased], ..leaf };
+    assert_eq!(figures(by_the_node), [(person, "records_erased".to_owned())]);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use comity_client::accesses::{Part, Seen, Touch, Unsearched};
 use comity_client::answer::{BallotKind, DisplayNames, Titles};
+use comity_core::access::APPROVER_PREFIX;
 use comity_core::access::NOTHING_SHOWN;
 use comity_core::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
 use comity_core::access::review::{CHECKPOINT_PREFIX, REPORT_PREFIX};
@@ -62,6 +63,7 @@ texts! { struct Words {
     archived: "Entries before number {} have been archived and are not searched here. Your administrator holds the archive files.", "Les entrées antérieures au numéro {} ont été archivées et sont exclues de cette recherche. Votre administrateur détient les fichiers d’archive.";
     withheld: "You do not have the right to see titles. A policy officer can request it for you under Staff, and an approver must approve it.", "Vous n’avez pas le droit de voir les titres. Un responsable des politiques de partage peut le demander pour vous dans la rubrique Personnel, sous réserve de l’accord d’un approbateur.";
     more: "{} more", "{} autres";
+    approved_by: "approved by {}", "approuvé par {}";
     failed_policy: "the policy {} has an error", "la politique {} contient une erreur";
     entries: "entries {} to {} of the log", "entrées {} à {} du journal";
     entry_number: "entry {} of the log", "entrée {} du journal";
@@ -229,6 +231,9 @@ fn sees(language: Language, touch: &Touch) -> Cell {
             let issued = policy.trim_start_matches(ISSUED_PREFIX).parse().ok();
             // A saved table has no footer that names the zone.
             fill(Words::of(language).issued, &[&format!("{} ({})", language.time(issued), language.zone())])
+        }
+        None if policy.starts_with(APPROVER_PREFIX) => {
+            fill(Words::of(language).approved_by, &[policy.trim_start_matches(APPROVER_PREFIX)])
         }
         None => policy
             .strip_prefix(comity_core::dossier::AUTHORITY_PREFIX)

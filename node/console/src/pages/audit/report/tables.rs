@@ -30,6 +30,7 @@ texts! { struct Words {
     anomalies: "Anomalies, which are not accusations", "Anomalies, qui ne sont pas des accusations";
     exports: "Exports, erasures and archiving", "Exportations, effacements et archivage";
     drafts_exported: "Drafts exported", "Projets exportés";
+    records_copied: "Records in applicants’ copies", "Documents copiés pour un demandeur";
     log_exports: "Extracts of this log", "Extraits de ce journal";
     records_erased: "Records erased", "Documents effacés";
     archive_files: "Archive files", "Fichiers d’archive";
@@ -206,6 +207,7 @@ fn heading(words: &'static Words, kind: &'static str) -> &'static str {
         "cannot_comply" => words.cannot_comply,
         "answered" => words.answered,
         "drafts_exported" => words.drafts_exported,
+        "records_copied" => words.records_copied,
         "records_fed" => words.records_fed,
         "log_exports" => words.log_exports,
         "records_erased" => words.records_erased,
