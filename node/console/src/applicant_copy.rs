@@ -19,6 +19,10 @@ texts! { struct Words {
         cleared for.",
         "Établie le {} à partir des documents de l’État suivant : {}. Elle ne contient que les documents choisis, et \
         seulement les versions pour lesquelles son auteur est habilité.";
+    not_copied: "Conditions on evidence, partners’ answers to recalls, approvals and the reasons of reviews are left \
+        out, although they may name the person.",
+        "Les conditions d’emploi des éléments de preuve, les réponses des partenaires aux rappels, les approbations et \
+        les motifs des réexamens n’y figurent pas, même s’ils nomment la personne.";
     no_sources: "Sources, and the authorities that have a dossier, are left out.",
         "Les sources et les autorités détenant un dossier n’y figurent pas.";
     of_partners: "Records of partners ({}) are left out: only their originators can give them out.",
@@ -64,6 +68,7 @@ pub fn applicant_copy(language: Language, copy: &ApplicantCopy) -> askama::Resul
     let now = language.time(Some(comity_system::now().to_jiff()));
     let notes = [
         Some(fill(words.made, &[&now, language.member(copy.member.as_str())])),
+        Some(words.not_copied.to_owned()),
         copy.may_be_incomplete.then(|| words.incomplete.to_owned()),
         (!copy.with_sources).then(|| words.no_sources.to_owned()),
         (copy.of_partners > 0).then(|| fill(words.of_partners, &[&copy.of_partners.to_string()])),

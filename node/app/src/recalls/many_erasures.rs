@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Erasures, RecallAction};
+use comity_core::document::Document;
 use comity_core::erasure::{ErasureObstacle, PlannedErasure, Remainder};
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
-use comity_core::{FieldProblem, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
+use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, counted};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
@@ -149,9 +150,7 @@ impl Recalls {
         for record in records {
             rows.push(self.records.own_row(person, *record).await?);
         }
-        rows.retain(|row| {
-            row.id.kind() != RecordKind::Recall || row.document.about().is_none_or(|it| !records.contains(&it))
-        });
+        rows.retain(|row| !matches!(&row.document, Document::Recall(recall) if records.contains(&recall.about)));
         Ok(rows)
     }
 }

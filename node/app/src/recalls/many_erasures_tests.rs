@@ -95,3 +95,17 @@ async fn another_obstacle_refuses_the_request_but_being_part_of_a_chosen_record_
     let [erased, ..] = approve(&node, &ask(&node, &[grant, record]).await.unwrap()).await;
     assert_eq!(BTreeSet::from_iter(erased), [grant, record].into());
 }
+
+#[tokio::test]
+async fn a_chosen_recall_goes_with_its_record_and_leaves_no_task() {
+    let node = node().await;
+    let record = with_germany(&node).await;
+    node.approve(node.recalls.ask_recall(&operator(), record, "A namesake.".into()).await.unwrap()).await;
+    let recall = node.store.recalls().get(record).await.unwrap().unwrap().recall;
+    let draft = node.draft().await.id;
+    let id = ask(&node, &[record, recall, draft]).await.unwrap();
+    assert_eq!(approve(&node, &id).await, [vec![draft], vec![record], vec![]]);
+    answer(&node, record, Answer::Destroyed).await;
+    assert!(node.recalls.is_erased(record).await.unwrap());
+    assert!(node.recalls.unfinished_erasures().await.unwrap().is_empty());
+}
