@@ -100,7 +100,11 @@ impl Found {
         let unread = self.incomplete.iter().filter_map(|reason| match reason {
             Incomplete::Comparing => Some(TaskSource::Gaps),
             Incomplete::Failed { part } => Some(*part),
-            Incomplete::NoQuorum | Incomplete::NotServing | Incomplete::CopiesUnconfirmed | Incomplete::Damaged => None,
+            Incomplete::NoQuorum
+            | Incomplete::NotServing
+            | Incomplete::CopiesUnconfirmed
+            | Incomplete::Damaged
+            | Incomplete::CaseUnknown => None,
         });
         unread.collect()
     }
@@ -211,9 +215,13 @@ impl Tasks {
         };
         let asking = Asking { pending, ..asking };
         let mut is_comparing = false;
+        let mut has_unknown_case = false;
         for (source, read) in sources.iter().zip(join_all(sources.iter().map(|it| self.read(*it, &asking))).await) {
             let read = match (read, case) {
-                (Ok(Some(items)), Some(case)) => self.concerning_case(&asking, case, items).await.map(Some),
+                (Ok(Some(items)), Some(case)) => self.concerning_case(&asking, case, items).await.map(|sorted| {
+                    has_unknown_case |= sorted.of_unknown_case.iter().any(is_wanted);
+                    Some(sorted.of_case)
+                }),
                 (read, _) => read,
             };
             match read {
@@ -237,6 +245,7 @@ impl Tasks {
                 false
             });
         found.incomplete.extend(is_comparing.then_some(Incomplete::Comparing));
+        found.incomplete.extend(has_unknown_case.then_some(Incomplete::CaseUnknown));
         found.incomplete.extend(is_unconfirmed.then_some(Incomplete::CopiesUnconfirmed));
         found
     }

@@ -381,6 +381,8 @@ crate::code::codes! {
         CopiesUnconfirmed = "COPIES_UNCONFIRMED",
         #[error("a record or an approval is damaged on this node, and cannot be read")]
         Damaged = "DAMAGED",
+        #[error("some are about records that were recalled or withdrawn, whose case the node no longer knows")]
+        CaseUnknown = "CASE_UNKNOWN",
         #[error("the node cannot read its {part}")]
         Failed = "FAILED" { part: TaskSource },
     }

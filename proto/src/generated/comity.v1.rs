@@ -24979,7 +24979,7 @@ pub struct Task {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TasksIncomplete {
-    /// COMPARING, NO_QUORUM, NOT_SERVING, COPIES_UNCONFIRMED, DAMAGED or FAILED.
+    /// COMPARING, NO_QUORUM, NOT_SERVING, COPIES_UNCONFIRMED, CASE_UNKNOWN, DAMAGED or FAILED.
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     #[prost(string, tag = "2")]

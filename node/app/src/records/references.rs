@@ -22,19 +22,27 @@ pub(crate) struct Readable {
     links: Vec<LinkTarget>,
 }
 
+/// What is known of some records and a case.
+pub(crate) struct Concerning {
+    /// The records that refer to the case.
+    pub(crate) found: BTreeSet<RecordId>,
+    /// The records that could refer to a case, and that are gone or hidden.
+    pub(crate) unreadable: BTreeSet<RecordId>,
+}
+
 impl Records {
-    /// Those of these records that refer to one of a case's ids, directly or through other records.
+    /// Finds those of these records that refer to one of a case's ids, directly or through other records.
     pub(crate) async fn concerning(
         &self,
         person: &SpiffeId,
         records: BTreeSet<RecordId>,
         case: &BTreeSet<String>,
-    ) -> Result<BTreeSet<RecordId>, AppError> {
+    ) -> Result<Concerning, AppError> {
         let mut references = BTreeMap::<RecordId, Vec<LinkTarget>>::new();
-        let mut unread = records;
+        let mut unread = records.clone();
         for _ in 0..STEPS_MAX {
             // Proposals and incidents refer to nothing, and a batch can have hundreds of them.
-            unread.retain(|id| !matches!(id.kind(), RecordKind::Proposal | RecordKind::Incident));
+            unread.retain(|id| can_refer(*id));
             for Readable { id, body, mut links } in self.readable(person, unread).await? {
                 links.extend(body.into_iter().flat_map(ReadBody::references));
                 references.insert(id, links);
@@ -53,7 +61,10 @@ impl Records {
                 }
             }
         }
-        Ok(found)
+        // A partner's recall is no copy that could be read. Its task names the recalled record, too.
+        let is_unreadable =
+            |id: &RecordId| can_refer(*id) && id.kind() != RecordKind::Recall && !references.contains_key(id);
+        Ok(Concerning { found, unreadable: records.into_iter().filter(is_unreadable).collect() })
     }
 
     /// Those of these own records and copies that the person may see.
@@ -80,6 +91,10 @@ impl Records {
         }
         Ok(found)
     }
+}
+
+fn can_refer(id: RecordId) -> bool {
+    !matches!(id.kind(), RecordKind::Proposal | RecordKind::Incident)
 }
 
 const fn record_of(target: &LinkTarget) -> Option<RecordId> {

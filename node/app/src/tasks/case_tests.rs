@@ -62,6 +62,33 @@ async fn an_amendment_and_its_questions_are_open_on_the_entry_until_it_is_tabled
 }
 
 #[tokio::test]
+async fn a_case_gets_no_all_clear_while_a_task_is_about_evidence_whose_links_are_gone() {
+    let node = TestNode::with_rules(3).await;
+    let (proposal, entry) = listed(&node).await;
+    let incomplete = async || {
+        let filter = TaskFilter { case: Some(CaseId::Entry(entry.clone())), ..TaskFilter::default() };
+        node.tasks.list(&operator(), &filter, None, 100).await.unwrap().incomplete
+    };
+    let recall = async |record: RecordId, number: u8| {
+        let recall = RecordId::new(member("DE"), RecordKind::Recall, [number; 10]);
+        node.recalls.answer(member("DE"), recall, record, vec![1], None).await.unwrap();
+        recall
+    };
+    let evidence = json!({"title": "A tape", "material": "audio", "links": [proposal]});
+    let evidence = receive(&node, RecordKind::Evidence, 1, evidence).await;
+    let other_case = comity_core::testing::proposal_id(member("DE"), 2);
+    node.receive(other_case, None).await;
+    recall(other_case, 2).await;
+    assert_eq!(incomplete().await, []);
+
+    let recalled = recall(evidence, 1).await;
+    assert_eq!(incomplete().await, [Incomplete::CaseUnknown]);
+
+    node.tasks.tick(&operator(), Tick::PrintoutsDestroyed, [recalled.to_string()].into(), false).await.unwrap();
+    assert_eq!(incomplete().await, []);
+}
+
+#[tokio::test]
 async fn no_hidden_link_is_followed() {
     let node = TestNode::with_rules(3).await;
     let low = person("approver", "low");

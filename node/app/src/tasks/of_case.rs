@@ -12,6 +12,13 @@ use crate::tasks::approvals::Whose;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
+/// The items that concern a case, or may do so.
+pub(super) struct SortedItems {
+    pub(super) of_case: Vec<Item>,
+    /// These are about a record that is gone, such as a recalled copy. Its links have gone with it.
+    pub(super) of_unknown_case: Vec<Item>,
+}
+
 impl Rooms {
     /// The ids of a case that the person may know. A drafted amendment leads to the case of its entry.
     pub(super) async fn ids_of_case(&self, person: &SpiffeId, id: &CaseId) -> Result<BTreeSet<String>, AppError> {
@@ -24,17 +31,20 @@ impl Rooms {
         self.records.known_ids_of_cases(person, &ids).await
     }
 
-    /// The items that are about one of the ids that were asked for, or about a record that refers to the case.
+    /// Finds the items that are about one of the ids that were asked for, or about a record that refers to the case.
     pub(super) async fn concerning_case(
         &self,
         of: &Asking<'_>,
         case: &BTreeSet<String>,
-        mut items: Vec<Item>,
-    ) -> Result<Vec<Item>, AppError> {
+        items: Vec<Item>,
+    ) -> Result<SortedItems, AppError> {
         let indirect = items.iter().filter(|item| !item.is_about_any(of.about));
         let concerning = self.records.concerning(of.person, indirect.flat_map(Item::records).collect(), case).await?;
-        items.retain(|item| item.is_about_any(of.about) || item.records().any(|id| concerning.contains(&id)));
-        Ok(items)
+        let is_of_case =
+            |item: &Item| item.is_about_any(of.about) || item.records().any(|id| concerning.found.contains(&id));
+        let (of_case, mut of_unknown_case): (Vec<_>, Vec<_>) = items.into_iter().partition(is_of_case);
+        of_unknown_case.retain(|item| item.records().any(|id| concerning.unreadable.contains(&id)));
+        Ok(SortedItems { of_case, of_unknown_case })
     }
 
     /// The approvals, amendments and questions of a case that are not among the person's own items.
@@ -53,7 +63,7 @@ impl Rooms {
             items.extend(self.questions(of).await?);
         }
         items.retain(|item| own.iter().all(|own| own.kind != item.kind || own.about != item.about));
-        self.concerning_case(of, case, items).await
+        Ok(self.concerning_case(of, case, items).await?.of_case)
     }
 
     /// The drafted amendments that can still be tabled, including those on which partners are being consulted.

@@ -57,6 +57,10 @@ texts! { pub(super) struct Words {
         "Depuis la restauration du nœud, certains partenaires n’ont pas confirmé leurs questions et demandes.";
     damaged: "A record or a request for approval is damaged, and cannot be read.",
         "Un document ou une demande d’approbation est endommagé et illisible.";
+    case_unknown: "Some of your tasks are about records that were recalled or withdrawn. The node no longer knows \
+        which case those belonged to, so they are only on the start page.",
+        "Certaines de vos tâches portent sur des documents rappelés ou retirés. Le nœud ne sait plus à quel dossier \
+        ceux-ci se rattachaient : elles ne figurent donc que sur la page d’accueil.";
     failed: "Your ministry’s node cannot read some of its data ({}). Tell your administrator.",
         "Le nœud de votre ministère ne peut pas lire certaines données ({}). Prévenez votre administrateur.";
 } }
@@ -147,6 +151,7 @@ pub(super) fn notices(language: Language, found: Result<Option<&Tasks>, &Problem
         Some(Incomplete::NotServing) => words.not_serving.to_owned(),
         Some(Incomplete::CopiesUnconfirmed) => words.unconfirmed.to_owned(),
         Some(Incomplete::Damaged) => words.damaged.to_owned(),
+        Some(Incomplete::CaseUnknown) => words.case_unknown.to_owned(),
         Some(Incomplete::Failed { part }) => fill(words.failed, &[&language.term("task_source", part.as_str())]),
         None => language.in_english(&reason.english),
     });
