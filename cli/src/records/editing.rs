@@ -10,6 +10,7 @@ use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
+use comity_offline::output::in_shell;
 
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
 use crate::approve;
@@ -72,7 +73,7 @@ pub(crate) struct Shares {
     /// Keep the partners and their terms: another person approves, and then each gets the new version. The marking must
     /// stay the same
     #[arg(long)]
-    keep_shares: bool,
+    pub(super) keep_shares: bool,
 }
 
 /// Replaces the document of an own record.
@@ -176,7 +177,9 @@ fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::
         let until = share.until.map(|until| format!(" --until {until}")).unwrap_or_default();
         if share.grant.is_some() || !share.purpose.is_empty() {
             let used = share.intended_use.map(|it| format!(" --use {it}")).unwrap_or_default();
-            grants.push(format!("comity release grant {id} --to {} --purpose TEXT{used}{until}", share.party));
+            // If a restore has lost the grant, this is the last place that has the text of its purpose.
+            let purpose = if share.purpose.is_empty() { "TEXT".into() } else { in_shell(&share.purpose) };
+            grants.push(format!("comity release grant {id} --to {} --purpose {purpose}{used}{until}", share.party));
         } else if document.marking().releasable_to.contains(&share.party) {
             shares.entry(until).or_default().push(share.party.as_str());
         }
@@ -231,12 +234,13 @@ mod tests {
         let restored = note(&[Share { cause: Some(NoAccess::Withheld), ..share("DE") }]).unwrap();
         assert!(restored.contains("withdrawn from DE") && !restored.contains("--with DE"), "{restored}");
         let (grant, intended_use) = ("FR-G-8K3M9QXT2V4N6R7W".parse().ok(), "proceedings".parse().ok());
-        let onward = Share { grant, intended_use, ..share("CA") };
+        let onward = Share { grant, intended_use, purpose: "case 7/27".to_owned(), ..share("CA") };
         assert_eq!(
             note(&[onward, share("DE"), share("JP")]).unwrap(),
             format!(
                 "{ID} is withdrawn from CA, DE, JP: a changed record is a draft until it is shared again{KEEP_SHARES}\nnext:  \
-                 comity evidence share {ID} --with DE, and  comity release grant {ID} --to CA --purpose TEXT --use proceedings"
+                 comity evidence share {ID} --with DE, and  comity release grant {ID} --to CA --purpose 'case 7/27' \
+                 --use proceedings"
             )
         );
     }

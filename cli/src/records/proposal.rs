@@ -122,6 +122,9 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
                 if version.is_some() {
                     session.output.note("the node is not called, so the file's version is not checked");
                 }
+                if shares.keep_shares {
+                    session.output.note("only the node can tell whether the shares can be kept: the marking must stay");
+                }
                 return show_dry_run(session, &document);
             }
             editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, shares).await

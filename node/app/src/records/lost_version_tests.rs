@@ -338,6 +338,24 @@ async fn terms_that_a_partner_got_after_the_backup_are_shown_however_the_restore
 }
 
 #[tokio::test]
+async fn the_purpose_of_a_lost_version_is_shown_if_a_stored_grant_has_it() {
+    for (reported, shown) in [("an inquiry", "an inquiry"), ("a later inquiry", "")] {
+        let node = node().await;
+        let record = node.draft().await.id;
+        node.approve(ask_grant(&node, record).await.unwrap()).await;
+        let mut copy = later_copy(record);
+        copy.purpose = Some(format!("[Use: as a lead only, not in proceedings] {reported}"));
+        copy.access.until = END.parse().ok();
+        first_call(&node).await;
+        report(&node, copy).await;
+        node.edit(record, &proposal("Another title")).await;
+        let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
+        assert_eq!(told[0], as_a_lead(record, shown));
+        assert_eq!(told[0].to_string().contains("only for the purpose"), shown.is_empty());
+    }
+}
+
+#[tokio::test]
 async fn what_was_requested_before_a_report_does_not_loosen_the_reported_terms() {
     let node = node().await;
     let record = shared(&node, "restricted").await;

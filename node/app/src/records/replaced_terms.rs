@@ -112,7 +112,9 @@ impl Records {
     ) -> Result<Option<Purpose>, AppError> {
         if kept.is_some_and(|kept| kept.reported.is_some()) {
             let mut reported = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
-            return Ok(reported.remove(&party).and_then(|terms| terms.purpose));
+            if let Some(terms) = reported.remove(&party) {
+                return Ok(terms.purpose);
+            }
         }
         let Some(grant) = kept.and_then(|kept| kept.grant) else { return Ok(None) };
         let row = self.visible_rows(reader, &[grant]).await?.remove(&grant);

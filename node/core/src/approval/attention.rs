@@ -348,10 +348,10 @@ fn terms(
     intended_use: Option<IntendedUse>,
     until: Option<Timestamp>,
 ) -> String {
-    // Once a share has ended, only its grant has the text of the purpose.
-    let is_in_grant = intended_use.is_none() && has_purpose.unwrap_or(until.is_none());
+    // Once a share has ended, only its grant has the text of the purpose. That grant may be hidden, erased or lost.
+    let had_purpose = has_purpose.unwrap_or(intended_use.is_some() || until.is_none());
     let purpose = match purpose {
-        "" => is_in_grant.then(|| "only for the purpose in its grant".to_owned()),
+        "" => had_purpose.then(|| "only for the purpose for which it was released".to_owned()),
         text => Some(text.to_owned()),
     };
     let parts = [purpose, intended_use.map(|it| it.in_words().to_owned()), until.map(|until| format!("until {until}"))];

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::document::Document;
 use comity_core::share_terms::{EndedTerms, KnownTerms};
 use comity_core::{MemberId, RecordId, Timestamp, canonical};
 
@@ -67,6 +68,24 @@ pub(crate) async fn keep_taken_back(
         }
     }
     Ok(())
+}
+
+/// The party's last grant of a record, if that has the purpose which the party has reported for its copy. The text of
+/// that purpose can then still be shown when the copy is gone.
+pub(super) async fn grant_with_purpose(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    row: &StoredRecord,
+    party: MemberId,
+    purpose: Option<&str>,
+) -> Result<Option<RecordId>, StoreError> {
+    let of_share = row.shares.get(&party).and_then(|share| share.onward.as_ref()).map(|onward| onward.grant);
+    let kept = read(connection, sealer, &[row.id]).await?;
+    let of_kept = kept.get(&row.id).and_then(|by_party| by_party.get(&party)?.grant);
+    let Some(grant) = of_share.or(of_kept) else { return Ok(None) };
+    let stored = rows::load(connection, sealer, grant).await?.map(|stored| stored.document);
+    let is_same = matches!(stored, Some(Document::Grant(stored)) if Some(stored.purpose.as_str()) == purpose);
+    Ok(is_same.then_some(grant))
 }
 
 /// Replaces what is kept for each of these parties of each of these records.

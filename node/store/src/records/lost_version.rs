@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::share_terms::{KnownTerms, ShareTerms};
+use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::ended_terms;
@@ -148,7 +148,10 @@ async fn note_record(
     }
     // The marking of the lost version is unknown, so its terms get that of the present one.
     let terms = terms_of(copy);
-    let reported = KnownTerms::default().kept_at_report(&terms, row.version, at);
+    let grant = ended_terms::grant_with_purpose(connection, sealer, &row, party, copy.purpose.as_deref()).await;
+    let grant = sealer.unless_damaged(copy.record, grant)?.flatten();
+    let reported =
+        KnownTerms::default().kept_at_report(&terms, row.version, at).map(|kept| EndedTerms { grant, ..kept });
     let kept = ended_terms::change(connection, sealer, &[row], &[party], at, |_, _, _| reported).await;
     sealer.unless_damaged(copy.record, kept).map(drop)
 }

@@ -290,7 +290,7 @@ impl Writer {
         let mut terms = Vec::new();
         if !purpose.is_empty() {
             terms.push(language.quoted(purpose));
-        } else if intended_use.is_none() && has_purpose.unwrap_or(until.is_none()) {
+        } else if has_purpose.unwrap_or(intended_use.is_some() || until.is_none()) {
             // Once a share has ended, only its grant has the text of the purpose.
             terms.push(words.purpose_of_grant.to_owned());
         }
