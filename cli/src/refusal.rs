@@ -84,7 +84,9 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::AccessLogUnavailable => {
             "comity-node status --config FILE on the node's own machine, as root or as its user: that is answered meanwhile"
         }
-        Reason::AccessLogBehind => "comity node status; if the newer store is lost: comity node restore --declare-loss",
+        Reason::AccessLogBehind => {
+            "comity node status; if the newer store is lost, an administrator runs  comity node restore --declare-loss"
+        }
         Reason::ConsensusPutBack => {
             "comity member replace-node --help; or another member tables `comity member replace-keys --next-incarnation`"
         }

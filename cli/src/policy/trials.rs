@@ -82,14 +82,16 @@ pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: 
 /// The command that removes an obstacle or shows more about it, if there is one.
 fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
     match obstacle {
-        Obstacle::NotOriginator { .. } => Some(format!("comity release request {record} --to PARTY --purpose TEXT")),
+        Obstacle::NotOriginator { .. } => {
+            Some(format!("an operator runs  comity release request {record} --to PARTY --purpose TEXT"))
+        }
         Obstacle::NotShared { party }
         | Obstacle::UnseenCondition { party }
         | Obstacle::ShareWithheld { party }
         | Obstacle::ShareExpired { party, .. } => {
             // Other records are sent by the command that makes them.
             matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence)
-                .then(|| format!("comity {} share {record} --with {party}", record.kind()))
+                .then(|| format!("an operator runs  comity {} share {record} --with {party}", record.kind()))
         }
         Obstacle::DocumentVersion { party, .. } => {
             Some(format!("ask {party} to upgrade its node; comity node status shows each partner's document version"))
@@ -203,7 +205,7 @@ mod tests {
         let [evidence, opinion] = ["FR-E-8K3M9QXT2V4N6R7W", "FR-O-8K3M9QXT2V4N6R7W"].map(|id| id.parse().unwrap());
         assert_eq!(
             next_step(evidence, &Obstacle::NotShared { party }).as_deref(),
-            Some("comity evidence share FR-E-8K3M9QXT2V4N6R7W --with DE")
+            Some("an operator runs  comity evidence share FR-E-8K3M9QXT2V4N6R7W --with DE")
         );
         assert_eq!(next_step(opinion, &Obstacle::NotShared { party }), None);
         let too_old =
