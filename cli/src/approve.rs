@@ -317,8 +317,11 @@ fn why_not_approvable(approval: &Approval) -> Option<String> {
         return Some(format!("As things stand, {}.", caution.english));
     }
     // The author must make a new request for the newer text.
-    let why = "What this is about was changed or withdrawn since it was requested, and you see its current version: it must be requested again.";
-    (!details.changed_since.is_empty()).then(|| why.to_owned())
+    let seen = if details.action.correction().is_some() { "" } else { ", and you see its current version" };
+    let why = format!(
+        "What this is about was changed or withdrawn since it was requested{seen}: it must be requested again."
+    );
+    (!details.changed_since.is_empty()).then_some(why)
 }
 
 async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: bool) -> Result<(), Failure> {

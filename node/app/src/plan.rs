@@ -38,9 +38,12 @@ impl ActionObstacle {
         Err(Self { error, changed })
     }
 
-    /// Whether it ends when another approval is given, or when more nodes answer.
+    /// Whether it ends when another approval is decided, or when more nodes answer.
     pub(crate) fn will_pass(&self) -> bool {
-        matches!(self.error.reason(), Reason::NotReplaced | Reason::TooFewHeard | Reason::NodeKeyNeeded)
+        matches!(
+            self.error.reason(),
+            Reason::NotReplaced | Reason::CorrectionWaits | Reason::TooFewHeard | Reason::NodeKeyNeeded
+        )
     }
 }
 

@@ -194,6 +194,7 @@ crate::words! {
         TooManyOpenBallots = "TOO_MANY_OPEN_BALLOTS",
         TooManyRequests = "TOO_MANY_REQUESTS",
         NotReplaced = "NOT_REPLACED",
+        CorrectionWaits = "CORRECTION_WAITS",
         AmendedSince = "AMENDED_SINCE",
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
         /// It is unknown on what terms the partner has the record.

@@ -120,6 +120,14 @@ impl Approvals {
         self.fill(Page::new(before, limit), select, &at.as_micros().to_string()).await
     }
 
+    /// The newest approvals about a resource that run or are pending. Expired ones are among them.
+    #[boxed]
+    pub async fn undecided_about(&self, resource: &str, limit: usize) -> Result<Vec<Approval>, StoreError> {
+        let select = "SELECT * FROM approval WHERE position < $1 AND state IN ('pending', 'running') AND resource = $3
+                      ORDER BY position DESC LIMIT $2";
+        self.fill(Page::new(None, limit), select, resource).await
+    }
+
     /// Leaves out what is damaged.
     async fn fill(
         &self,

@@ -6,6 +6,7 @@ use comity_core::approval::Details;
 use comity_core::document::Document;
 use comity_core::list::Statement;
 use comity_core::proposal::PublicPart;
+use comity_core::view::ViewName;
 use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 
@@ -33,7 +34,7 @@ pub struct ApprovalDetails {
     pub pages: usize,
     /// The documents on this page, for the access log.
     pub documents: Vec<Touched>,
-    /// Whether a text that was decided on has been replaced since.
+    /// Whether a text that was decided on, and that is shown, has been replaced since.
     pub is_superseded: bool,
     /// The records of this page whose decided version is gone.
     pub gone: Vec<RecordId>,
@@ -77,7 +78,8 @@ impl Approvals {
         let documents = self.documents_in(&details, shown);
         let is_gone = |id: &RecordId| shown.closed.is_some() && details.records.iter().all(|found| found.id != *id);
         let gone = Vec::from_iter(records.iter().copied().filter(is_gone));
-        let mut own = view.basis.newest.iter().filter(|(id, _)| id.originator() == self.members.member());
+        let is_own_and_shown = |id: &RecordId| id.originator() == self.members.member() && !gone.contains(id);
+        let mut own = view.basis.newest.iter().filter(|(id, _)| is_own_and_shown(id));
         let has_documents = !view.action.records_with_documents().is_empty();
         let is_superseded = (has_documents && own.any(|(id, newest)| shown.version(*id) != Some(*newest)))
             || self.agreed_list.consensus().read(|list| shown.has_earlier_entry_text(list));
@@ -89,12 +91,22 @@ impl Approvals {
         let member = self.members.member();
         let records = details.records.iter();
         let records = records.map(|it| Touched::record(it.id, shown.version(it.id)).by(it.view_at(member).as_str()));
+        let mut records: Vec<Touched> = records.collect();
+        // A correction shows its old text beside its new one.
+        if let Some(correction) = shown.action.correction().filter(|_| details.change.is_some()) {
+            for version in [correction.replaces, correction.version] {
+                let side = Touched::record(correction.record, Some(version)).by(ViewName::ReadSources.as_str());
+                if !records.contains(&side) {
+                    records.push(side);
+                }
+            }
+        }
         // The text of a ballot's details is the tabled one, and the old side of an amendment is the entry's.
         let has_entry_text = (details.public_part.is_some() && details.motion.is_none())
             || details.change.as_ref().is_some_and(|change| change.before.is_some());
         let entry = self.agreed_list.consensus().read(|list| Some(shown.entry(list)?.id.to_string()));
         let entry = entry.filter(|_| has_entry_text).map(|id| Touched::resource(id).by("public_part"));
-        records.chain(entry).collect()
+        records.into_iter().chain(entry).collect()
     }
 
     /// The etag of the first page, whose `changed_since` covers all pages.

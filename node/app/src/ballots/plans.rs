@@ -118,6 +118,7 @@ impl Ballots {
         self.records.ensure_version_may_leave(row, version)?;
         let proposal = proposal_of(row)?;
         self.check_new_ballot(row.id, amends)?;
+        self.records.ensure_no_waiting_correction(row).await?;
         let part = proposal.public_part();
         part.check_case().map_err(AppError::from)?;
         if let Some(needed) = self.records.lacking_rules(&part) {

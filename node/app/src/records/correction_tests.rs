@@ -68,6 +68,61 @@ async fn sent(node: &TestNode, parties: &[MemberId]) -> BTreeMap<MemberId, (Vers
 }
 
 #[tokio::test]
+async fn whoever_reads_a_correction_is_logged_under_both_versions() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let old = node.stored(record).await.version;
+    let id = waiting(&node, record).await;
+    let logged = async || {
+        let view = node.approvals.approval(&approver(), &id).await.unwrap();
+        let documents = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().documents;
+        documents.into_iter().filter_map(|touched| touched.version).collect::<Vec<_>>()
+    };
+    let while_pending = logged().await;
+    approve(&node, &id).await.unwrap();
+    let new = node.stored(record).await.version;
+    assert_eq!(while_pending, [old, new]);
+    assert_eq!(logged().await, [new, old]);
+}
+
+#[tokio::test]
+async fn a_proposal_is_not_tabled_while_its_correction_waits() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let author = operator();
+    let ask_table = || node.ballots.ask_table(&author, record, None, None);
+    let tabling = node.approvals.ask(ask_table().await.unwrap()).await.unwrap().approval.id;
+    let refused = waiting(&node, record).await;
+    assert_eq!(ask_table().await.unwrap_err().reason(), Reason::CorrectionWaits);
+    let cautions = node.approvals.approval(&approver(), &tabling).await.unwrap().warnings.cautions;
+    assert!(
+        matches!(cautions[..], [Attention::CannotBeDone { reason: Reason::CorrectionWaits, .. }, ..]),
+        "{cautions:?}"
+    );
+
+    node.approvals.decide(&approver(), &refused, Decided::No("It was right.".into())).await.unwrap();
+    ask_table().await.unwrap();
+
+    let correction = waiting(&node, record).await;
+    approve(&node, &tabling).await.ok();
+    assert_eq!(node.records.ballot_of(record), None);
+    approve(&node, &correction).await.unwrap();
+    assert_eq!(node.stored(record).await.document.title(), "On Quorvath");
+}
+
+#[tokio::test]
+async fn a_withdrawn_correction_does_not_claim_to_show_its_text() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    let overtaken = waiting(&node, record).await;
+    approve(&node, &waiting(&node, record).await).await.unwrap();
+    let view = node.approvals.withdraw(&operator(), &overtaken).await.unwrap();
+    let shown = node.approvals.approval_details(&operator(), &view, 1).await.unwrap();
+    assert_eq!(shown.gone, [record]);
+    assert!(!shown.is_superseded);
+}
+
+#[tokio::test]
 async fn each_of_39_partners_gets_the_correction_on_the_terms_that_it_had() {
     let node = TestNode::among(40, tempfile::tempdir().unwrap(), 1).await;
     let author = operator();
@@ -154,9 +209,8 @@ async fn another_marking_a_tabling_and_a_restore_prevent_a_correction() {
     let refusal = correct(&node, record, "restricted", "confidential").await.unwrap_err();
     assert!(refusal.to_string().ends_with("and share it again"), "{refusal}");
 
-    let id = waiting(&node, record).await;
     node.approve(node.ballots.ask_table(&operator(), record, None, None).await.unwrap()).await;
-    assert_eq!(approve(&node, &id).await.unwrap_err().reason(), Reason::RecordState);
+    assert_eq!(correct(&node, record, "A title", "Another").await.unwrap_err().reason(), Reason::RecordState);
 
     let record = shared(&node, "restricted").await;
     let position = PartyPosition { number: 0, cursor: Vec::new(), cannot_say: false };

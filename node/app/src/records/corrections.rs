@@ -7,7 +7,7 @@ use comity_core::document::{Document, LinkTarget};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
-use comity_store::records::Revision;
+use comity_store::records::{RecordState, Revision, StoredRecord};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
@@ -16,7 +16,7 @@ use crate::fresh;
 use crate::plan::{Occasion, Planned};
 use crate::records::plans::{RecordPlan, holders};
 use crate::records::waiting_document::{document_of, waiting_document};
-use crate::records::{Records, ensure_not_taken_back};
+use crate::records::{ROWS_PER_PAGE, Records, ensure_not_taken_back};
 
 impl Records {
     /// Replaces the document of an own record, and keeps its shares. If it has any, nothing changes yet, and the request
@@ -94,6 +94,30 @@ impl Records {
         let author = occasion.author().clone();
         let revision = Revision { version, document, author, at: comity_system::now(), salts };
         self.plan_revision(row, revision, &correction.parties).await
+    }
+
+    /// Refuses to table a proposal while a correction of its present version waits for approval. The members would
+    /// get the text that is known to be wrong, and a tabled proposal cannot be corrected.
+    ///
+    /// A proposal has no links, so whoever may see it may also see its correction.
+    pub(crate) async fn ensure_no_waiting_correction(&self, row: &StoredRecord) -> Result<(), AppError> {
+        // A draft has no shares, so it is corrected without an approval.
+        if row.state == RecordState::Draft {
+            return Ok(());
+        }
+        let approvals = self.store.approvals().undecided_about(&row.id.to_string(), ROWS_PER_PAGE).await;
+        for approval in approvals.map_err(InternalError::Store)? {
+            let action = approval.action().map_err(InternalError::Store)?;
+            let is_of_this_version = action.correction().is_some_and(|correction| correction.replaces == row.version);
+            if is_of_this_version && !approval.has_expired(comity_system::now()) {
+                let problem = format!(
+                    "a correction of {} waits for approval, and must be decided first: comity approve show {}",
+                    row.id, approval.id
+                );
+                return Err(AppError::Precondition { reason: Reason::CorrectionWaits, problem });
+            }
+        }
+        Ok(())
     }
 
     pub(crate) async fn outcome_of_correction(

@@ -17,10 +17,12 @@ texts! { struct Words {
     grant: "if you approve, your reply is sent immediately to the state that asked, and anything you release is sent too. It can be recalled later, but may already have been read.", "si vous approuvez, votre réponse est transmise immédiatement à l’État demandeur, de même que ce que vous acceptez de communiquer. Un rappel restera possible, mais le contenu aura peut-être déjà été lu.";
     answer_inquiry: "if you approve, these records are sent immediately {}, unless it has them already. They can be recalled later, but may already have been read.", "si vous approuvez, ces documents sont transmis immédiatement {}, si ce n’est déjà fait. Ils pourront être rappelés, mais auront peut-être déjà été lus.";
     decline_inquiry: "if you approve, the requester is told that your ministry declines, if your policy allows replies. No reason is given.", "si vous approuvez, le demandeur est informé du refus de votre ministère, si votre politique autorise les réponses. Aucun motif n’est donné.";
-    correction: "if you approve, the new text replaces the old one immediately, also for the partners above, on the \
-        terms that each has. It can be recalled later, but may already have been read.",
-        "si vous approuvez, le nouveau texte remplace immédiatement l’ancien, y compris chez les partenaires indiqués \
-        plus haut, aux conditions propres à chacun. Il pourra être rappelé, mais aura peut-être déjà été lu.";
+    correction: "if you approve, the new text replaces the old one immediately. The partners above get it on the \
+        terms that each has, and a suspended one only on readmission. It can be recalled later, but may already have \
+        been read.",
+        "si vous approuvez, le nouveau texte remplace immédiatement l’ancien. Les partenaires indiqués plus haut le \
+        reçoivent aux conditions propres à chacun, et un partenaire suspendu seulement à sa réadmission. Il pourra \
+        être rappelé, mais aura peut-être déjà été lu.";
     custody: "if you approve, the handover is recorded permanently. Partners keep the reference, and those allowed to see its sources are told of the handover immediately.", "si vous approuvez, la remise est consignée définitivement. Les partenaires conservent la référence, et ceux qui ont accès à ses sources sont informés immédiatement de la remise.";
     table: "if you approve, this text is sent immediately {} for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement {} pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
     vote: "if you approve, your state’s vote is cast immediately. It cannot be changed once the ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement. Il ne pourra plus être modifié une fois le scrutin clos.";

@@ -2,6 +2,7 @@
 
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::Role;
+use comity_core::action::ActKind;
 use comity_core::list::Consequence;
 
 use super::decide::WITHDRAW;
@@ -28,6 +29,10 @@ texts! { struct Words {
     send: "Confirm decision", "Confirmer la décision";
     own: "You made this request, so a colleague must decide on it.", "Vous êtes l’auteur de cette demande : il revient à un collègue de se prononcer.";
     withdraw: "the request can no longer be approved, and nothing is carried out. You can make it again later.", "la demande ne pourra plus être approuvée et rien ne sera exécuté. Vous pourrez la présenter de nouveau.";
+    withdraw_correction: "the request can no longer be approved, and its new text is deleted. Copy that first if you \
+        want to request it again.",
+        "la demande ne pourra plus être approuvée et son nouveau texte sera supprimé. Copiez-le d’abord si vous \
+        souhaitez la présenter de nouveau.";
     withdraw_button: "Withdraw the request", "Retirer la demande";
     no_key: "Your ministry requires your personal signature for this, but the console has no signing key for you. Ask your administrator for one, then reopen this page or run:", "Votre ministère exige ici votre signature personnelle, mais la console ne dispose d’aucune clé de signature à votre nom. Demandez-en une à votre administrateur, puis rouvrez cette page ou lancez :";
     sign_elsewhere: "Your ministry requires your personal signature to approve this, and the node cannot sign for you. Open this request on the computer that holds your signing key, with:", "Votre ministère exige votre signature personnelle pour cette approbation, et le nœud ne peut pas signer à votre place. Ouvrez cette demande sur l’ordinateur qui détient votre clé de signature, avec :";
@@ -75,7 +80,9 @@ impl Decision {
         let (language, words) = (visit.language, Words::of(visit.language));
         match approval.state {
             ApprovalState::Pending | ApprovalState::Expired if approval.is_by(visit.node().caller()) => {
-                let confirm = Confirm::new(language, words.withdraw, words.withdraw_button);
+                let is_correction = approval.act.as_ref().is_some_and(|act| act.kind == ActKind::Correction);
+                let sentence = if is_correction { words.withdraw_correction } else { words.withdraw };
+                let confirm = Confirm::new(language, sentence, words.withdraw_button);
                 Self::Withdraw(
                     words.own,
                     CompleteForm::new(visit.form(), Vec::new(), confirm).hidden("approve", WITHDRAW),
