@@ -20,6 +20,9 @@ const NEIGHBOURS_MIN_SCORE: u8 = 92;
 const EQUAL_MIN_SCORE: u8 = 97;
 /// The most words before the number of a voyage that are tried as the name of a ship.
 const SHIP_WORDS_MAX: usize = 5;
+const SHIP_SEPARATORS: [char; 6] = ['/', ';', ',', '+', '&', '\n'];
+/// The most parts of one cell that are each tried as the name of a ship.
+const SHIPS_MAX: usize = 20;
 
 /// What the parties of a row have found.
 #[derive(Default)]
@@ -32,6 +35,14 @@ pub(crate) struct PartyFindings {
     in_texts: Vec<(usize, String)>,
     /// The subjects and reasons of equal identifiers.
     numbers: Vec<(usize, Reason)>,
+}
+
+/// What the further cells of a row have found.
+pub(crate) struct CellHits {
+    /// Each new hit, with the position of its cell.
+    pub(crate) found: Vec<(usize, Hit)>,
+    /// The subjects for which a cell has added no hit, because it repeats another part of the row.
+    pub(crate) repeated: BTreeSet<usize>,
 }
 
 /// Remembers the texts that have found nothing, because most columns have few different values.
@@ -80,19 +91,24 @@ impl PartyFindings {
 }
 
 impl CellSearch {
-    /// Each hit with the position of its cell. The same text gives the same hit only once in a row.
+    /// Searches the cells of one row. The same text gives the same hit only once in it.
     pub(crate) fn hits(
         &self,
         screener: &Screener,
         (parties, cells): (&[Party], &[FurtherCell]),
         mut known: PartyFindings,
         min_score: u8,
-    ) -> Vec<(usize, Hit)> {
+    ) -> CellHits {
         let mut found: Vec<(usize, Hit)> = Vec::new();
+        let mut repeated = BTreeSet::new();
         for (position, cell) in cells.iter().enumerate() {
             let hits = self.search(screener, cell, min_score);
             let subjects = Vec::from_iter(hits.iter().map(|hit| (hit.subject, without_spaces(&cell.text))));
-            for hit in hits.into_iter().filter(|hit| known.is_new(hit, cell, (parties, cells))) {
+            for hit in hits {
+                if !known.is_new(&hit, cell, (parties, cells)) {
+                    repeated.insert(hit.subject);
+                    continue;
+                }
                 let is_same = |(at, other): &(usize, Hit)| {
                     (other.subject, other.holder()) == (hit.subject, hit.holder())
                         && cells.get(*at).is_some_and(|other| other.text == cell.text)
@@ -103,7 +119,7 @@ impl CellSearch {
             }
             known.in_texts.extend(subjects);
         }
-        found
+        CellHits { found, repeated }
     }
 
     fn search(&self, screener: &Screener, cell: &FurtherCell, min_score: u8) -> Vec<Hit> {
@@ -145,6 +161,12 @@ impl CellSearch {
 /// The ships in a cell that may have one, as if `M/V` stood before its text.
 fn ships(screener: &Screener, text: &str, min_score: u8) -> Vec<Hit> {
     let mut hits = screener.screen(&Party::text(format!("M/V {text}")).customer, min_score).hits;
+    // One cell can name a feeder and an ocean vessel.
+    if text.contains(SHIP_SEPARATORS) {
+        for part in text.split(SHIP_SEPARATORS).map(str::trim).filter(|part| !part.is_empty()).take(SHIPS_MAX) {
+            hits.extend(screener.screen(&Party::text(format!("M/V {part}")).customer, min_score).hits);
+        }
+    }
     // A name can run into the number of its voyage: the letters of `TERN I V.012W` are read as one word.
     for (end, _) in text.match_indices([' ', '/']).take(SHIP_WORDS_MAX) {
         let (name, rest) = text.split_at(end);

@@ -116,6 +116,17 @@ pub(crate) fn is_former_surname(header: &str) -> bool {
     key == "née" || (has(FORMER) && has("name|nom") && !has("mother|mutter|mère"))
 }
 
+/// Whether a header, given as its [`header_words`], says that its column has the code or the name of a bank.
+pub(crate) fn names_bank(words: &[String]) -> bool {
+    const CODES: &str =
+        "bic swift sort sortcode routing aba blz bankleitzahl bsb ifsc clearing bankcode bankname agent";
+    const ENDS: [&str; 4] = ["bank", "banque", "banco", "branch"];
+    let mut main =
+        words.iter().map(String::as_str).filter(|word| !["name", "code", "country", "id", "no"].contains(word));
+    words.iter().any(|word| CODES.split(' ').any(|code| code == word))
+        || main.next_back().is_some_and(|word| ENDS.contains(&word))
+}
+
 /// Each way to split a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which
 /// part. There can be several, because `First Name (Spouse)` also begins with `First Names`.
 pub(crate) fn as_name_part(header: &str) -> Vec<(String, CustomerField)> {

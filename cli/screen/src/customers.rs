@@ -323,7 +323,7 @@ impl CustomerFile {
         for column in columns.iter().filter(|column| further::is_ignored(column)) {
             self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);
         }
-        if !table.has_names() {
+        if !table.has_names() || (self.headers.are_absent() && table.has_only_messages()) {
             let names = columns.iter().find(|column| column.field.is_some_and(|it| it.field.is_name()));
             self.refused = self.refused.take().or(names.cloned().map(CustomersError::NotNames));
             // INVARIANT: below customers, every row is one. A row that was taken for a header would hide the rest.

@@ -54,9 +54,9 @@ const IN_PAYMENTS: [(&str, u32); 2] = [
     ),
 ];
 /// How further words for such a party begin. Their columns are searched as texts.
-const STEMS_OF_PAYMENTS: &str = "beneficiar counterpart recipient remit cdtr dbtr begünstig beguenstig auftraggeber \
-    zahlungsbeteiligt zahlungspflichtig destinata получател odbiorc płatnik příjemc alıcı mottag modtag saaja δικαιούχ \
-    المستفيد 收款 付款";
+const STEMS_OF_PAYMENTS: &str = "beneficiar counterpart recipient receiver sender originator ordering remit cdtr dbtr \
+    begünstig beguenstig auftraggeber zahlungsbeteiligt zahlungspflichtig destinata получател odbiorc płatnik příjemc \
+    alıcı mottag modtag saaja δικαιούχ المستفيد 收款 付款";
 /// What a header calls an account, before or after the word for its party.
 const ACCOUNTS: &str = "iban account accountno accountnumber accountiban acct acctno bankaccount konto kontonummer \
     kontonr compte cuenta conto счет счёт";

@@ -112,13 +112,20 @@ impl Screening {
             hits.extend(finding.hits.into_iter().map(|hit| (party(hit.holder()), hit)));
         }
         drop_repeated_glued(&mut hits);
+        let in_cells = self.cells.hits(&self.screener, (&parties, &cells), findings, min_score);
+        // INVARIANT: an account does not identify a hit that also stands for another cell, which may name the payer.
+        for (party, _) in hits.iter().filter(|(_, hit)| in_cells.repeated.contains(&hit.subject)) {
+            if let Some(party) = parties.get_mut(party.position) {
+                party.accounts.clear();
+            }
+        }
         let in_cell = |at: usize, cell: &FurtherCell, name: Option<&str>| PartyName {
             role: Role::Text,
             name: name.unwrap_or(&cell.text).to_owned(),
             column: Some(Arc::clone(&cell.column)),
             position: parties.len() + at,
         };
-        for (at, hit) in self.cells.hits(&self.screener, (&parties, &cells), findings, min_score) {
+        for (at, hit) in in_cells.found {
             let Some(cell) = cells.get(at) else { continue };
             hits.push((in_cell(at, cell, hit.holder()), hit));
         }

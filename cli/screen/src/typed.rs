@@ -12,6 +12,8 @@ use crate::customer_field::CustomerField;
 pub(crate) const VALUES_MAX: usize = 50;
 /// The fewest digits of an account. Fewer are only the end of a number, as in `ending 4471`.
 const ACCOUNT_DIGITS_MIN: usize = 6;
+/// The length of Norway's IBANs, which are the shortest.
+const IBAN_MIN_CHARS: usize = 15;
 
 /// Reads a date of birth. `07/02/1961` gives both of its readings. `None` if it is no date.
 pub(crate) fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
@@ -46,6 +48,12 @@ pub(crate) fn account(text: &str) -> Option<String> {
     // The check digits of an IBAN fit a filler, too: `DE36 0000 0000`.
     let is_filled = is_filler(&digits) || digits.get(2..).is_some_and(is_filler);
     (is_number && !is_masked && !is_filled && !is_rounded(&issued)).then_some(plain)
+}
+
+/// Whether an [`account`] begins with a country and check digits, and is long enough to name its bank.
+pub(crate) fn has_form_of_iban(account: &str) -> bool {
+    let start = matches!(account.as_bytes(), [b'A'..=b'Z', b'A'..=b'Z', b'0'..=b'9', b'0'..=b'9', ..]);
+    start && account.len() >= IBAN_MIN_CHARS
 }
 
 /// The values that can be read. If there are others, their field is added to `unread`.

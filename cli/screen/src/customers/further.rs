@@ -18,6 +18,8 @@ use crate::party::{Party, PartyField, Role};
 
 /// A given name or a surname has no more words.
 pub(super) const NAME_PART_WORDS: usize = 2;
+/// The words for a ship that mean one anywhere in a header, unlike `ship` itself.
+const SHIPS: &str = "vessel vessels vsl ships tanker navire schiff buque";
 
 /// All columns of a table, by their positions.
 #[derive(Debug, Default)]
@@ -167,8 +169,12 @@ pub(super) fn is_of_craft(header: &str) -> bool {
 fn has_ships(header: &str) -> bool {
     let mut words = header_words(header);
     words.retain(|word| word != "of" && word != "the" && word != "s");
-    let is_name_of_ship = |pair: &[String]| pair == ["ship", "name"] || pair == ["name", "ship"];
-    is_of_craft(header) || words.iter().any(|word| word == "vessel") || words.windows(2).any(is_name_of_ship)
+    let is_of_ship = |pair: &[String]| pair == ["ship", "name"] || pair == ["ship", "voyage"];
+    is_of_craft(header)
+        || words.iter().any(|word| SHIPS.split(' ').any(|ship| ship == word))
+        || words.windows(2).any(is_of_ship)
+        || words.last().is_some_and(|word| word == "ship")
+        || header_key(header) == "mv"
 }
 
 /// Whether the header or a map says that a column has names of people or firms.

@@ -78,6 +78,9 @@ impl CustomerHeaders {
         if self.matcher >= FIRST_WITH_ACCOUNTS && self.names == NamesBy::UsualHeaders {
             ids::correct(sample, &mut columns, |header| self.is_mapped(header));
         }
+        if self.matcher >= FIRST_WITH_ACCOUNTS {
+            ids::disown(sample, &mut columns, |header| self.is_mapped(header));
+        }
         columns
     }
 

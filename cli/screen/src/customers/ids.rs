@@ -1,4 +1,4 @@
-//! Decides which of a table's numbers identify its rows, where a header alone does not say it.
+//! Decides which of a table's numbers identify its rows, and whose dates it has, where a header alone does not say it.
 
 use comity_import::Grid;
 use comity_import::spreadsheet::{Column, header_key};
@@ -10,6 +10,10 @@ use crate::customer_field::{CustomerField as Field, header_words};
 use crate::party::{PartyField, Role, is_word_of_payments};
 
 const SUPPLIERS: [&str; 2] = ["vendor", "supplier"];
+/// A table with one of these headers and one of [`DAYS`] has payments, whatever it calls their parties.
+const AMOUNTS: &str = "amount paymentamount transactionamount betrag umsatz montant importe importo bedrag";
+const DAYS: &str = "date paymentdate transactiondate bookingdate valuedate postingdate datum buchungstag buchungsdatum \
+    valuta wertstellung datedevaleur fecha";
 const NUMBERS: [&str; 4] = ["no", "nr", "num", "number"];
 
 /// Corrects the fields that the usual headers have given to columns. Those for which `is_mapped` is true come from a
@@ -18,7 +22,7 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     let (parties, _) = parties::assign(read_columns(sample, columns));
     let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
     let only_party = only_party(&parties);
-    if !of_payments.is_empty() {
+    if !of_payments.is_empty() || has_amounts_and_days(columns) {
         let only_party = only_party.filter(|party| {
             of_payments.iter().all(|column| column.field.is_some_and(|field| field.word == party.word))
         });
@@ -45,6 +49,53 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     if let Some(number) = columns.iter_mut().find(is_its_number) {
         // Giving the number a role keeps it from replacing a reference as the `id` of the answers.
         number.field = Some(PartyField { role: party.role.or(Some(Role::Holder)), field: Field::Id, ..party });
+    }
+}
+
+fn has_amounts_and_days(columns: &[Column<PartyField>]) -> bool {
+    let has_one_of = |keys: &str| {
+        columns.iter().any(|column| {
+            // `Amount (EUR)` has its currency after the word.
+            let before_brackets = column.header.split(['(', '[']).next().unwrap_or_default();
+            keys.split(' ').any(|key| key == header_key(before_brackets))
+        })
+    };
+    has_one_of(AMOUNTS) && has_one_of(DAYS)
+}
+
+/// Takes their field from the dates of birth and kinds that may be those of a party without a column of names. An
+/// export often has only the payer's number, beside the name of the payee.
+///
+/// INVARIANT: the payer's date of birth never clears the payee.
+pub(super) fn disown(sample: &Grid, columns: &mut [Column<PartyField>], is_mapped: impl Fn(&str) -> bool) {
+    if !columns.iter().filter_map(|column| column.field).any(|known| is_word_of_payments(known.word)) {
+        return;
+    }
+    let mut names = read_columns(sample, columns);
+    names.retain(|name| name.of.field.is_name() && name.of.role.unwrap_or_default() == Role::Holder);
+    let is_of_nameless = |column: &Column<PartyField>| {
+        holder_in(column, is_mapped(&column.header)).is_some_and(|word| names.iter().all(|name| name.of.word != word))
+    };
+    let has_nameless = columns.iter().any(is_of_nameless);
+    for column in columns {
+        let Some(known) = column.field.filter(|it| matches!(it.field, Field::BirthDate | Field::Kind)) else {
+            continue;
+        };
+        let is_anybodys = known.role.is_none() && holder_in(column, false).is_none() && !is_mapped(&column.header);
+        if is_of_nameless(column) || (is_anybodys && has_nameless) {
+            column.field = None;
+        }
+    }
+}
+
+/// The word of the holder whom a column's header or its line in a map names. It is empty for the bank's own customer.
+fn holder_in(column: &Column<PartyField>, is_mapped: bool) -> Option<&'static str> {
+    let known = column.field.filter(|it| it.field != Field::Ignore)?;
+    let key = header_key(&column.header);
+    match known.role {
+        Some(role) => (role == Role::Holder).then_some(known.word),
+        None if is_mapped => None,
+        None => ["customer", "client", "kunden"].iter().any(|word| key.starts_with(word)).then_some(""),
     }
 }
 

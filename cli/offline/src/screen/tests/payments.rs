@@ -36,6 +36,17 @@ async fn a_counterparty_is_dismissed_once_with_its_account() {
 }
 
 #[tokio::test]
+async fn the_dismissal_of_a_payee_covers_no_payer_of_that_name() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let file = |payer: &str| format!("Sender,Beneficiary Name,Beneficiary IBAN\n{payer},Oskar Dravenne,{GERMANY}\n");
+    let results = with_receipt(&home, &file("Ada Tern"), "").await.1;
+    assert_eq!(decide(&home, "dismiss", &results["customers"][0]["hits"][0]).await, Exit::Ok);
+    assert_eq!(with_receipt(&home, &file("Helga Brandt"), "").await.0, Exit::Ok);
+    assert_eq!(with_receipt(&home, &file("Oskar Dravenne"), "").await.0, Exit::Hit);
+}
+
+#[tokio::test]
 async fn another_payment_to_an_account_with_an_open_alert_is_new() {
     let home = published();
     comity(&home, "key ~/key").await;

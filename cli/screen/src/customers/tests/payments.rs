@@ -30,6 +30,40 @@ fn an_account_is_a_partys_only_if_a_header_or_a_map_says_so() {
 }
 
 #[test]
+fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
+    let account = |header: &str, number: &str, bank: &str| {
+        accounts(&format!("Beneficiary Name,Beneficiary Account,{header}\nAda Tern,{number},{bank}"), &[])
+    };
+    for header in ["Beneficiary BIC", "BIC", "Sort Code", "Beneficiary Bank", "Bank Name", "Routing Number"] {
+        assert_ne!(account(header, "55779911", "COBADEFF"), account(header, "55779911", "CMSYSYDA"), "{header}");
+    }
+    for header in ["Debtor BIC", "Bank Reference"] {
+        assert_eq!(account(header, "55779911", "COBADEFF"), ["55779911"], "{header}");
+    }
+    assert_eq!(account("BIC", "DE89370400440532013000", "COBADEFF"), ["DE89370400440532013000"]);
+}
+
+#[test]
+fn the_date_of_birth_or_the_kind_of_a_party_without_a_name_is_nobody_elses() {
+    for (header, value, is_payees) in [
+        ("Txn,Debtor DOB,Creditor Name", "1990-01-05", false),
+        ("Txn,Payer DOB,Beneficiary Name", "1990-01-05", false),
+        ("Txn,Customer Date of Birth,Payee", "1990-01-05", false),
+        ("Customer No,DOB,Creditor Name", "1990-01-05", false),
+        ("Txn,Customer Type,Creditor Name", "Individual", false),
+        ("Customer No,Creditor DOB,Creditor Name", "1990-01-05", true),
+        ("Txn,DOB,Payee", "1990-01-05", true),
+        ("Customer No,Customer DOB,Name", "1990-01-05", true),
+    ] {
+        let row = read(&format!("{header}\nK1,{value},Ada Tern")).remove(0);
+        let payee = first(&row);
+        assert_eq!(!payee.birth_dates.is_empty() || payee.kind.is_some(), is_payees, "{header}");
+    }
+    let map = [("Wer", "payee"), ("Geboren", "payer.birth_date")];
+    assert_eq!(first(&read_with(b"Wer,Geboren\nAda Tern,1990-01-05", &[], &map).unwrap().0[0]).birth_dates, []);
+}
+
+#[test]
 fn a_masked_number_or_a_filler_is_no_account() {
     for number in [
         "NOTPROVIDED",
@@ -73,6 +107,11 @@ fn a_number_is_an_id_only_if_it_identifies_the_row() {
         ("Vendor No,Vendor Name,Director", false),
         ("Vendor No,Customer Name,Agent", false),
         ("Supplier No,Payee,Agent", false),
+        ("Customer No,Customer Name,Receiver Name", false),
+        ("Customer No,Name,Paid To,Date,Amount (EUR)", false),
+        ("Vendor No,Vendor Name,Pay To,Value Date,Amount", false),
+        ("Customer No,Name,Agent,Date opened,Loan Amount", true),
+        ("ID,Name,Agent,Date,Amount", true),
     ] {
         let row = read(&format!("{header}\nK17,Ada Tern,Ivo Halden")).remove(0);
         assert_eq!(row.id.as_deref(), is_id.then_some("K17"), "{header}");
@@ -94,12 +133,17 @@ fn a_ship_is_found_under_a_header_for_ships_also_with_its_voyage() {
         ("Ship", "MERIDIAN V.12", 1),
         ("Name of the ship", "MERIDIAN", 1),
         ("Vessel", "MERIDIAN", 1),
+        ("Vessel", "NORDLICHT STAR / MERIDIAN", 1),
+        ("M/V", "MERIDIAN", 1),
+        ("Vsl", "MERIDIAN", 1),
+        ("Ship/Voyage", "MERIDIAN", 1),
+        ("Carrying Ship", "MERIDIAN", 1),
         ("Ship City", "MERIDIAN", 0),
         ("Ownership", "MERIDIAN", 0),
     ] {
         let row = read(&format!("Consignee,{header}\nNordlicht GmbH,{cell}")).remove(0);
         let search = crate::cell_search::CellSearch::default();
-        let hits = search.hits(&screener, (&row.parties, &row.cells), Default::default(), 80);
+        let hits = search.hits(&screener, (&row.parties, &row.cells), Default::default(), 80).found;
         assert_eq!(hits.len(), expected, "{header}: {cell}");
     }
 }
@@ -120,6 +164,14 @@ fn a_map_of_places_needs_no_header() {
     assert_eq!(names(&partly), ["Ada Tern"]);
     let error = read_with(rows.as_bytes(), &[], &[("column F", "name")]).unwrap_err();
     assert!(error.to_string().contains("column F"), "{error}");
+}
+
+#[test]
+fn a_failed_or_empty_export_clears_nobody_although_its_map_needs_no_header() {
+    let map = [("column A", "id"), ("column B", "name")];
+    for (file, is_refused) in [("Error 503, Service Unavailable", true), ("id,name", true), ("K1,Ada Tern", false)] {
+        assert_eq!(open(file.as_bytes(), &[], &map).unwrap().1.no_names.is_some(), is_refused, "{file}");
+    }
 }
 
 #[test]
