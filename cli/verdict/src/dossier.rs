@@ -216,6 +216,7 @@ impl<'a> ProvenDossier<'a> {
             let erased = format!("{} whose later texts are erased", counted(self.not_compared.len(), "entry"));
             fields.push(("not compared", vec![erased]));
         }
+        fields.push(("exhibits", vec!["only the sender knows whether one was corrected or recalled since".to_owned()]));
         let index = "the sender has written it, and it was not compared with the proof: read the report of this check";
         fields.push(("index", vec![index.to_owned()]));
         fields.push(("sha256", vec![self.sha256.to_string()]));
@@ -232,7 +233,11 @@ impl<'a> ProvenDossier<'a> {
             warnings: self.caveats.iter().chain(&of_list).map(|caveat| caveat.in_words(advice_in_words)).collect(),
             fields: self.fields(in_utc),
             changes: self.change_rows(in_utc),
-            checked: self.checked(in_utc).into_iter().filter(|(label, _)| *label != "index").collect(),
+            checked: self
+                .checked(in_utc)
+                .into_iter()
+                .filter(|(label, _)| !["exhibits", "index"].contains(label))
+                .collect(),
         };
         let html = Report { verdict, signed, genesis, proof, newer, now }.to_html(|name| received.read(name).ok());
         html.map_err(|error| Refusal::Unreadable(format!("the report could not be made: {error}")))

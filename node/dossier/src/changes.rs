@@ -5,15 +5,19 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::dossier::{Differences, DossierChange};
+use comity_core::dossier::{Difference, Differences, DossierChange};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::network::Tie;
 use comity_core::{MemberId, Timestamp};
 
 use crate::compare::differences;
+use crate::facts::{Facts, NETWORK, tie_row};
 use crate::files::named_entries;
 use crate::history::{ListHistory, Step};
 use crate::replay::Replay;
+
+/// The line that stands for the ties of a change that cannot be shown.
+const TIES_NOT_SHOWN: &str = "[links to entries whose text is erased are not shown]";
 
 /// A dossier that has left its ministry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,6 +55,27 @@ struct Comparison<'a> {
     named: BTreeSet<EntryId>,
     annulled: &'a BTreeSet<EntryId>,
     max_chars: usize,
+    /// The last facts that could be shown, while the entry's text is erased or unknown. The next text that can be shown
+    /// is compared with them.
+    last_shown: Option<Facts>,
+}
+
+/// The dossier's facts before and after one step.
+///
+/// INVARIANT: a text that is erased, or that an unknown one has replaced, may be a withdrawn accusation. It is unfit to
+/// be shown, unless this dossier has printed it and it was in force at that step or is the "before".
+struct Sides {
+    before: Side,
+    after: Side,
+}
+
+struct Side {
+    facts: Facts,
+    ties: Vec<Tie>,
+    /// The entries whose texts must not be shown on this side.
+    unfit: BTreeSet<EntryId>,
+    /// Whether the dossier's own entry is one of them.
+    is_own_unfit: bool,
 }
 
 impl Given {
@@ -62,7 +87,7 @@ impl Given {
         earlier.iter().for_each(|step| replay.apply(step));
         let named = &self.named | &named_entries(&replay.ties(&self.entry));
         replay.note_printed(&named);
-        let mut comparison = Comparison { replay, named, annulled, max_chars };
+        let mut comparison = Comparison { replay, named, annulled, max_chars, last_shown: None };
         let mut changes = Vec::new();
         let mut relisted = self.relisted.clone();
         for step in later {
@@ -171,11 +196,26 @@ impl<'a> Comparison<'a> {
         is_change.then(|| DossierChange::NetworkChanged { entry: id.clone(), decision, differences })
     }
 
-    /// Applies a step that can give the dossier's entry another text. Without both texts there are no differences.
+    /// Applies a step that can give the dossier's entry another text. Only what rests on an unfit or unknown text is left
+    /// out of the differences.
     fn compare_texts(&mut self, step: &'a Step) -> Differences {
         let lacked_text = self.replay.lacks_text(self.replay.entry);
-        let differences = self.compare(step, self.replay.entry);
-        differences.filter(|_| !lacked_text && !self.replay.lacks_text(self.replay.entry)).unwrap_or_default()
+        let sides = self.apply(step, self.replay.entry);
+        let of_network = sides.differences_of_fit_ties();
+        let Sides { before, after } = sides;
+        let shown = self.last_shown.take().or((!lacked_text && !before.is_own_unfit).then_some(before.facts));
+        if after.is_own_unfit || self.replay.lacks_text(self.replay.entry) {
+            self.last_shown = shown;
+            return Differences::default();
+        }
+        let Some(shown) = shown else { return Differences::default() };
+        let mut found = differences(&shown, &after.facts);
+        // The ties of a "before" that is unfit may be the links of its own erased text.
+        if before.is_own_unfit || lacked_text || of_network.is_some() {
+            found.retain(|difference| difference.fact != NETWORK);
+            found.extend(of_network.filter(|_| !before.is_own_unfit && !lacked_text));
+        }
+        Differences::new(found, self.max_chars)
     }
 
     /// Applies a step that gives the dossier's entry no other text.
@@ -183,34 +223,64 @@ impl<'a> Comparison<'a> {
         self.compare(step, self.replay.entry).unwrap_or_default()
     }
 
-    /// Applies a step about the entry `decided`.
-    ///
-    /// INVARIANT: a text that is erased, or that an unknown one has replaced, may be a withdrawn accusation. The result
-    /// is `None` if such a text would be shown, unless this dossier has printed it and it was in force at that step or is
-    /// the "before".
+    /// Applies a step about the entry `decided`. The result is `None` if it would show an unfit text.
     fn compare(&mut self, step: &'a Step, decided: &EntryId) -> Option<Differences> {
-        let own_before = self.replay.entry;
-        let ties_before = self.replay.ties(decided);
-        let facts_before = self.replay.facts(&ties_before, step.time);
-        let unfit_before = self.replay.unfit_as_before();
-        self.replay.apply(step);
-        let ties = self.replay.ties(decided);
-        self.named.extend(named_entries(&ties));
-        let found = differences(&facts_before, &self.replay.facts(&ties, step.time));
+        let Sides { before, after } = self.apply(step, decided);
+        let found = differences(&before.facts, &after.facts);
         let changes_text = matches!(step.event, PublishedEvent::Amended { .. } | PublishedEvent::Merged { .. });
-        let rests_on_texts = !found.is_empty() && (changes_text || ties != ties_before);
-        let is_unfit = rests_on_texts
-            && (shows_any(&unfit_before, own_before, &ties_before, &ties)
-                || shows_any(&self.replay.unfit_as_after(), self.replay.entry, &ties, &ties_before));
+        let rests_on_texts = !found.is_empty() && (changes_text || after.ties != before.ties);
+        let is_unfit = rests_on_texts && (before.shows_unfit(&after) || after.shows_unfit(&before));
         (!is_unfit).then(|| Differences::new(found, self.max_chars))
+    }
+
+    fn apply(&mut self, step: &'a Step, decided: &EntryId) -> Sides {
+        let before = self.side(step, decided, self.replay.unfit_as_before());
+        self.replay.apply(step);
+        let after = self.side(step, decided, self.replay.unfit_as_after());
+        self.named.extend(named_entries(&after.ties));
+        Sides { before, after }
+    }
+
+    fn side(&self, step: &Step, decided: &EntryId, unfit: BTreeSet<&EntryId>) -> Side {
+        let ties = self.replay.ties(decided);
+        let is_own_unfit = unfit.contains(self.replay.entry);
+        let unfit = unfit.into_iter().cloned().collect();
+        Side { facts: self.replay.facts(&ties, step.time), ties, unfit, is_own_unfit }
     }
 }
 
-/// Whether one side of a comparison rests on the text of one of these entries: the dossier's own, or that at the end of
-/// a tie which the other side lacks.
-fn shows_any(entries: &BTreeSet<&EntryId>, own: &EntryId, ties: &[Tie], other_side: &[Tie]) -> bool {
-    let leads_to_one = |tie: &&Tie| tie.end.entry.as_ref().is_some_and(|end| entries.contains(end));
-    entries.contains(own) || ties.iter().filter(leads_to_one).any(|tie| !other_side.contains(tie))
+impl Sides {
+    /// The difference of the network without the ties that rest on an unfit text. `None` if there are no such ties.
+    fn differences_of_fit_ties(&self) -> Option<Difference> {
+        let Self { before, after } = self;
+        let lines = |side: &Side, other: &Side| {
+            let (unfit, fit): (Vec<_>, Vec<_>) = side.ties_beyond(other).partition(|tie| side.is_unfit(tie));
+            let mut lines: Vec<String> = fit.into_iter().map(|tie| tie_row(tie).join("; ")).collect();
+            lines.extend((!unfit.is_empty()).then(|| TIES_NOT_SHOWN.to_owned()));
+            lines
+        };
+        let difference = Difference { fact: NETWORK.to_owned(), was: lines(before, after), now: lines(after, before) };
+        (before.has_unfit_tie(after) || after.has_unfit_tie(before)).then_some(difference)
+    }
+}
+
+impl Side {
+    /// Whether this side rests on an unfit text: the dossier's own, or that at the end of a tie which the other lacks.
+    fn shows_unfit(&self, other: &Self) -> bool {
+        self.is_own_unfit || self.has_unfit_tie(other)
+    }
+
+    fn has_unfit_tie(&self, other: &Self) -> bool {
+        self.ties_beyond(other).any(|tie| self.is_unfit(tie))
+    }
+
+    fn ties_beyond<'t>(&'t self, other: &'t Self) -> impl Iterator<Item = &'t Tie> {
+        self.ties.iter().filter(|tie| !other.ties.contains(tie))
+    }
+
+    fn is_unfit(&self, tie: &Tie) -> bool {
+        tie.end.entry.as_ref().is_some_and(|end| self.unfit.contains(end))
+    }
 }
 
 fn annuls(step: &Step, id: &EntryId) -> bool {

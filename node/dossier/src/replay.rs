@@ -9,7 +9,7 @@ use comity_core::same_subject::Profile;
 use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
 
-use crate::facts::{Facts, addresses, measure_row, tie_row};
+use crate::facts::{Facts, NETWORK, addresses, measure_row, tie_row};
 use crate::history::{EntryText, ListHistory, Neighbourhood, Step};
 
 pub(crate) struct Replay<'a> {
@@ -220,7 +220,7 @@ impl<'a> Replay<'a> {
         facts.add("Reasons for the delisting", state.reasons);
         let measures = state.measures.iter().map(|it| measure_row(it.member, &it.measure, it.ended, time));
         facts.lines("National measures", measures.map(|row| row.map(Some)));
-        facts.lines("Network", ties.iter().map(|tie| tie_row(tie).map(Some)));
+        facts.lines(NETWORK, ties.iter().map(|tie| tie_row(tie).map(Some)));
         facts.add("Contact", addresses(self.contact));
         facts
     }

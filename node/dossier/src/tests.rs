@@ -253,6 +253,38 @@ fn an_erased_text_of_another_entry_is_not_told_although_the_dossiers_own_proof_h
 }
 
 #[test]
+fn an_erasure_at_the_end_of_a_new_link_hides_only_that_link() {
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
+    let unit = history.list_text(france(), text("WITHDRAWN Brigade", &[]));
+    let own = history.list_text(france(), text("DARWAN, Samir", &[]));
+    let then = history.clone();
+    history.amend_text(france(), own.clone(), text("DARWAN, Sami", &[&unit]));
+    let mut annulled = history.clone();
+    delist(&mut annulled, &unit, Ground::MistakenIdentity);
+    history.amend_text(france(), unit.clone(), text("Another unit", &[]));
+    history.decide(france(), Motion::EraseTexts { entry: unit, count: 1 });
+    for now in [annulled, history] {
+        let told = changes(&then, &now, &own).concat();
+        assert!(told.contains("Name: was “DARWAN, Samir”, now “DARWAN, Sami”"), "{told}");
+        assert!(told.contains("are not shown"), "{told}");
+        assert!(!told.contains("WITHDRAWN"), "{told}");
+    }
+}
+
+#[test]
+fn after_an_erased_text_the_next_one_is_compared_with_what_the_reader_has() {
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
+    let stays = history.list_text(france(), text("WITHDRAWN, Name", &[]));
+    let gone = history.list_text(france(), text("DARWAN, Samir", &[]));
+    let then = history.clone();
+    history.decide(france(), Motion::Merge { entry: gone.clone(), into: stays.clone() });
+    history.amend_text(france(), stays.clone(), text("QUIBELL, Yusuf", &[]));
+    history.decide(france(), Motion::EraseTexts { entry: stays, count: 1 });
+    let told = changes(&then, &history, &gone).concat();
+    assert!(told.contains("Name: was “DARWAN, Samir”, now “QUIBELL, Yusuf”"), "{told}");
+}
+
+#[test]
 fn the_index_has_what_mergers_have_added_and_the_contents_have_the_voted_text() {
     let (mut history, [_, commander, superior]) = chain();
     history.decide(france(), Motion::Merge { entry: superior.clone(), into: commander.clone() });
