@@ -3,7 +3,7 @@
 //! The record's row stays without a key, for its id and its marking. Every other row that loses a text gets a new key.
 //! So a rotation of the store's key makes unreadable whatever the database still has of the old rows.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Recall};
@@ -61,6 +61,22 @@ impl Eraser {
         written.await.inspect(|()| self.database.notify_queued())
     }
 
+    /// Notes beside the database that the erasure of these records is approved, so that a restore does not forget it.
+    #[boxed]
+    pub async fn note_approved(&self, records: &[RecordId], seed: Hex32) -> Result<(), StoreError> {
+        if records.is_empty() { Ok(()) } else { self.erasures.add_approved(records, seed).await }
+    }
+
+    /// The records that the store has although their erasure was approved, each with the seed of that approval.
+    #[boxed]
+    pub async fn approved_and_not_erased(&self) -> Result<BTreeMap<RecordId, Hex32>, StoreError> {
+        let mut approved = self.erasures.approved().clone();
+        let keys = Vec::from_iter(approved.keys().map(ToString::to_string));
+        let stored = not_erased(&mut self.database.read().await?, &keys).await?;
+        approved.retain(|record, _| stored.contains(record));
+        Ok(approved)
+    }
+
     /// Erases the reasons of the review with this approval. Repeating the call changes nothing.
     #[boxed]
     pub async fn erase_reasons(&self, review: &str) -> Result<(), StoreError> {
@@ -88,10 +104,7 @@ impl Eraser {
 
     async fn erase_records_again(&self, all: Vec<ErasedRecord>, at: Timestamp) -> Result<(), StoreError> {
         let keys = Vec::from_iter(all.iter().map(|it| it.record.to_string()));
-        let select = "SELECT id FROM record WHERE LENGTH(seal_key) > 0 AND id IN ";
-        let rows = select_in(&mut self.database.writer().await?, select, None, &keys, "").await?;
-        let mut back: BTreeSet<RecordId> =
-            rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+        let mut back = not_erased(&mut self.database.writer().await?, &keys).await?;
         for erased in all {
             if back.remove(&erased.record) {
                 let sealer = self.sealer.clone();
@@ -134,6 +147,13 @@ impl Eraser {
     pub async fn empty_log(&self) -> Result<bool, StoreError> {
         self.database.forget_deleted_patiently().await
     }
+}
+
+/// Selects the records that exist and are not erased.
+async fn not_erased(connection: &mut Connection, ids: &[String]) -> Result<BTreeSet<RecordId>, StoreError> {
+    let select = "SELECT id FROM record WHERE LENGTH(seal_key) > 0 AND id IN ";
+    let rows = select_in(connection, select, None, ids, "").await?;
+    rows.iter().map(|row| columns::parsed(row, "id")).collect()
 }
 
 /// Returns whether any of these reviews had reasons.

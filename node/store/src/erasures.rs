@@ -9,6 +9,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use comity_core::canonical::Hex32;
 use comity_core::erased_record::ErasedRecord;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
@@ -19,12 +20,15 @@ use crate::open_error::OpenError;
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
 /// An erased own record is followed by its ballots, its annulled entries and [`ERASED`]. An own record that was taken
 /// back from one party is followed by that party and a [`ShareChange`], and so is a later share with that party.
-/// The approval of a review whose reasons were erased is followed by [`REASONS_ERASED`].
+/// The approval of a review whose reasons were erased is followed by [`REASONS_ERASED`]. An own record whose erasure
+/// is approved, and may have to wait, stands with the seed of that approval between [`ERASE`] and [`APPROVED`].
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
     /// The own records in the file.
     taken_back: Arc<Mutex<BTreeSet<TakenBack>>>,
+    /// The records whose erasure was approved, each with the seed of the last such approval.
+    approved: Arc<Mutex<BTreeMap<RecordId, Hex32>>>,
 }
 
 /// An own record and the version that nobody may have any more. `None` stands for every version.
@@ -34,6 +38,8 @@ const ALL_VERSIONS: &str = "all";
 /// The last word of its line, so that a line which a crash has cut does not count.
 const ERASED: &str = " erased";
 const REASONS_ERASED: &str = " reasons erased";
+const ERASE: &str = "erase ";
+const APPROVED: &str = " approved";
 
 /// What a line says of a record and one party. The last line about them counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,7 +88,7 @@ impl ShareChange {
 impl Erasures {
     /// The file is created at the first erasure.
     pub(crate) fn at(path: PathBuf) -> Self {
-        Self { path, taken_back: Arc::default() }
+        Self { path, taken_back: Arc::default(), approved: Arc::default() }
     }
 
     /// Appends a record that is being destroyed, and syncs the file.
@@ -112,6 +118,18 @@ impl Erasures {
     /// Appends an own record that is being erased, and syncs the file.
     pub(crate) async fn add_erased(&self, erased: &ErasedRecord) -> Result<(), StoreError> {
         self.append(erased.ids().join(" ") + ERASED).await.map(drop)
+    }
+
+    /// Appends own records whose erasure two people have approved, and syncs the file.
+    pub(crate) async fn add_approved(&self, records: &[RecordId], seed: Hex32) -> Result<(), StoreError> {
+        let lines = Vec::from_iter(records.iter().map(|record| format!("{ERASE}{record} {seed}{APPROVED}")));
+        self.append(lines.join("\n")).await?;
+        self.approved().extend(records.iter().map(|record| (*record, seed)));
+        Ok(())
+    }
+
+    pub(crate) fn approved(&self) -> MutexGuard<'_, BTreeMap<RecordId, Hex32>> {
+        self.approved.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Every erased own record.
@@ -155,6 +173,7 @@ impl Erasures {
             share_changes.entry(party).or_default().insert(record, change);
         }
         *self.known() = text.lines().filter_map(parse_taken_back).collect();
+        *self.approved() = text.lines().filter_map(parse_approved).collect();
         Ok(Lines {
             // An incomplete line, left by a crash, stands for a record that was not destroyed yet.
             destroyed: text.lines().filter_map(|line| line.parse().ok()).collect(),
@@ -199,12 +218,18 @@ fn parse_erased(line: &str) -> Option<ErasedRecord> {
     (ballots.len() + entries.len() == ids.count()).then_some(ErasedRecord { record, ballots, entries })
 }
 
+fn parse_approved(line: &str) -> Option<(RecordId, Hex32)> {
+    let (record, seed) = line.strip_prefix(ERASE)?.strip_suffix(APPROVED)?.split_once(' ')?;
+    Some((record.parse().ok()?, seed.parse().ok()?))
+}
+
 /// False for a line that a crash has cut.
 pub(crate) fn is_whole(line: &str) -> bool {
     line.parse::<RecordId>().is_ok()
         || parse_taken_back(line).is_some()
         || parse_erased(line).is_some()
         || parse_share(line).is_some()
+        || parse_approved(line).is_some()
         || line.ends_with(REASONS_ERASED)
 }
 

@@ -75,6 +75,18 @@ async fn withdrawals_replaced_versions_and_erasures_apply_to_later_shares_too() 
 }
 
 #[tokio::test]
+async fn an_approved_erasure_that_was_waiting_is_known_again_and_erases_nothing() {
+    let elsewhere = TestStore::with_drafts(0).await;
+    let seed = comity_core::canonical::Hex32([7; 32]);
+    elsewhere.store.eraser().note_approved(&[1, 2, 3].map(|of| record("FR", of)), seed).await.unwrap();
+    let late = elsewhere.store.eraser().erasures.text().unwrap() + &line(2, "erased");
+    let test = TestStore::with_drafts(2).await;
+    merge(&test, &late).await;
+    let test = test.reopen().await;
+    assert_eq!(test.store.eraser().approved_and_not_erased().await.unwrap(), [(record("FR", 1), seed)].into());
+}
+
+#[tokio::test]
 async fn a_lost_version_does_not_replace_one_that_was_saved_after_the_restore() {
     let test = TestStore::with_drafts(1).await;
     let saved = revision(8, "Saved again");

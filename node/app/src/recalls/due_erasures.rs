@@ -1,7 +1,7 @@
 //! Carries out an approved erasure of several records: recalls each that has left, and erases it when its time has come.
 //!
 //! INVARIANT: a note on each record says that its erasure is approved, and goes with the record. Every other step
-//! follows from the store, so a restart loses none.
+//! follows from the store, so a restart loses none. A line in the file of erasures outlasts a restore.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -87,6 +87,8 @@ impl Recalls {
                 notes.push((record, due));
             }
         }
+        let records = Vec::from_iter(notes.iter().map(|(record, _)| *record));
+        self.store.eraser().note_approved(&records, erasures.seed).await.map_err(InternalError::Store)?;
         self.records.add_notes(author, notes).await?;
         self.continue_erasures().await?;
         let due = self.due_erasures().await?;
@@ -215,8 +217,14 @@ impl Recalls {
 
     /// The erasures that are stopped, and those whose recall a party has not answered in the time that a node needs.
     pub(crate) async fn unfinished_erasures(&self) -> Result<Vec<UnfinishedErasure>, AppError> {
-        let mut found = Vec::new();
-        for (record, DueErasure { is_stopped, seed, .. }) in self.due_erasures().await? {
+        let mut forgotten = self.store.eraser().approved_and_not_erased().await.map_err(InternalError::Store)?;
+        let mut due = self.due_erasures().await?;
+        // A restore has lost the notes of these, and perhaps the version on which people decided. So they decide again.
+        forgotten.retain(|record, seed| due.get(record).is_none_or(|due| due.is_stopped && due.seed != *seed));
+        due.retain(|record, _| !forgotten.contains_key(record));
+        let as_stopped = |(record, occasion)| UnfinishedErasure { record, is_stopped: true, occasion };
+        let mut found: Vec<UnfinishedErasure> = forgotten.into_iter().map(as_stopped).collect();
+        for (record, DueErasure { is_stopped, seed, .. }) in due {
             let recall = self.store.recalls().get(record).await.map_err(InternalError::Store)?;
             let is_silent = recall.is_some_and(|recall| {
                 comity_system::now().as_seconds() - recall.started.as_seconds() >= UNREACHABLE_AFTER_SECONDS

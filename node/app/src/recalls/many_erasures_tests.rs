@@ -109,3 +109,16 @@ async fn a_chosen_recall_goes_with_its_record_and_leaves_no_task() {
     assert!(node.recalls.is_erased(record).await.unwrap());
     assert!(node.recalls.unfinished_erasures().await.unwrap().is_empty());
 }
+
+#[tokio::test]
+async fn an_approved_erasure_of_which_only_the_file_of_erasures_knows_is_a_task() {
+    let node = node().await;
+    let record = node.draft().await.id;
+    node.store.eraser().note_approved(&[record], fresh::salt().unwrap()).await.unwrap();
+    let task = TaskKind::FinishErasure { record, is_stopped: true };
+    assert_eq!(tasks(&node, &operator(), "finish_erasure").await, [task]);
+    assert!(!node.recalls.is_erased(record).await.unwrap());
+
+    approve(&node, &ask(&node, &[record]).await.unwrap()).await;
+    assert!(node.recalls.unfinished_erasures().await.unwrap().is_empty());
+}
