@@ -5,6 +5,8 @@ mod import;
 mod settings;
 mod types;
 
+use std::collections::BTreeMap;
+
 use comity_core::Timestamp;
 use comity_core::designation::Designation;
 use comity_core::subject::{Slug, SourceRecord};
@@ -81,6 +83,26 @@ impl OfficialLists {
         rows.iter()
             .map(|row| Ok(Version { snapshot: snapshot(row)?, is_there: columns::count(row, "is_there")? == 1 }))
             .collect()
+    }
+
+    /// The records that an import after this time has changed or removed, each with the time of the last such import.
+    #[boxed]
+    pub async fn changed_after(&self, at: Timestamp) -> Result<BTreeMap<SourceRecord, Timestamp>, StoreError> {
+        let select = query(
+            "SELECT d.list, d.record, s.at FROM list_snapshot s
+             JOIN designation d ON d.list = s.list AND d.snapshot = s.number
+             WHERE s.at > $1 AND EXISTS (
+                 SELECT 1 FROM designation e WHERE e.list = d.list AND e.record = d.record AND e.snapshot < d.snapshot
+             ) ORDER BY s.at",
+        );
+        let rows = select.bind(at.as_micros()).fetch_all(&mut self.database.read().await?).await?;
+        let record = |row| {
+            Ok::<_, StoreError>(SourceRecord {
+                list: columns::parsed(row, "list")?,
+                id: columns::parsed(row, "record")?,
+            })
+        };
+        rows.iter().map(|row| Ok((record(row)?, columns::instant(row, "at")?))).collect()
     }
 
     /// The texts of a record, the oldest first, each with the snapshot that brought it. At most the newest 1,000.

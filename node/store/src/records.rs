@@ -300,6 +300,15 @@ impl Records {
         lost_version::expect_up_to_date(&self.erasures, row)
     }
 
+    /// When each of these records was created. Nothing is decrypted for that.
+    #[boxed]
+    pub async fn creation_times(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Timestamp>, StoreError> {
+        let keys: Vec<String> = ids.iter().map(ToString::to_string).collect();
+        let select = "SELECT id, created_at FROM record WHERE id IN ";
+        let rows = select_in(&mut self.database.read().await?, select, None, &keys, "").await?;
+        rows.iter().map(|row| Ok((columns::parsed(row, "id")?, columns::instant(row, "created_at")?))).collect()
+    }
+
     /// Loads those of these records that have a [`LostVersion`].
     #[boxed]
     pub async fn with_lost_versions(&self, ids: &[RecordId]) -> Result<Vec<StoredRecord>, StoreError> {

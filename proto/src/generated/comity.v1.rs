@@ -249,6 +249,7 @@ pub struct Caution {
     /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
     /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
     /// For that, or the end of a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
+    /// For a tabling: SOURCE_CHANGED (records).
     /// For a merger or an amendment: SCREENING_GOES_ON and SCREENING_ENDS (entry, details).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
@@ -10,7 +9,9 @@ use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::proposal::lost::Parts;
 use comity_core::same_subject::Profile;
+use comity_core::subject::SourceRecord;
 use comity_core::whole_text::Amendment;
+use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::listed_already::record;
 use crate::ballots::proposals::{proposal_of, tabled_by};
@@ -108,6 +109,7 @@ impl Ballots {
         let mut found = self.undone_by(reader, &supported).await?;
         self.add_other_spellings(&supported, &mut found).await?;
         self.add_lost_versions(commands, &mut found).await?;
+        self.add_changed_sources(commands, &mut found).await?;
         let actions = Vec::from_iter(commands.iter().map(|(action, _)| *action));
         self.add_against_entries(reader, &actions, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
@@ -140,6 +142,32 @@ impl Ballots {
             }
         }
         Ok(found)
+    }
+
+    /// Warns of tabling a draft whose official records have changed since it was made: it may have what they withdrew.
+    async fn add_changed_sources(
+        &self,
+        commands: &[WithText<'_>],
+        found: &mut [Vec<Attention>],
+    ) -> Result<(), AppError> {
+        let tabled = |(action, part): &WithText<'_>| match action {
+            CommandAction::Table { proposal, .. } if !(*part)?.subject.source_records.is_empty() => Some(*proposal),
+            _ => None,
+        };
+        let ids: Vec<RecordId> = commands.iter().filter_map(tabled).collect();
+        let created = self.store.records().creation_times(&ids).await.map_err(InternalError::Store)?;
+        let Some(oldest) = created.values().min() else { return Ok(()) };
+        let changed = self.store.official_lists().changed_after(*oldest).await.map_err(InternalError::Store)?;
+        for (command, found) in commands.iter().zip(found) {
+            let (Some(created), Some(part)) = (tabled(command).and_then(|id| created.get(&id)), command.1) else {
+                continue;
+            };
+            let has_changed = |record: &&SourceRecord| changed.get(*record).is_some_and(|at| at > created);
+            let records =
+                Vec::from_iter(part.subject.source_records.iter().filter(has_changed).map(ToString::to_string));
+            found.extend((!records.is_empty()).then_some(Attention::SourceChanged { records }));
+        }
+        Ok(())
     }
 
     /// Warns of tabling a proposal whose later version was lost, and of a withdrawal that ends the last copy of one.

@@ -233,6 +233,8 @@ crate::code::codes! {
         NotFetched = "NOT_FETCHED",
         #[error("this member's own official list seems to have the subject")]
         OnOwnList = "ON_OWN_LIST",
+        #[error("an official list has changed or removed {} since this was drafted", listed(records))]
+        SourceChanged = "SOURCE_CHANGED" { records: Vec<String> },
         #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
         MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String>, fields: Option<Vec<String>> },
         #[error("banks go on screening for these, which {entry} has only from a merger: {}", .details.join("; "))]

@@ -146,6 +146,7 @@ impl Writer {
             A::Restores { entry, restored } => {
                 say(words.restores, words.restored, &[entry, &language.quotations(restored)])
             }
+            A::SourceChanged { records } => say(words.source_changed, words.compare_source, &[&self.list(records)]),
             A::AmendedSince { entry, added, removed, added_fields, removed_fields } => {
                 let added = language.parts(added, added_fields.as_deref());
                 let removed = language.parts(removed, removed_fields.as_deref());

@@ -205,6 +205,10 @@ texts! { pub(super) struct Words {
     not_fetched: "Your state is suspended, expelled or cut off", "Votre État est suspendu, exclu ou isolé";
     another_way: "While that lasts, no partner’s node learns of this: ask the partners in another way.",
         "Tant que cela dure, aucun nœud partenaire n’en est informé : contactez les partenaires autrement.";
+    source_changed: "An official list has changed since this was drafted",
+        "Une liste officielle a changé depuis la rédaction du projet";
+    compare_source: "The draft may have what {} no longer says: compare them, or draft it again.",
+        "Le projet peut contenir ce qui ne figure plus dans {} : comparez-les, ou refaites le projet.";
     on_own_list: "Your state’s own official list seems to have this subject",
         "La liste officielle de votre État semble comprendre cette personne ou entité";
     own_position: "Your national sanction may still be in force: check that before you approve.",
