@@ -161,10 +161,15 @@ fn asked() -> Asked {
 /// Says how much was drafted, and what to do about the rest.
 fn summarise(made: &GapDrafts, filter: &GapFilter, (given, flag): (&GivenParts, &str), session: &mut Session<'_>) {
     let mut summary = format!("{} drafted", made.drafts.len());
-    for (count, what) in [(made.drafted_before, "gaps already have a draft"), (made.left, "gaps are left")] {
-        if count > 0 {
-            summary.push_str(&format!("; {count} {what}"));
-        }
+    if made.drafted_before > 0 {
+        // An open amendment of a gap's entry need not have the gap, which then waits for the next one.
+        summary.push_str(&format!(
+            "; {} with an undecided draft for it or its entry",
+            counted(made.drafted_before, "gap")
+        ));
+    }
+    if made.left > 0 {
+        summary.push_str(&format!("; {} left", counted(made.left, "gap")));
     }
     session.output.note(&summary);
     if made.more > 0 {

@@ -8,7 +8,12 @@ use comity_core::gaps::{Gap, GapKind, Remedy};
 /// The requested gaps, with the other halves of their corrections among the `open` ones. A gap can be returned twice.
 pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
     let mut gaps = requested.to_vec();
-    gaps.extend(of_details(open, requested));
+    // An entry has one open amendment at a time, so its routine would otherwise wait for another ballot.
+    let with_grounds = requested.iter().filter(|gap| gap.revision.concerns_grounds());
+    let with_grounds: BTreeSet<_> = with_grounds.filter_map(|gap| gap.entry.as_ref()).collect();
+    let of_those = open.iter().filter(|gap| gap.entry.as_ref().is_some_and(|entry| with_grounds.contains(entry)));
+    gaps.extend(of_those.filter_map(routine_of));
+    gaps.extend(of_details(open, &gaps));
     // Every amendment adds the posts of the entry's records, so the ones that they replace must go.
     let amended: BTreeSet<_> = requested.iter().filter_map(|gap| gap.entry.as_ref()).collect();
     let has_new_posts = |gap: &&Gap| gap.kind == GapKind::NewAtSource && gap.remedy == Some(Remedy::Amend);
@@ -16,6 +21,21 @@ pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
     gaps.extend(open.iter().filter(has_new_posts).filter(is_amended).cloned());
     gaps.extend(of_sentences(open, &gaps));
     gaps
+}
+
+/// The part of a gap that a filter drafts as an amendment.
+///
+/// INVARIANT: that undoes no decision, and has no remarks or reasons, which can end the grounds of a listing.
+pub(super) fn routine_of(gap: &Gap) -> Option<Gap> {
+    match gap.kind {
+        _ if gap.remedy == Some(Remedy::Reconsider) => None,
+        GapKind::MissingDetail => Some(gap.clone()),
+        GapKind::WithdrawnDetail if gap.remedy.is_some() => Some(gap.clone()),
+        GapKind::NewAtSource | GapKind::ChangedAtSource if gap.revision.has_routine() => {
+            Some(Gap { revision: gap.revision.routine_part(), ..gap.clone() })
+        }
+        _ => None,
+    }
 }
 
 /// The other halves among details. A withdrawn detail is paired with what its record has instead. A new detail is

@@ -9,6 +9,7 @@ use comity_core::{SpiffeId, Violations};
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
+use crate::official_lists::corrections::routine_of;
 use crate::official_lists::drafted::{Drafted, GapDrafts};
 use crate::official_lists::gaps::GapFilter;
 
@@ -72,10 +73,8 @@ impl OfficialLists {
                 GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap.clone()),
                 GapKind::WithdrawnDetail if gap.remedy.is_some() => texts.push(gap.clone()),
                 GapKind::NewAtSource | GapKind::ChangedAtSource if !open.amends_entry_of(gap) => {
-                    // INVARIANT: no filter drafts remarks or reasons, which can end the grounds of a listing.
-                    let is_named = filter.ids.contains(&gap.id);
-                    let revision = if is_named { gap.revision.clone() } else { gap.revision.routine_part() };
-                    texts.extend((!revision.is_empty()).then(|| Gap { revision, ..gap.clone() }));
+                    let is_named = filter.ids.contains(&gap.id) && !gap.revision.is_empty();
+                    texts.extend(if is_named { Some(gap.clone()) } else { routine_of(gap) });
                 }
                 // It gets a new entry, and the former one stays as it is.
                 GapKind::DelistedBefore if filter.ids.contains(&gap.id) => {

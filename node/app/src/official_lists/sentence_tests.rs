@@ -1,5 +1,6 @@
 //! A filter drafts changed posts, and only ids draft remarks and reasons.
 
+use comity_core::approval::Attention;
 use comity_core::designation::Designation;
 use comity_core::gaps::{GapKind, GivenParts, Remedy};
 
@@ -8,6 +9,7 @@ use super::every_change_tests::{
     text_of, whole_record,
 };
 use super::following_tests::{drafted, gaps};
+use crate::official_lists::drafted::Drafted;
 use crate::official_lists::gap_drafts::Drafting;
 use crate::test_node::operator;
 
@@ -60,6 +62,39 @@ async fn an_amendment_about_a_detail_replaces_a_post_unless_the_new_one_is_dismi
         carry_out(&node, drafted(&node, &[GapKind::MissingDetail], by_filter()).await).await;
         assert_eq!(text_of(&node, &entry).await.subject.positions, [expected]);
     }
+}
+
+#[tokio::test]
+async fn the_amendment_for_a_remark_brings_the_entrys_routine_along() {
+    let mut record = own_record();
+    let (node, entry) = listed_by("FR", &record).await;
+    record.subject.nationalities = vec!["LB".parse().unwrap()];
+    record.subject.positions = vec!["Laid up".to_owned()];
+    record.subject.notes.push("Sold.".to_owned());
+    import(&node, &record).await;
+    let open = gaps(&node).await;
+    let remark = open.iter().find(|gap| gap.what == "remark: Sold.").unwrap();
+    carry_out(&node, drafted_by_ids(&node, &[remark]).await).await;
+    assert_eq!(text_of(&node, &entry).await.subject.nationalities, record.subject.nationalities);
+    assert_eq!(gaps(&node).await, []);
+}
+
+#[tokio::test]
+async fn whoever_approves_a_draft_is_told_that_its_record_has_changed_since() {
+    let mut record = own_record();
+    let (node, _) = listed_by("FR", &record).await;
+    let first = record.clone();
+    record.subject.nationalities.push("LB".parse().unwrap());
+    import(&node, &record).await;
+    let Drafted::Proposal(draft) = drafted(&node, &[], by_filter()).await.drafts[0].what else { panic!() };
+    let asked = node.ballots.ask_table(&operator(), draft, None, None).await.unwrap();
+    let id = node.approvals.ask(asked).await.unwrap().approval.id;
+    let changed = Attention::SourceChanged { records: vec![record.record.to_string()] };
+    let is_told =
+        async || node.approvals.approval(&operator(), &id).await.unwrap().warnings.cautions.contains(&changed);
+    assert!(!is_told().await);
+    import(&node, &first).await;
+    assert!(is_told().await);
 }
 
 #[tokio::test]

@@ -22,7 +22,10 @@ pub fn compare(sources: &EntrySources<'_>) -> Vec<Gap> {
         return gaps;
     }
     let news = News::of(sources);
-    gaps.extend(missing_details(&entry.id, part, histories, whose, sources.removed, &news.of_grounds));
+    let mut missing = missing_details(&entry.id, part, histories, whose, sources.removed, &news.of_grounds);
+    // Reasons that replace a quotation come with its removal. Alone they would stand beside what they contradict.
+    missing.retain(|gap| !gaps.iter().any(|changed| gap.revision.quotes_as(&changed.revision)));
+    gaps.extend(missing);
     gaps.extend(weak_names(sources));
     gaps.extend(unbacked_details(sources));
     gaps.extend(news.gaps);

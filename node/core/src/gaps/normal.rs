@@ -44,9 +44,42 @@ pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
     text.split([';', '\n', '“', '”']).flat_map(|text| text.split(". ")).map(str::trim)
 }
 
+/// The sentences of a text that can be quoted alone. The parts of [`sentences`] cannot: lists break lines anywhere, and
+/// “he ordered it” may be the second line of “It is not known that he ordered it”.
+///
+/// Where it is in doubt whether a sentence ends, it does not.
+pub(super) fn whole_sentences(text: &str) -> Vec<&str> {
+    let mut found = Vec::new();
+    let mut start = 0;
+    for (stop, _) in text.match_indices('.') {
+        let (before, after) = text.split_at(stop + 1);
+        let begins_another = after.starts_with([' ', '\n', '\r']) && after.trim_start().starts_with(char::is_uppercase);
+        if begins_another && !ends_with_abbreviation(before) {
+            found.extend(before.get(start..).map(str::trim));
+            start = before.len();
+        }
+    }
+    found.extend(text.get(start..).map(str::trim).filter(|rest| !rest.is_empty()));
+    found
+}
+
+fn ends_with_abbreviation(text: &str) -> bool {
+    const USUAL: &str = "mr mrs ms dr prof gen col lt maj brig capt sgt adm st co corp ltd inc no dept aka vs";
+    let word = text.split_whitespace().next_back().unwrap_or_default().trim_end_matches('.');
+    let key = letters(word);
+    let is_initial = key.chars().count() == 1 && key.starts_with(char::is_alphabetic);
+    is_initial || word.contains('.') || USUAL.split(' ').any(|usual| usual == key)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_line_break_semicolon_or_abbreviation_ends_a_whole_sentence() {
+        let first = "It is not known that\nMr. K. Verik; or the U.S. Navy ordered it in 2017.";
+        assert_eq!(whole_sentences(&format!("{first}\nHe left. No. 4 stays")), [first, "He left.", "No. 4 stays"]);
+    }
 
     #[test]
     fn equal_names_have_equal_words() {

@@ -5,7 +5,7 @@ use crate::gaps::entry_sources::EntrySources;
 use crate::gaps::fact::{Fact, Field};
 use crate::gaps::generated::{quotations_of, texts_in};
 use crate::gaps::history::History;
-use crate::gaps::normal::letters;
+use crate::gaps::normal::{letters, whole_sentences};
 use crate::gaps::passage::{passages, quotation_of};
 use crate::gaps::revision::{Edit, Revision};
 use crate::subject::Subject;
@@ -54,7 +54,7 @@ pub(super) fn with_remarks(sources: &EntrySources<'_>, history: &History, new: &
 }
 
 /// A note for each remark or reason with a wanted sentence. If it also has a barred one, or is too long for a note,
-/// each wanted sentence is quoted alone.
+/// each whole sentence that is wanted, and has no barred part, is quoted alone.
 pub(super) fn notes_with(
     record: &Designation,
     is_wanted: &dyn Fn(&Fact) -> bool,
@@ -66,8 +66,12 @@ pub(super) fn notes_with(
             let facts: Vec<Fact> = Fact::of_prose(field, text).collect();
             let whole = quotation_of(&record.record, field, text);
             if facts.iter().any(is_barred) || whole.paragraph.chars().count() > Subject::NOTE_MAX_CHARS {
-                let wanted = facts.iter().filter(|fact| is_wanted(fact));
-                notes.extend(wanted.map(|fact| quotation_of(&record.record, field, &fact.text)));
+                for sentence in whole_sentences(text) {
+                    let parts: Vec<Fact> = Fact::of_prose(field, sentence).collect();
+                    if parts.iter().any(is_wanted) && !parts.iter().any(is_barred) {
+                        notes.push(quotation_of(&record.record, field, sentence));
+                    }
+                }
             } else if facts.iter().any(is_wanted) {
                 notes.push(whole);
             }

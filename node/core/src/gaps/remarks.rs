@@ -128,9 +128,11 @@ fn as_written(record: &Designation, facts: &[Fact]) -> String {
             let own: Vec<Fact> = Fact::of_prose(field, text).collect();
             let new: Vec<&Fact> = left.extract_if(.., |fact| own.iter().any(|it| it.is(fact))).collect();
             if new.len() == own.len() && !new.is_empty() {
-                parts.push(text.split_whitespace().collect::<Vec<_>>().join(" "));
+                parts.push(in_one_line(text));
             } else {
-                parts.extend(new.iter().map(|fact| fact.text.clone()));
+                let has_news = |it: &&str| Fact::of_prose(field, it).any(|part| new.iter().any(|fact| fact.is(&part)));
+                let sentences = normal::whole_sentences(text).into_iter().filter(has_news);
+                parts.extend(sentences.map(in_one_line));
             }
         }
     }
@@ -138,6 +140,10 @@ fn as_written(record: &Designation, facts: &[Fact]) -> String {
     let mut text: String = whole.chars().take(QUOTE_MAX_CHARS).collect();
     text.extend((text.len() < whole.len()).then_some('…'));
     text
+}
+
+fn in_one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// The links that a record has gained since the entry was tabled, or since its first import.

@@ -116,6 +116,37 @@ fn changed_reasons_replace_their_quotation_in_its_place_and_go_into_the_notes() 
 }
 
 #[test]
+fn a_note_that_changes_again_is_replaced_whole_and_no_line_of_it_is_quoted_alone() {
+    const DOUBT: &str = "It has not been established that he\nordered the test; or knew of it.";
+    let saying = |left: &str| record("us:7", &[], &[], &[&format!("{DOUBT} He left in {left}.")]);
+    let mut desk = Desk::listing(&[record("us:7", &[], &[], &[PLANT])]);
+    desk.import(saying("2024"));
+    desk.draft_by_ids();
+    desk.import(saying("2025"));
+    let removal: Vec<Gap> = desk.gaps().into_iter().filter(|gap| gap.kind == GapKind::ChangedAtSource).collect();
+    let mut without_the_news = desk.text().clone();
+    revise(&mut without_the_news, removal.iter().map(|gap| &gap.revision));
+    assert_eq!(without_the_news.subject.notes, [format!("List us (no. 7): “{DOUBT}”")]);
+
+    desk.draft_by_ids();
+    assert_eq!(desk.text().subject.notes, [format!("List us (no. 7): “{DOUBT} He left in 2025.”")]);
+    assert_eq!(desk.gaps(), []);
+}
+
+#[test]
+fn no_filter_puts_new_reasons_beside_the_old_ones_if_only_the_post_in_them_has_changed() {
+    let holding = |post: &str| record("us:7", &[post], &[], &[&format!("{post}. {PLANT}.")]);
+    let mut desk = Desk::listing(&[holding("Minister of Energy since 2014")]);
+    desk.import(holding("Former Minister of Energy"));
+    desk.draft_by_filter();
+    assert_eq!(desk.text().statement_of_case.matches(PLANT).count(), 1, "{:?}", desk.quotations());
+    desk.draft_by_ids();
+    assert!(!desk.text().statement_of_case.contains("since 2014"), "{:?}", desk.quotations());
+    assert!(desk.text().statement_of_case.contains(&format!("Former Minister of Energy. {PLANT}")));
+    assert_eq!(desk.gaps(), []);
+}
+
+#[test]
 fn what_people_wrote_stays() {
     for written in ["We know this. List us (no. 7): “{}”", "List us (no. 7): “{}” We agree.", "Our court said: “{}”"]
     {
