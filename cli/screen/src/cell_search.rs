@@ -20,7 +20,7 @@ const NEIGHBOURS_MIN_SCORE: u8 = 92;
 const EQUAL_MIN_SCORE: u8 = 97;
 /// The most words before the number of a voyage that are tried as the name of a ship.
 const SHIP_WORDS_MAX: usize = 5;
-const SHIP_SEPARATORS: [char; 6] = ['/', ';', ',', '+', '&', '\n'];
+const SHIP_SEPARATORS: [&str; 12] = ["/", "\\", "|", ";", ",", "+", "&", " - ", " and ", " AND ", " or ", " OR "];
 /// The most parts of one cell that are each tried as the name of a ship.
 const SHIPS_MAX: usize = 20;
 
@@ -162,10 +162,9 @@ impl CellSearch {
 fn ships(screener: &Screener, text: &str, min_score: u8) -> Vec<Hit> {
     let mut hits = screener.screen(&Party::text(format!("M/V {text}")).customer, min_score).hits;
     // One cell can name a feeder and an ocean vessel.
-    if text.contains(SHIP_SEPARATORS) {
-        for part in text.split(SHIP_SEPARATORS).map(str::trim).filter(|part| !part.is_empty()).take(SHIPS_MAX) {
-            hits.extend(screener.screen(&Party::text(format!("M/V {part}")).customer, min_score).hits);
-        }
+    let parted = SHIP_SEPARATORS.iter().fold(text.to_owned(), |text, separator| text.replace(separator, "\n"));
+    for part in parted.lines().map(str::trim).filter(|part| !part.is_empty() && *part != text).take(SHIPS_MAX) {
+        hits.extend(screener.screen(&Party::text(format!("M/V {part}")).customer, min_score).hits);
     }
     // A name can run into the number of its voyage: the letters of `TERN I V.012W` are read as one word.
     for (end, _) in text.match_indices([' ', '/']).take(SHIP_WORDS_MAX) {

@@ -116,15 +116,14 @@ pub(crate) fn is_former_surname(header: &str) -> bool {
     key == "née" || (has(FORMER) && has("name|nom") && !has("mother|mutter|mère"))
 }
 
-/// Whether a header, given as its [`header_words`], says that its column has the code or the name of a bank.
-pub(crate) fn names_bank(words: &[String]) -> bool {
-    const CODES: &str =
-        "bic swift sort sortcode routing aba blz bankleitzahl bsb ifsc clearing bankcode bankname agent";
-    const ENDS: [&str; 4] = ["bank", "banque", "banco", "branch"];
-    let mut main =
-        words.iter().map(String::as_str).filter(|word| !["name", "code", "country", "id", "no"].contains(word));
-    words.iter().any(|word| CODES.split(' ').any(|code| code == word))
-        || main.next_back().is_some_and(|word| ENDS.contains(&word))
+/// Whether a header says that its column has the code or the name of a bank, and nothing that differs in each payment.
+pub(crate) fn names_bank(header: &str) -> bool {
+    const BANKS: &str =
+        "bic swift sort sortcode routing aba rtn blz bsb ifsc clearing agent institution banque banco branch";
+    const OF_PAYMENT: &str = "ref reference uetr date time message text details amount charges fee account acct";
+    let words = header_words(header);
+    let has_one_of = |known: &str| words.iter().any(|word| known.split(' ').any(|it| it == word));
+    (has_one_of(BANKS) || words.iter().any(|word| word.contains("bank"))) && !has_one_of(OF_PAYMENT)
 }
 
 /// Each way to split a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which

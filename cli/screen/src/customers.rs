@@ -44,6 +44,9 @@ pub enum CustomersError {
     /// The column of the names has numbers, dates, e-mail addresses or nothing.
     #[error("{0} holds no names")]
     NotNames(Column<PartyField>),
+    /// Nothing shows that the file is the export, and not the message with which that has failed.
+    #[error("it has one row and no header, as an error message has: if the row is a customer, add a header row")]
+    LoneRow,
 }
 
 /// A customer, and where it came from.
@@ -191,6 +194,8 @@ pub struct FileSummary {
     pub(crate) map_with_ids: BTreeMap<String, PartyField>,
     /// Set if no table has a column of names. Then finding nothing clears nobody.
     pub no_names: Option<CustomersError>,
+    /// Whether the file is one row without a header. Then finding nothing clears nobody, either.
+    pub(crate) is_lone_row: bool,
 }
 
 /// The rows of a file, in their order.
@@ -323,7 +328,7 @@ impl CustomerFile {
         for column in columns.iter().filter(|column| further::is_ignored(column)) {
             self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);
         }
-        if !table.has_names() || (self.headers.are_absent() && table.has_only_messages()) {
+        if !table.has_names() {
             let names = columns.iter().find(|column| column.field.is_some_and(|it| it.field.is_name()));
             self.refused = self.refused.take().or(names.cloned().map(CustomersError::NotNames));
             // INVARIANT: below customers, every row is one. A row that was taken for a header would hide the rest.
@@ -338,6 +343,7 @@ impl CustomerFile {
         self.summary.unknown_headers.extend(unknown);
         table.sample.taken_out.notes("screened, too", "screened, too").into_iter().for_each(|note| self.note(note));
         self.first_sheet = self.first_sheet.take().or(self.sheet.clone());
+        self.summary.is_lone_row = !self.has_customers && self.headers.are_absent() && table.sample.rows.len() == 1;
         self.has_customers = true;
         let table = Arc::new(table);
         let above = GridRow::default();

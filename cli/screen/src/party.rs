@@ -54,7 +54,7 @@ const IN_PAYMENTS: [(&str, u32); 2] = [
     ),
 ];
 /// How further words for such a party begin. Their columns are searched as texts.
-const STEMS_OF_PAYMENTS: &str = "beneficiar counterpart recipient receiver sender originator ordering remit cdtr dbtr \
+const STEMS_OF_PAYMENTS: &str = "beneficiar counterpart recipient receiver sender ordering remit cdtr dbtr \
     begünstig beguenstig auftraggeber zahlungsbeteiligt zahlungspflichtig destinata получател odbiorc płatnik příjemc \
     alıcı mottag modtag saaja δικαιούχ المستفيد 收款 付款";
 /// What a header calls an account, before or after the word for its party.

@@ -33,7 +33,7 @@ pub enum Unfinished<E> {
     /// The file is damaged.
     #[error("{0}. The customers that are not counted were NOT screened: screen the whole file again")]
     Read(ImportError),
-    /// The file has no column of names, and no hit was found in its cells.
+    /// The file is not known to have names, and no hit was found in its cells.
     #[error("{0}")]
     NoNames(CustomersError),
 }
@@ -222,6 +222,9 @@ impl Screening {
         // A file without a column of names can have hits, but it clears nobody.
         if let Some(error) = summary.no_names.take_if(|_| !has_hits) {
             return Err(Unfinished::NoNames(error));
+        }
+        if summary.is_lone_row && !has_hits {
+            return Err(Unfinished::NoNames(CustomersError::LoneRow));
         }
         if let Some(error) = &summary.no_names {
             summary.notes.push(format!("warning: {error}, so all cells were searched only as texts"));

@@ -79,7 +79,7 @@ impl CustomerHeaders {
             ids::correct(sample, &mut columns, |header| self.is_mapped(header));
         }
         if self.matcher >= FIRST_WITH_ACCOUNTS {
-            ids::disown(sample, &mut columns, |header| self.is_mapped(header));
+            ids::disown_kinds(sample, &mut columns);
         }
         columns
     }

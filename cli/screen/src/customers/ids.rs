@@ -1,19 +1,22 @@
-//! Decides which of a table's numbers identify its rows, and whose dates it has, where a header alone does not say it.
+//! Decides which of a table's numbers identify its rows, and whose kinds it has, where a header alone does not say it.
 
 use comity_import::Grid;
 use comity_import::spreadsheet::{Column, header_key};
 
 use super::looks::{is_other_header, may_be_name};
-use super::parties::{self, PartyColumns};
+use super::parties::{self, DataColumn, PartyColumns};
 use super::table::{has_some_names, read_columns};
 use crate::customer_field::{CustomerField as Field, header_words};
 use crate::party::{PartyField, Role, is_word_of_payments};
 
 const SUPPLIERS: [&str; 2] = ["vendor", "supplier"];
-/// A table with one of these headers and one of [`DAYS`] has payments, whatever it calls their parties.
-const AMOUNTS: &str = "amount paymentamount transactionamount betrag umsatz montant importe importo bedrag";
-const DAYS: &str = "date paymentdate transactiondate bookingdate valuedate postingdate datum buchungstag buchungsdatum \
-    valuta wertstellung datedevaleur fecha";
+/// A table with an amount and a date has payments, whatever it calls their parties.
+const AMOUNTS: &str = "amount amt debit credit betrag umsatz montant importe importo bedrag";
+const DATES: &str = "date datum buchungstag buchungsdatum valuta wertstellung fecha";
+/// The other words that the header of a payment's amount or date can have. `Loan Amount` and `Date opened` are a
+/// customer's.
+const OF_PAYMENT: &str = "payment transaction txn booking value posting execution invoice due paid transfer time of in \
+    de valeur eur usd gbp chf";
 const NUMBERS: [&str; 4] = ["no", "nr", "num", "number"];
 
 /// Corrects the fields that the usual headers have given to columns. Those for which `is_mapped` is true come from a
@@ -22,7 +25,8 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     let (parties, _) = parties::assign(read_columns(sample, columns));
     let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
     let only_party = only_party(&parties);
-    if !of_payments.is_empty() || has_amounts_and_days(columns) {
+    let has_amounts = has_column_of_payment(columns, AMOUNTS);
+    if !of_payments.is_empty() || (has_amounts && has_column_of_payment(columns, DATES)) {
         let only_party = only_party.filter(|party| {
             of_payments.iter().all(|column| column.field.is_some_and(|field| field.word == party.word))
         });
@@ -52,50 +56,24 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     }
 }
 
-fn has_amounts_and_days(columns: &[Column<PartyField>]) -> bool {
-    let has_one_of = |keys: &str| {
-        columns.iter().any(|column| {
-            // `Amount (EUR)` has its currency after the word.
-            let before_brackets = column.header.split(['(', '[']).next().unwrap_or_default();
-            keys.split(' ').any(|key| key == header_key(before_brackets))
-        })
-    };
-    has_one_of(AMOUNTS) && has_one_of(DAYS)
+/// Whether a header has one of these words, and else only words that say that it is a payment's.
+fn has_column_of_payment(columns: &[Column<PartyField>], main_words: &str) -> bool {
+    let is_in = |words: &str, word: &str| words.split(' ').any(|known| known == word);
+    columns.iter().any(|column| {
+        let words = header_words(column.header.split(['(', '[']).next().unwrap_or_default());
+        words.iter().any(|word| is_in(main_words, word))
+            && words.iter().all(|word| is_in(main_words, word) || is_in(OF_PAYMENT, word))
+    })
 }
 
-/// Takes their field from the dates of birth and kinds that may be those of a party without a column of names. An
-/// export often has only the payer's number, beside the name of the payee.
-///
-/// INVARIANT: the payer's date of birth never clears the payee.
-pub(super) fn disown(sample: &Grid, columns: &mut [Column<PartyField>], is_mapped: impl Fn(&str) -> bool) {
-    if !columns.iter().filter_map(|column| column.field).any(|known| is_word_of_payments(known.word)) {
-        return;
-    }
-    let mut names = read_columns(sample, columns);
-    names.retain(|name| name.of.field.is_name() && name.of.role.unwrap_or_default() == Role::Holder);
-    let is_of_nameless = |column: &Column<PartyField>| {
-        holder_in(column, is_mapped(&column.header)).is_some_and(|word| names.iter().all(|name| name.of.word != word))
-    };
-    let has_nameless = columns.iter().any(is_of_nameless);
-    for column in columns {
-        let Some(known) = column.field.filter(|it| matches!(it.field, Field::BirthDate | Field::Kind)) else {
-            continue;
-        };
-        let is_anybodys = known.role.is_none() && holder_in(column, false).is_none() && !is_mapped(&column.header);
-        if is_of_nameless(column) || (is_anybodys && has_nameless) {
-            column.field = None;
+/// Takes their field from the kinds that may be those of a party without a name in the row, because another kind
+/// excludes a subject.
+pub(super) fn disown_kinds(sample: &Grid, columns: &mut [Column<PartyField>]) {
+    let (parties, data) = parties::assign(read_columns(sample, columns));
+    for DataColumn { column: kind, parties: owners } in data.iter().filter(|it| it.column.of.field == Field::Kind) {
+        if owners.iter().filter_map(|owner| parties.get(*owner)).any(|owner| kind.may_be_anothers(owner)) {
+            columns.iter_mut().filter(|column| column.at == kind.at).for_each(|column| column.field = None);
         }
-    }
-}
-
-/// The word of the holder whom a column's header or its line in a map names. It is empty for the bank's own customer.
-fn holder_in(column: &Column<PartyField>, is_mapped: bool) -> Option<&'static str> {
-    let known = column.field.filter(|it| it.field != Field::Ignore)?;
-    let key = header_key(&column.header);
-    match known.role {
-        Some(role) => (role == Role::Holder).then_some(known.word),
-        None if is_mapped => None,
-        None => ["customer", "client", "kunden"].iter().any(|word| key.starts_with(word)).then_some(""),
     }
 }
 

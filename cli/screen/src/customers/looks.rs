@@ -51,11 +51,6 @@ pub(super) fn is_remark(text: &str) -> bool {
     text.ends_with(':') || word(text).split_whitespace().any(|word| REMARKS.split(' ').any(|it| it == word))
 }
 
-pub(super) fn is_error_message(text: &str) -> bool {
-    const WORDS: &str = "error errors exception failed failure denied forbidden timeout unavailable fehler erreur";
-    word(text).split(|c: char| !c.is_alphabetic()).any(|word| WORDS.split(' ').any(|it| it == word))
-}
-
 /// Whether it is a usual header of a column that names nobody: `City`, `Address line 2`, `Date of opening`.
 pub(super) fn is_other_header(text: &str) -> bool {
     use Field::{Address, BirthPlaces, City, Gender, Positions};

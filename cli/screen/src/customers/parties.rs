@@ -3,7 +3,7 @@
 use comity_import::spreadsheet::{Column, header_key};
 
 use crate::customer_field::CustomerField as Field;
-use crate::party::{FIRST_WITH_ACCOUNTS, PartyField, Role};
+use crate::party::{FIRST_WITH_ACCOUNTS, PartyField, Role, is_word_of_payments};
 
 /// A column that is read.
 #[derive(Debug, Clone)]
@@ -13,13 +13,27 @@ pub(super) struct ReadColumn {
     /// The number in its header. In `Name 2` and `Passport 2` it need not be that of a party.
     pub(super) suffix: Option<u8>,
     is_middle_name: bool,
+    /// Whether the header names the bank's own customer without having a role, as `Customer Type` does.
+    is_of_customer: bool,
 }
 
 impl ReadColumn {
     pub(super) fn of(column: &Column<PartyField>) -> Option<Self> {
         let (of, key) = (column.field.filter(|it| it.field != Field::Ignore)?, header_key(&column.header));
         let suffix = key.split(|c: char| !c.is_ascii_digit()).find(|it| !it.is_empty()).and_then(|it| it.parse().ok());
-        Some(Self { at: column.at, of, suffix, is_middle_name: key.contains("middle") })
+        let is_of_customer = of.role.is_none() && ["customer", "client"].iter().any(|word| key.starts_with(word));
+        Some(Self { at: column.at, of, suffix, is_middle_name: key.contains("middle"), is_of_customer })
+    }
+
+    /// Whether it may be the column of a party that has no name in the row. An export of payments often has the payer's
+    /// account and date of birth beside the name of the payee.
+    pub(super) fn may_be_anothers(&self, party: &PartyColumns) -> bool {
+        let Some(name) = party.names.last().filter(|_| party.role == Role::Holder) else { return false };
+        let word = name.of.word;
+        if self.of.role.is_some() || self.is_of_customer {
+            return self.of.word != word && (!word.is_empty() || is_word_of_payments(self.of.word));
+        }
+        is_word_of_payments(word) && self.at != name.at + 1
     }
 
     fn group(&self) -> (Role, &'static str) {

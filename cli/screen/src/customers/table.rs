@@ -1,16 +1,16 @@
 //! Reads the parties in a row. A value that cannot be read is left out and reported: the name is screened without it.
 
 use comity_core::subject::{CountryCode, SubjectKind};
-use comity_import::spreadsheet::{self, Column, ColumnField as _, known};
+use comity_import::spreadsheet::{self, Column, header_key, known};
 use comity_import::{DayOrder, Grid, GridRow, Hints, is_formula_error};
 use comity_names::Customer;
 
 use super::further::{FurtherColumns, NAME_PART_WORDS};
-use super::looks::{is_error_message, is_full_name, is_other_header, may_be_name};
+use super::looks::{is_full_name, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
 use crate::cell::FurtherCell;
-use crate::customer_field::{CustomerField as Field, header_words, is_former_surname, names_bank};
-use crate::party::{Party, PartyField, Role, is_word_of_payments};
+use crate::customer_field::{CustomerField as Field, is_former_surname, names_bank};
+use crate::party::{Party, PartyField, Role};
 use crate::typed::{self, VALUES_MAX};
 
 /// How the rows below one header are read.
@@ -25,8 +25,8 @@ pub(super) struct Table {
     /// The columns without a party that may name people whose dates of birth the table has.
     strangers: Vec<usize>,
     former_surnames: Vec<usize>,
-    /// The columns that say at which bank an account is, each with the words of its header.
-    banks: Vec<(usize, Vec<String>)>,
+    /// The columns that say at which bank an account is.
+    banks: Vec<usize>,
     pub(super) further: FurtherColumns,
 }
 
@@ -46,8 +46,7 @@ impl Table {
         let strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
         let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
         let former_surnames = former.map(|column| column.at).collect();
-        let banks = columns.iter().map(|column| (column.at, header_words(&column.header)));
-        let banks = banks.filter(|(_, words)| names_bank(words)).collect();
+        let banks = columns.iter().filter(|column| names_bank(&column.header)).map(|column| column.at).collect();
         let further = FurtherColumns::new(&sample, columns);
         Self { sample, parties, data, texts, day_orders, strangers, former_surnames, banks, further }
     }
@@ -83,16 +82,6 @@ impl Table {
         let has_names = self.names().any(|it| it.of.field != Field::GivenNames)
             && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count);
         has_names || (self.parties.is_empty() && !self.texts.is_empty())
-    }
-
-    /// Whether the first rows are only an error message or a header. Where a map reads a file without any header, nothing
-    /// else shows that an export has failed or is empty.
-    pub(super) fn has_only_messages(&self) -> bool {
-        let is_header = |row: &GridRow| {
-            let mut names = self.names().filter_map(|column| row.cells.get(column.at));
-            names.any(|cell| PartyField::of_header(cell).is_some_and(|known| known.field.is_name()))
-        };
-        self.sample.rows.iter().all(|row| is_header(row) || row.cells.iter().any(|cell| is_error_message(cell)))
     }
 
     /// The bank's own number.
@@ -152,24 +141,15 @@ impl Table {
     }
 
     /// The accounts that can be no other party's. Two banks can give out the same number, so one that is no IBAN comes
-    /// with what the row says of its bank.
+    /// with all that the row says of banks.
     fn accounts(&self, row: &GridRow, party: usize) -> Vec<String> {
         let own = self.data.iter().filter(|it| it.parties == [party]).map(|it| &it.column);
-        let with_bank = |column: &ReadColumn| {
-            let account = cells(row, [column], Field::Account).find_map(typed::account)?;
-            if typed::has_form_of_iban(&account) {
-                return Some(account);
-            }
-            Some([account].into_iter().chain(self.bank_of(row, column.of.word)).collect::<Vec<_>>().join("@"))
+        let with_bank = |account: String| {
+            let banks = self.banks.iter().filter(|_| !typed::has_form_of_iban(&account));
+            let banks = banks.filter_map(|at| known(row.cells.get(*at)?)).map(header_key);
+            banks.fold(account.clone(), |all, bank| format!("{all}@{bank}"))
         };
-        own.filter_map(with_bank).collect()
-    }
-
-    /// The filled cells about a bank, except those whose header names another party to the payment.
-    fn bank_of<'a>(&'a self, row: &'a GridRow, party: &'a str) -> impl Iterator<Item = String> {
-        let is_another = move |word: &String| !party.is_empty() && is_word_of_payments(word) && word != party;
-        let columns = self.banks.iter().filter(move |(_, words)| !words.iter().any(is_another));
-        columns.filter_map(|(at, _)| known(row.cells.get(*at)?)).map(str::to_uppercase)
+        cells(row, own, Field::Account).filter_map(typed::account).map(with_bank).collect()
     }
 
     /// Whether the nearest name before a column without a role is in a column without a party.
@@ -201,7 +181,9 @@ impl Table {
                     shared.extend(parties.contains(&party).then_some((field, *order, value)));
                     continue;
                 }
-                customer.shares_dates |= field == Field::BirthDate && (owners > 1 || self.follows_stranger(column));
+                let may_be_anothers = || self.parties.get(party).is_some_and(|it| column.may_be_anothers(it));
+                customer.shares_dates |=
+                    field == Field::BirthDate && (owners > 1 || self.follows_stranger(column) || may_be_anothers());
                 texts.push((field, *order, value));
             }
         }

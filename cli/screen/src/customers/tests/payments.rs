@@ -34,33 +34,49 @@ fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
     let account = |header: &str, number: &str, bank: &str| {
         accounts(&format!("Beneficiary Name,Beneficiary Account,{header}\nAda Tern,{number},{bank}"), &[])
     };
-    for header in ["Beneficiary BIC", "BIC", "Sort Code", "Beneficiary Bank", "Bank Name", "Routing Number"] {
+    for header in
+        ["Beneficiary BIC", "BIC", "Sort Code", "Beneficiary Bank", "Bank Name", "Receiver BIC", "RTN", "Empfängerbank"]
+    {
         assert_ne!(account(header, "55779911", "COBADEFF"), account(header, "55779911", "CMSYSYDA"), "{header}");
     }
-    for header in ["Debtor BIC", "Bank Reference"] {
+    for header in ["Bank Reference", "Swift UETR", "Clearing Date"] {
         assert_eq!(account(header, "55779911", "COBADEFF"), ["55779911"], "{header}");
     }
     assert_eq!(account("BIC", "DE89370400440532013000", "COBADEFF"), ["DE89370400440532013000"]);
 }
 
 #[test]
-fn the_date_of_birth_or_the_kind_of_a_party_without_a_name_is_nobody_elses() {
-    for (header, value, is_payees) in [
-        ("Txn,Debtor DOB,Creditor Name", "1990-01-05", false),
-        ("Txn,Payer DOB,Beneficiary Name", "1990-01-05", false),
-        ("Txn,Customer Date of Birth,Payee", "1990-01-05", false),
-        ("Customer No,DOB,Creditor Name", "1990-01-05", false),
-        ("Txn,Customer Type,Creditor Name", "Individual", false),
-        ("Customer No,Creditor DOB,Creditor Name", "1990-01-05", true),
-        ("Txn,DOB,Payee", "1990-01-05", true),
-        ("Customer No,Customer DOB,Name", "1990-01-05", true),
+fn a_date_of_birth_that_may_be_the_payers_supports_a_hit_on_the_payee_and_excludes_none() {
+    for (header, excludes) in [
+        ("Txn,Debtor DOB,Creditor Name", false),
+        ("Txn,Payer DOB,Name", false),
+        ("Txn,Customer Date of Birth,Payee", false),
+        ("Customer IBAN,DOB,Beneficiary Name", false),
+        ("Customer No,Customer DOB,Vendor Name", false),
+        ("Customer No,Creditor DOB,Creditor Name", true),
+        ("Creditor ID,DOB,Name", true),
+        ("Customer No,Customer DOB,Name", true),
     ] {
-        let row = read(&format!("{header}\nK1,{value},Ada Tern")).remove(0);
-        let payee = first(&row);
-        assert_eq!(!payee.birth_dates.is_empty() || payee.kind.is_some(), is_payees, "{header}");
+        let row = read(&format!("{header}\nK1,1990-01-05,Ada Tern")).remove(0);
+        assert_eq!(first(&row).birth_dates.len(), 1, "{header}");
+        assert_eq!(!first(&row).shares_dates, excludes, "{header}");
     }
+    assert!(!first(&read("Payee,DOB\nAda Tern,1990-01-05")[0]).shares_dates);
     let map = [("Wer", "payee"), ("Geboren", "payer.birth_date")];
-    assert_eq!(first(&read_with(b"Wer,Geboren\nAda Tern,1990-01-05", &[], &map).unwrap().0[0]).birth_dates, []);
+    assert!(first(&read_with(b"Wer,Geboren\nAda Tern,1990-01-05", &[], &map).unwrap().0[0]).shares_dates);
+}
+
+#[test]
+fn a_kind_that_may_be_the_payers_is_not_the_payees() {
+    for (header, is_payees) in [
+        ("Creditor Name,Customer Type", false),
+        ("Creditor Name,Debtor Type", false),
+        ("Creditor Name,Creditor Type", true),
+        ("Name,Customer Type", true),
+    ] {
+        let row = read(&format!("{header}\nAda Tern,Individual")).remove(0);
+        assert_eq!(first(&row).kind.is_some(), is_payees, "{header}");
+    }
 }
 
 #[test]
@@ -111,6 +127,8 @@ fn a_number_is_an_id_only_if_it_identifies_the_row() {
         ("Customer No,Name,Paid To,Date,Amount (EUR)", false),
         ("Vendor No,Vendor Name,Pay To,Value Date,Amount", false),
         ("Customer No,Name,Agent,Date opened,Loan Amount", true),
+        ("Vendor No,Vendor Name,Pay To,Invoice Date,Amount Paid", false),
+        ("Customer No,Name,Agent,Txn Date,Amount EUR", false),
         ("ID,Name,Agent,Date,Amount", true),
     ] {
         let row = read(&format!("{header}\nK17,Ada Tern,Ivo Halden")).remove(0);
@@ -134,6 +152,7 @@ fn a_ship_is_found_under_a_header_for_ships_also_with_its_voyage() {
         ("Name of the ship", "MERIDIAN", 1),
         ("Vessel", "MERIDIAN", 1),
         ("Vessel", "NORDLICHT STAR / MERIDIAN", 1),
+        ("Vessel", "NORDLICHT STAR OR MERIDIAN", 1),
         ("M/V", "MERIDIAN", 1),
         ("Vsl", "MERIDIAN", 1),
         ("Ship/Voyage", "MERIDIAN", 1),
@@ -167,10 +186,10 @@ fn a_map_of_places_needs_no_header() {
 }
 
 #[test]
-fn a_failed_or_empty_export_clears_nobody_although_its_map_needs_no_header() {
+fn one_row_without_a_header_clears_nobody_because_it_may_be_an_error_message() {
     let map = [("column A", "id"), ("column B", "name")];
-    for (file, is_refused) in [("Error 503, Service Unavailable", true), ("id,name", true), ("K1,Ada Tern", false)] {
-        assert_eq!(open(file.as_bytes(), &[], &map).unwrap().1.no_names.is_some(), is_refused, "{file}");
+    for (file, is_lone) in [("502,Bad Gateway", true), ("id,name", true), ("K1,Ada Tern\nK2,Ivo Halden", false)] {
+        assert_eq!(open(file.as_bytes(), &[], &map).unwrap().1.is_lone_row, is_lone, "{file}");
     }
 }
 
