@@ -6,11 +6,11 @@
 
 pub(crate) mod erasing;
 mod items;
+mod listing;
 mod outcome;
 mod types;
 
 use comity_core::action::{Action, RecordAction};
-use comity_core::approval::ApprovalKind;
 use comity_core::canonical::{self, Hex32};
 use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
@@ -25,7 +25,6 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::judgements::{self, Judgement};
-use crate::page::Page;
 use crate::records::rows;
 use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
@@ -90,71 +89,6 @@ impl Approvals {
     #[boxed]
     pub async fn get(&self, id: &str) -> Result<Option<Approval>, StoreError> {
         load(&mut self.database.read().await?, &self.sealer, id).await
-    }
-
-    /// Approvals, newest first, from below position `before` on: those in one state, or all. Expired ones are listed as `pending`.
-    #[boxed]
-    pub async fn list(
-        &self,
-        state: Option<ApprovalState>,
-        before: Option<u64>,
-        limit: usize,
-    ) -> Result<Vec<Approval>, StoreError> {
-        let select = "SELECT * FROM approval WHERE position < $1 AND ($3 = '' OR state = $3)
-                      ORDER BY position DESC LIMIT $2";
-        self.fill(Page::new(before, limit), select, state.map_or("", ApprovalState::as_str)).await
-    }
-
-    /// As [`Self::list`], for those that run or may still be approved. Expired ones stay pending for ever, and are
-    /// not read unless they have an outcome, as a set that was begun has.
-    #[boxed]
-    pub async fn undecided(
-        &self,
-        at: Timestamp,
-        before: Option<u64>,
-        limit: usize,
-    ) -> Result<Vec<Approval>, StoreError> {
-        let select = "SELECT * FROM approval WHERE position < $1 AND state IN ('pending', 'running')
-                      AND (state = 'running' OR expires_at > CAST($3 AS BIGINT) OR outcome IS NOT NULL)
-                      ORDER BY position DESC LIMIT $2";
-        self.fill(Page::new(before, limit), select, &at.as_micros().to_string()).await
-    }
-
-    /// The newest approvals about a resource that run or are pending. Expired ones are among them.
-    #[boxed]
-    pub async fn undecided_about(&self, resource: &str, limit: usize) -> Result<Vec<Approval>, StoreError> {
-        let select = "SELECT * FROM approval WHERE position < $1 AND state IN ('pending', 'running') AND resource = $3
-                      ORDER BY position DESC LIMIT $2";
-        self.fill(Page::new(None, limit), select, resource).await
-    }
-
-    /// Leaves out what is damaged.
-    async fn fill(
-        &self,
-        mut page: Page<Approval>,
-        select: &'static str,
-        filter: &str,
-    ) -> Result<Vec<Approval>, StoreError> {
-        let mut connection = self.database.read().await?;
-        while let Some(rows) = page.next_rows(&mut connection, select, filter).await? {
-            for row in &rows {
-                page.found.extend(self.sealer.unless_damaged(columns::text(row, "id")?, read(row, &self.sealer))?);
-            }
-        }
-        Ok(page.found)
-    }
-
-    /// As [`Self::list`], for the approvals of one kind that were carried out.
-    #[boxed]
-    pub async fn done(
-        &self,
-        kind: ApprovalKind,
-        before: Option<u64>,
-        limit: usize,
-    ) -> Result<Vec<Approval>, StoreError> {
-        let select = "SELECT * FROM approval WHERE position < $1 AND kind = $3 AND state = 'done'
-                      ORDER BY position DESC LIMIT $2";
-        self.fill(Page::new(before, limit), select, kind.as_str()).await
     }
 
     /// Approves an action. Of several callers that do this for one approval, only one succeeds, and it carries the action out.
