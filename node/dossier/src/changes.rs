@@ -5,19 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::dossier::{Difference, Differences, DossierChange};
+use comity_core::dossier::{Differences, DossierChange};
 use comity_core::list::{EntryId, PublishedEvent};
-use comity_core::network::Tie;
 use comity_core::{MemberId, Timestamp};
 
-use crate::compare::differences;
-use crate::facts::{Facts, NETWORK, tie_row};
 use crate::files::named_entries;
 use crate::history::{ListHistory, Step};
 use crate::replay::Replay;
-
-/// The line that stands for the ties of a change that cannot be shown.
-const TIES_NOT_SHOWN: &str = "[links to entries whose text is erased are not shown]";
+use crate::side::Side;
 
 /// A dossier that has left its ministry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,27 +50,9 @@ struct Comparison<'a> {
     named: BTreeSet<EntryId>,
     annulled: &'a BTreeSet<EntryId>,
     max_chars: usize,
-    /// The last facts that could be shown, while the entry's text is erased or unknown. The next text that can be shown
+    /// The last side that could be shown, while the entry's text is erased or unknown. The next text that can be shown
     /// is compared with them.
-    last_shown: Option<Facts>,
-}
-
-/// The dossier's facts before and after one step.
-///
-/// INVARIANT: a text that is erased, or that an unknown one has replaced, may be a withdrawn accusation. It is unfit to
-/// be shown, unless this dossier has printed it and it was in force at that step or is the "before".
-struct Sides {
-    before: Side,
-    after: Side,
-}
-
-struct Side {
-    facts: Facts,
-    ties: Vec<Tie>,
-    /// The entries whose texts must not be shown on this side.
-    unfit: BTreeSet<EntryId>,
-    /// Whether the dossier's own entry is one of them.
-    is_own_unfit: bool,
+    last_shown: Option<Side>,
 }
 
 impl Given {
@@ -196,25 +173,21 @@ impl<'a> Comparison<'a> {
         is_change.then(|| DossierChange::NetworkChanged { entry: id.clone(), decision, differences })
     }
 
-    /// Applies a step that can give the dossier's entry another text. Only what rests on an unfit or unknown text is left
-    /// out of the differences.
+    /// Applies a step that can give the dossier's entry another text. Only what rests on an unfit or unknown text is
+    /// left out of the differences.
     fn compare_texts(&mut self, step: &'a Step) -> Differences {
-        let lacked_text = self.replay.lacks_text(self.replay.entry);
-        let sides = self.apply(step, self.replay.entry);
-        let of_network = sides.differences_of_fit_ties();
-        let Sides { before, after } = sides;
-        let shown = self.last_shown.take().or((!lacked_text && !before.is_own_unfit).then_some(before.facts));
-        if after.is_own_unfit || self.replay.lacks_text(self.replay.entry) {
-            self.last_shown = shown;
-            return Differences::default();
-        }
-        let Some(shown) = shown else { return Differences::default() };
-        let mut found = differences(&shown, &after.facts);
-        // The ties of a "before" that is unfit may be the links of its own erased text.
-        if before.is_own_unfit || lacked_text || of_network.is_some() {
-            found.retain(|difference| difference.fact != NETWORK);
-            found.extend(of_network.filter(|_| !before.is_own_unfit && !lacked_text));
-        }
+        let [before, after] = self.apply(step, self.replay.entry);
+        let of_others = before.other_differences(&after);
+        let shown = self.last_shown.take().or(before.has_fit_text().then_some(before));
+        let found = match shown {
+            Some(shown) if after.has_fit_text() => {
+                [shown.text_differences(&after), of_others, shown.tie_differences(&after)].concat()
+            }
+            shown => {
+                self.last_shown = shown.map(Side::without_erased_names);
+                of_others
+            }
+        };
         Differences::new(found, self.max_chars)
     }
 
@@ -225,61 +198,22 @@ impl<'a> Comparison<'a> {
 
     /// Applies a step about the entry `decided`. The result is `None` if it would show an unfit text.
     fn compare(&mut self, step: &'a Step, decided: &EntryId) -> Option<Differences> {
-        let Sides { before, after } = self.apply(step, decided);
-        let found = differences(&before.facts, &after.facts);
+        let [before, after] = self.apply(step, decided);
+        let found = [before.text_differences(&after), before.other_differences(&after), before.tie_differences(&after)]
+            .concat();
         let changes_text = matches!(step.event, PublishedEvent::Amended { .. } | PublishedEvent::Merged { .. });
         let rests_on_texts = !found.is_empty() && (changes_text || after.ties != before.ties);
         let is_unfit = rests_on_texts && (before.shows_unfit(&after) || after.shows_unfit(&before));
         (!is_unfit).then(|| Differences::new(found, self.max_chars))
     }
 
-    fn apply(&mut self, step: &'a Step, decided: &EntryId) -> Sides {
-        let before = self.side(step, decided, self.replay.unfit_as_before());
+    /// Applies a step, and returns what the dossier says before and after it.
+    fn apply(&mut self, step: &'a Step, decided: &EntryId) -> [Side; 2] {
+        let before = Side::of(&self.replay, decided, step.time, self.replay.unfit_as_before());
         self.replay.apply(step);
-        let after = self.side(step, decided, self.replay.unfit_as_after());
+        let after = Side::of(&self.replay, decided, step.time, self.replay.unfit_as_after());
         self.named.extend(named_entries(&after.ties));
-        Sides { before, after }
-    }
-
-    fn side(&self, step: &Step, decided: &EntryId, unfit: BTreeSet<&EntryId>) -> Side {
-        let ties = self.replay.ties(decided);
-        let is_own_unfit = unfit.contains(self.replay.entry);
-        let unfit = unfit.into_iter().cloned().collect();
-        Side { facts: self.replay.facts(&ties, step.time), ties, unfit, is_own_unfit }
-    }
-}
-
-impl Sides {
-    /// The difference of the network without the ties that rest on an unfit text. `None` if there are no such ties.
-    fn differences_of_fit_ties(&self) -> Option<Difference> {
-        let Self { before, after } = self;
-        let lines = |side: &Side, other: &Side| {
-            let (unfit, fit): (Vec<_>, Vec<_>) = side.ties_beyond(other).partition(|tie| side.is_unfit(tie));
-            let mut lines: Vec<String> = fit.into_iter().map(|tie| tie_row(tie).join("; ")).collect();
-            lines.extend((!unfit.is_empty()).then(|| TIES_NOT_SHOWN.to_owned()));
-            lines
-        };
-        let difference = Difference { fact: NETWORK.to_owned(), was: lines(before, after), now: lines(after, before) };
-        (before.has_unfit_tie(after) || after.has_unfit_tie(before)).then_some(difference)
-    }
-}
-
-impl Side {
-    /// Whether this side rests on an unfit text: the dossier's own, or that at the end of a tie which the other lacks.
-    fn shows_unfit(&self, other: &Self) -> bool {
-        self.is_own_unfit || self.has_unfit_tie(other)
-    }
-
-    fn has_unfit_tie(&self, other: &Self) -> bool {
-        self.ties_beyond(other).any(|tie| self.is_unfit(tie))
-    }
-
-    fn ties_beyond<'t>(&'t self, other: &'t Self) -> impl Iterator<Item = &'t Tie> {
-        self.ties.iter().filter(|tie| !other.ties.contains(tie))
-    }
-
-    fn is_unfit(&self, tie: &Tie) -> bool {
-        tie.end.entry.as_ref().is_some_and(|end| self.unfit.contains(end))
+        [before, after]
     }
 }
 

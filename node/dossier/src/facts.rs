@@ -15,9 +15,6 @@ use serde_json::{Value, json};
 
 use crate::exhibit::Exhibit;
 
-/// The label of an entry's ties.
-pub(crate) const NETWORK: &str = "Network";
-
 /// Each line has parts, so that a text from the right to the left does not move its neighbours.
 #[derive(Default)]
 pub(crate) struct Facts(pub(crate) Vec<(&'static str, Vec<Vec<String>>)>);

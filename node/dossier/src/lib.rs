@@ -18,6 +18,7 @@ mod replay;
 mod report;
 #[cfg(test)]
 mod report_tests;
+mod side;
 #[cfg(test)]
 mod tests;
 mod verify;

@@ -9,7 +9,7 @@ use comity_core::same_subject::Profile;
 use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
 
-use crate::facts::{Facts, NETWORK, addresses, measure_row, tie_row};
+use crate::facts::{Facts, addresses, measure_row};
 use crate::history::{EntryText, ListHistory, Neighbourhood, Step};
 
 pub(crate) struct Replay<'a> {
@@ -126,6 +126,10 @@ impl<'a> Replay<'a> {
         self.printed_texts = self.own_texts().collect();
     }
 
+    pub(crate) fn erased(&self) -> impl Iterator<Item = &'a EntryId> {
+        self.erased.iter().copied()
+    }
+
     /// The entries whose known texts must not be shown as what a step has led to.
     pub(crate) fn unfit_as_after(&self) -> BTreeSet<&'a EntryId> {
         self.outdated.iter().copied().chain(self.erased_and_not_printed()).collect()
@@ -213,14 +217,19 @@ impl<'a> Replay<'a> {
         FollowedText::after(self.entry, decisions).or_else(|| Some(WholeText::unmerged(state.text?.part.clone())))
     }
 
-    /// What a dossier with these ties says at this time.
-    pub(crate) fn facts(&self, ties: &[Tie], time: Timestamp) -> Facts {
-        let Some(state) = self.entries.get(self.entry) else { return Facts::default() };
-        let mut facts = self.whole_text(state).map(|text| Facts::of_whole_entry(&text)).unwrap_or_default();
+    /// What a dossier says by the entry's text.
+    pub(crate) fn facts_of_text(&self) -> Facts {
+        let text = self.entries.get(self.entry).and_then(|state| self.whole_text(state));
+        text.map(|text| Facts::of_whole_entry(&text)).unwrap_or_default()
+    }
+
+    /// What a dossier says at this time, apart from the entry's text and its ties.
+    pub(crate) fn other_facts(&self, time: Timestamp) -> Facts {
+        let mut facts = Facts::default();
+        let Some(state) = self.entries.get(self.entry) else { return facts };
         facts.add("Reasons for the delisting", state.reasons);
         let measures = state.measures.iter().map(|it| measure_row(it.member, &it.measure, it.ended, time));
         facts.lines("National measures", measures.map(|row| row.map(Some)));
-        facts.lines(NETWORK, ties.iter().map(|tie| tie_row(tie).map(Some)));
         facts.add("Contact", addresses(self.contact));
         facts
     }

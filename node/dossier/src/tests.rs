@@ -285,6 +285,26 @@ fn after_an_erased_text_the_next_one_is_compared_with_what_the_reader_has() {
 }
 
 #[test]
+fn across_an_erased_text_the_network_is_compared_without_the_names_that_are_erased() {
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
+    let [old, new] = ["Old Brigade", "New Brigade"].map(|name| history.list_text(france(), text(name, &[])));
+    let own = history.list_text(france(), text("DARWAN, Samir", &[&old]));
+    let twin = history.list_text(france(), text("DARWAN, Sami", &[]));
+    let superior = history.list_text(france(), text("WITHDRAWN, Name", &[&twin]));
+    let then = history.clone();
+    history.decide(france(), Motion::Merge { entry: twin, into: own.clone() });
+    history.amend_text(france(), own.clone(), text("DARWAN, Between", &[]));
+    delist(&mut history, &superior, Ground::MistakenIdentity);
+    history.amend_text(france(), own.clone(), text("DARWAN, Samir Ali", &[&new]));
+    history.decide(france(), Motion::EraseTexts { entry: own.clone(), count: 2 });
+    let told = changes(&then, &history, &own).concat();
+    assert!(told.contains("Old Brigade"), "{told}");
+    assert!(told.contains("New Brigade"), "{told}");
+    assert!(!told.contains("WITHDRAWN"), "{told}");
+    assert!(!told.contains("Between"), "{told}");
+}
+
+#[test]
 fn the_index_has_what_mergers_have_added_and_the_contents_have_the_voted_text() {
     let (mut history, [_, commander, superior]) = chain();
     history.decide(france(), Motion::Merge { entry: superior.clone(), into: commander.clone() });
