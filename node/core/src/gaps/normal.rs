@@ -1,6 +1,8 @@
 //! Normalizes texts to find out whether something is missing. Different scripts stay different: a name in Arabic letters is useful in
 //! addition to its transliterations.
 
+use std::ops::Range;
+
 /// The words of a text, sorted, in lower case, without punctuation and without accents on Latin letters.
 pub(super) fn words(text: &str) -> Vec<String> {
     let mut words = vec![String::new()];
@@ -49,26 +51,41 @@ pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
 ///
 /// Where it is in doubt whether a sentence ends, it does not.
 pub(super) fn whole_sentences(text: &str) -> Vec<&str> {
-    let mut found = Vec::new();
-    let mut start = 0;
+    sentence_places(text).into_iter().filter_map(|place| text.get(place)).collect()
+}
+
+/// Where each of the [`whole_sentences`] stands, in bytes.
+pub(super) fn sentence_places(text: &str) -> Vec<Range<usize>> {
+    let mut places = Vec::new();
+    let mut start = text.len() - text.trim_start().len();
     for (stop, _) in text.match_indices('.') {
         let (before, after) = text.split_at(stop + 1);
         let begins_another = after.starts_with([' ', '\n', '\r']) && after.trim_start().starts_with(char::is_uppercase);
-        if begins_another && !ends_with_abbreviation(before) {
-            found.extend(before.get(start..).map(str::trim));
-            start = before.len();
+        if begins_another && !may_go_on(before.get(start..).unwrap_or_default()) {
+            places.push(start..before.len());
+            start = text.len() - after.trim_start().len();
         }
     }
-    found.extend(text.get(start..).map(str::trim).filter(|rest| !rest.is_empty()));
-    found
+    places.extend(Some(start..text.trim_end().len()).filter(|rest| !rest.is_empty()));
+    places
 }
 
-fn ends_with_abbreviation(text: &str) -> bool {
-    const USUAL: &str = "mr mrs ms dr prof gen col lt maj brig capt sgt adm st co corp ltd inc no dept aka vs";
-    let word = text.split_whitespace().next_back().unwrap_or_default().trim_end_matches('.');
-    let key = letters(word);
-    let is_initial = key.chars().count() == 1 && key.starts_with(char::is_alphabetic);
-    is_initial || word.contains('.') || USUAL.split(' ').any(|usual| usual == key)
+/// Whether a text is some of the [`whole_sentences`] of another, in a row.
+pub(super) fn is_passage_of(passage: &str, text: &str) -> bool {
+    let part = whole_sentences(passage);
+    !part.is_empty() && whole_sentences(text).windows(part.len()).any(|row| row == part)
+}
+
+/// Whether the full stop at the end of a sentence may be that of an abbreviation, such as `Amb.` or `U.S.`, or stands
+/// within a quotation or brackets.
+fn may_go_on(sentence: &str) -> bool {
+    const ABBREVIATION_MAX_LETTERS: usize = 5;
+    let word = sentence.split_whitespace().next_back().unwrap_or_default().trim_end_matches('.');
+    let word = word.trim_start_matches(|c: char| !c.is_alphanumeric());
+    let may_be_title = word.starts_with(char::is_uppercase) && word.chars().count() <= ABBREVIATION_MAX_LETTERS;
+    let is_abbreviation = may_be_title || word.contains('.') || ["aka", "approx", "no", "vs"].contains(&word);
+    let count = |mark: char| sentence.matches(mark).count();
+    is_abbreviation || count('“') > count('”') || count('(') > count(')') || count('"') % 2 == 1
 }
 
 #[cfg(test)]
@@ -77,7 +94,7 @@ mod tests {
 
     #[test]
     fn no_line_break_semicolon_or_abbreviation_ends_a_whole_sentence() {
-        let first = "It is not known that\nMr. K. Verik; or the U.S. Navy ordered it in 2017.";
+        let first = "It is not known that\nAmb. K. Verik; or the U.S. Navy said “We did it. He helped” in 2017.";
         assert_eq!(whole_sentences(&format!("{first}\nHe left. No. 4 stays")), [first, "He left.", "No. 4 stays"]);
     }
 

@@ -1,7 +1,7 @@
 //! The edits of an entry's text that close a gap. The comparison decides them, and a draft only applies them.
 
 use crate::gaps::compared::Compared;
-use crate::gaps::normal::{letters, whole_sentences, words};
+use crate::gaps::normal::{is_passage_of, letters, words};
 use crate::proposal::{Proposal, PublicPart};
 use crate::subject::NameQuality;
 
@@ -102,9 +102,7 @@ pub fn revise<'a>(part: &mut PublicPart, revisions: impl IntoIterator<Item = &'a
     }
     // What stays true of a dropped note needs no note of its own if the record's whole new text gets one.
     let is_in_longer_note = |quotation: &Quotation| {
-        let has_it = |other: &Quotation| {
-            other.text != quotation.text && whole_sentences(&other.text).contains(&&*quotation.text)
-        };
+        let has_it = |other: &Quotation| other.text != quotation.text && is_passage_of(&quotation.text, &other.text);
         edits.iter().any(|edit| matches!(edit, Edit::AddNote(other) if has_it(other)))
     };
     for edit in &edits {

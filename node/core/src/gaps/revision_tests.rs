@@ -117,7 +117,7 @@ fn changed_reasons_replace_their_quotation_in_its_place_and_go_into_the_notes() 
 
 #[test]
 fn a_note_that_changes_again_is_replaced_whole_and_no_line_of_it_is_quoted_alone() {
-    const DOUBT: &str = "It has not been established that he\nordered the test; or knew of it.";
+    const DOUBT: &str = "It has not been established that Amb. Verik\nordered the test; or knew of it. He denies it.";
     let saying = |left: &str| record("us:7", &[], &[], &[&format!("{DOUBT} He left in {left}.")]);
     let mut desk = Desk::listing(&[record("us:7", &[], &[], &[PLANT])]);
     desk.import(saying("2024"));
@@ -340,7 +340,7 @@ fn a_programme_is_that_of_its_authority_and_a_stored_digest_of_its_code_still_co
 }
 
 const POSTS: [&str; 3] = ["Minister of Defence", "Former Minister of Defence", "Adviser"];
-const SENTENCES: [&str; 5] = [PLANT, ORDER, "Deceased", "He buys precursors abroad", "Lives in Homs"];
+const SENTENCES: [&str; 5] = [PLANT, ORDER, "Deceased", "He buys precursors abroad", "Lives in Latakia"];
 
 /// The posts, the sentences of a remark, and those of the reasons.
 fn edition() -> impl Strategy<Value = [Vec<&'static str>; 3]> {
