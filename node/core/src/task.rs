@@ -98,7 +98,7 @@ crate::code::codes! {
         /// answered.
         #[error(
             "decide on the erasure of a record: {}",
-            if *is_stopped { "it was not erased with the others" } else { "a partner has not answered its recall" }
+            if *is_stopped { "it was approved, and not carried out" } else { "a partner has not answered its recall" }
         )]
         FinishErasure = "FINISH_ERASURE" { record: RecordId, is_stopped: bool },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]

@@ -151,7 +151,7 @@ impl Erasures {
     }
 
     /// Every taking back of an own record that the file has.
-    fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
+    pub(crate) fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
         self.taken_back.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

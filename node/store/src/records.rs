@@ -292,6 +292,13 @@ impl Records {
         self.erasures.has_taken_back(&(id, None))
     }
 
+    /// Every proposal for which [`Self::was_withdrawn`] holds.
+    pub fn withdrawn_proposals(&self) -> Vec<RecordId> {
+        let known = self.erasures.known();
+        let withdrawn = known.iter().filter(|(id, version)| version.is_none() && id.kind() == RecordKind::Proposal);
+        withdrawn.map(|(id, _)| *id).collect()
+    }
+
     /// Checks that the present version of a record may be shared, handed over, tabled or put into a dossier.
     ///
     /// # Errors

@@ -41,8 +41,9 @@ impl Records {
         if groups.is_empty() {
             return Ok(Vec::new());
         }
-        // After a crash or a restore, the store may not know that a proposal is tabled.
+        // After a crash or a restore, the store may not know that a proposal is tabled or withdrawn.
         wanted.except.extend(self.own_proposals_with_ballots());
+        wanted.except.extend(store.withdrawn_proposals());
         let except: Vec<RecordId> = wanted.except.iter().copied().collect();
         let enough = wanted.ids_max.saturating_add(except.len());
         let mut drafts = Vec::new();
@@ -113,6 +114,15 @@ mod tests {
 
     use super::*;
     use crate::test_node::{TestNode, operator, person, policy_officer, proposal};
+
+    #[tokio::test]
+    async fn a_proposal_that_was_withdrawn_after_the_backup_is_no_draft_to_finish() {
+        let node = TestNode::new().await;
+        let [withdrawn, draft] = [node.draft().await.id, node.draft().await.id];
+        node.store.merge_late_erasures(&format!("{withdrawn} all\n"), comity_system::now()).await.unwrap();
+        let wanted = WantedDrafts { among: None, except: [].into(), ids_max: 10 };
+        assert_eq!(node.records.draft_proposals(&operator(), wanted).await.unwrap()[0].ids, [draft]);
+    }
 
     #[tokio::test]
     async fn counted_drafts_are_as_many_as_listed_ones_without_hidden_and_unwanted_ones() {

@@ -1,4 +1,4 @@
-//! The task to decide on a record that was not erased with the others.
+//! The task to decide on a record whose approved erasure was not carried out.
 
 use comity_core::task::{TaskKind, Tick};
 

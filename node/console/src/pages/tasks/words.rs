@@ -48,7 +48,7 @@ texts! { pub(super) struct Words {
     take_back_again_note: "It had been taken back before the restore, which became known only after the new share.",
         "Il avait été repris avant la restauration, ce qui n’a été connu qu’après le nouveau partage.";
     finish_erasure: "Decide on the erasure of {}", "Statuer sur l’effacement de {}";
-    erasure_stopped: "It was not erased with the other records.", "Il n’a pas été effacé avec les autres documents.";
+    erasure_stopped: "Its erasure was approved, and not carried out.", "Son effacement a été approuvé, mais pas exécuté.";
     erasure_waits: "A partner has not replied to its recall.", "Un partenaire n’a pas répondu à son rappel.";
     held_records: "Take back the records held by {}, or decide that they may be kept",
         "Reprendre les documents détenus par {}, ou décider de les lui laisser";
