@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::PartialDate;
-use crate::gaps::fact::{Fact, Field};
 use crate::gaps::gap::Gap;
 use crate::gaps::history::{History, RecordText};
 use crate::gaps::pairing::Pairing;
@@ -90,11 +89,6 @@ impl<'a> EntrySources<'a> {
     /// Whether all notes of a record are its authority's words.
     pub(super) fn has_official_notes(&self, history: &History) -> bool {
         !self.with_foreign_notes.contains(&history.record().list)
-    }
-
-    /// Whether a note of the entry has this sentence.
-    pub(super) fn has_in_notes(&self, fact: &Fact) -> bool {
-        self.part.subject.notes.iter().flat_map(|note| Fact::of_prose(Field::Remark, note)).any(|own| own.is(fact))
     }
 
     /// The entry's records that this node lacks or has not read in full, each after a semicolon. Empty if there are none.

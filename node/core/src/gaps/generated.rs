@@ -7,7 +7,6 @@ use crate::designation::Designation;
 use crate::gaps::entry_sources::EntrySources;
 use crate::gaps::fact::Field;
 use crate::gaps::history::History;
-use crate::gaps::normal::is_passage_of;
 use crate::gaps::passage::{SHORTENED, label};
 use crate::gaps::revision::Edit;
 
@@ -63,7 +62,7 @@ fn quotation_at<'a>(
     let beginning = quoted.strip_suffix(SHORTENED);
     let is_source = |text: &str| match beginning {
         Some(beginning) => text.starts_with(beginning),
-        None => text == quoted || (is_note && is_passage_of(quoted, text)),
+        None => text == quoted,
     };
     if !history.texts().flat_map(|text| texts_in(&text.designation, field)).any(is_source) {
         return None;

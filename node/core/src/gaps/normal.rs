@@ -1,8 +1,6 @@
 //! Normalizes texts to find out whether something is missing. Different scripts stay different: a name in Arabic letters is useful in
 //! addition to its transliterations.
 
-use std::ops::Range;
-
 /// The words of a text, sorted, in lower case, without punctuation and without accents on Latin letters.
 pub(super) fn words(text: &str) -> Vec<String> {
     let mut words = vec![String::new()];
@@ -46,34 +44,22 @@ pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
     text.split([';', '\n', '“', '”']).flat_map(|text| text.split(". ")).map(str::trim)
 }
 
-/// The sentences of a text that can be quoted alone. The parts of [`sentences`] cannot: lists break lines anywhere, and
-/// “he ordered it” may be the second line of “It is not known that he ordered it”.
-///
-/// Where it is in doubt whether a sentence ends, it does not.
+/// The sentences of a text, to show people those that are new. The parts of [`sentences`] would mislead them, because
+/// lists break lines anywhere. Where it is in doubt whether a sentence ends, it does not.
 pub(super) fn whole_sentences(text: &str) -> Vec<&str> {
-    sentence_places(text).into_iter().filter_map(|place| text.get(place)).collect()
-}
-
-/// Where each of the [`whole_sentences`] stands, in bytes.
-pub(super) fn sentence_places(text: &str) -> Vec<Range<usize>> {
-    let mut places = Vec::new();
-    let mut start = text.len() - text.trim_start().len();
+    let mut found = Vec::new();
+    let mut start = 0;
     for (stop, _) in text.match_indices('.') {
         let (before, after) = text.split_at(stop + 1);
+        let sentence = before.get(start..).unwrap_or_default();
         let begins_another = after.starts_with([' ', '\n', '\r']) && after.trim_start().starts_with(char::is_uppercase);
-        if begins_another && !may_go_on(before.get(start..).unwrap_or_default()) {
-            places.push(start..before.len());
-            start = text.len() - after.trim_start().len();
+        if begins_another && !may_go_on(sentence) {
+            found.push(sentence.trim());
+            start = before.len();
         }
     }
-    places.extend(Some(start..text.trim_end().len()).filter(|rest| !rest.is_empty()));
-    places
-}
-
-/// Whether a text is some of the [`whole_sentences`] of another, in a row.
-pub(super) fn is_passage_of(passage: &str, text: &str) -> bool {
-    let part = whole_sentences(passage);
-    !part.is_empty() && whole_sentences(text).windows(part.len()).any(|row| row == part)
+    found.extend(text.get(start..).map(str::trim).filter(|rest| !rest.is_empty()));
+    found
 }
 
 /// Whether the full stop at the end of a sentence may be that of an abbreviation, such as `Amb.` or `U.S.`, or stands

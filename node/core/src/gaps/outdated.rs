@@ -87,8 +87,7 @@ fn replacements(sources: &EntrySources<'_>, history: &History, old: &Generated<'
     let kept: Vec<Fact> = Fact::of_prose(old.field, old.text).collect();
     let is_kept = |fact: &Fact| kept.iter().any(|it| it.is(fact));
     if old.is_note {
-        // A new sentence in the notes would end its own gap unread.
-        return notes_with(now, &is_kept, &|fact| !is_kept(fact) && !sources.has_in_notes(fact));
+        return notes_with(now, &is_kept, &|fact| !is_kept(fact) && sources.removed.has(fact));
     }
     let is_quoted = |text: &str| text.starts_with(old.text);
     let then = history.earlier.iter().rfind(|text| texts_in(&text.designation, old.field).any(is_quoted));

@@ -1,15 +1,13 @@
 //! Makes the edits that bring a record's posts, remarks and reasons into an entry.
 
-use std::ops::Range;
-
 use crate::designation::Designation;
 use crate::gaps::entry_sources::EntrySources;
 use crate::gaps::fact::{Fact, Field};
 use crate::gaps::generated::{quotations_of, texts_in};
 use crate::gaps::history::History;
-use crate::gaps::normal::{letters, sentence_places};
+use crate::gaps::normal::letters;
 use crate::gaps::passage::{passages, quotation_of};
-use crate::gaps::revision::{Edit, Quotation, Revision};
+use crate::gaps::revision::{Edit, Revision};
 use crate::subject::Subject;
 
 /// The edits that add the posts with new sentences.
@@ -55,8 +53,10 @@ pub(super) fn with_remarks(sources: &EntrySources<'_>, history: &History, new: &
     Revision { routine: Vec::new(), of_grounds: edits }
 }
 
-/// A note for each remark or reason with a wanted sentence. If it also has a barred one, or is too long for a note,
-/// only the whole sentences are quoted that are wanted, and have no barred part.
+/// A note for each remark or reason that has a wanted sentence and no barred one, and that is not too long.
+///
+/// INVARIANT: a note quotes a whole text. No program can tell where a sentence ends, and “Tarn hid the fuel” may be the
+/// rest of “There is no proof that Messrs. Olm and Tarn hid the fuel”.
 pub(super) fn notes_with(
     record: &Designation,
     is_wanted: &dyn Fn(&Fact) -> bool,
@@ -67,40 +67,13 @@ pub(super) fn notes_with(
         for text in texts_in(record, field) {
             let facts: Vec<Fact> = Fact::of_prose(field, text).collect();
             let whole = quotation_of(&record.record, field, text);
-            if facts.iter().any(is_barred) || !fits_note(&whole) {
-                let is_quoted = |sentence: &str| {
-                    let parts: Vec<Fact> = Fact::of_prose(field, sentence).collect();
-                    parts.iter().any(is_wanted) && !parts.iter().any(is_barred)
-                };
-                let passages =
-                    passages_of(text, &is_quoted, &|passage| fits_note(&quotation_of(&record.record, field, passage)));
-                notes.extend(passages.into_iter().map(|passage| quotation_of(&record.record, field, passage)));
-            } else if facts.iter().any(is_wanted) {
+            let fits = whole.paragraph.chars().count() <= Subject::NOTE_MAX_CHARS;
+            if fits && facts.iter().any(is_wanted) && !facts.iter().any(is_barred) {
                 notes.push(whole);
             }
         }
     }
     notes.into_iter().map(Edit::AddNote).collect()
-}
-
-fn fits_note(quotation: &Quotation) -> bool {
-    quotation.paragraph.chars().count() <= Subject::NOTE_MAX_CHARS
-}
-
-/// The quoted sentences of a text. Neighbours stay together as long as they fit, because one may qualify the other.
-fn passages_of<'a>(text: &'a str, is_quoted: &dyn Fn(&str) -> bool, fits: &dyn Fn(&str) -> bool) -> Vec<&'a str> {
-    let mut passages: Vec<Range<usize>> = Vec::new();
-    let mut follows_quoted = false;
-    for place in sentence_places(text) {
-        let is_wanted = text.get(place.clone()).is_some_and(is_quoted);
-        match passages.last_mut() {
-            _ if !is_wanted => {}
-            Some(last) if follows_quoted && text.get(last.start..place.end).is_some_and(fits) => last.end = place.end,
-            _ => passages.push(place),
-        }
-        follows_quoted = is_wanted;
-    }
-    passages.into_iter().filter_map(|place| text.get(place)).collect()
 }
 
 /// The wanted passages of a record, as a new draft would quote them. Those with a barred sentence are left out.

@@ -1,7 +1,7 @@
 //! The edits of an entry's text that close a gap. The comparison decides them, and a draft only applies them.
 
 use crate::gaps::compared::Compared;
-use crate::gaps::normal::{is_passage_of, letters, words};
+use crate::gaps::normal::{letters, words};
 use crate::proposal::{Proposal, PublicPart};
 use crate::subject::NameQuality;
 
@@ -100,14 +100,8 @@ pub fn revise<'a>(part: &mut PublicPart, revisions: impl IntoIterator<Item = &'a
             Edit::AddPost(_) | Edit::Quote(_) | Edit::QuotePost(_) | Edit::AddNote(_) => {}
         }
     }
-    // What stays true of a dropped note needs no note of its own if the record's whole new text gets one.
-    let is_in_longer_note = |quotation: &Quotation| {
-        let has_it = |other: &Quotation| other.text != quotation.text && is_passage_of(&quotation.text, &other.text);
-        edits.iter().any(|edit| matches!(edit, Edit::AddNote(other) if has_it(other)))
-    };
     for edit in &edits {
         match edit {
-            Edit::AddNote(quotation) if is_in_longer_note(quotation) => {}
             Edit::Quote(quotation) => statement.add(quotation),
             Edit::QuotePost(quotation) if has_post(&subject.positions, &quotation.text) => statement.add(quotation),
             Edit::AddNote(quotation) if !subject.notes.iter().any(|note| quotation.is_in(note)) => {

@@ -126,10 +126,11 @@ fn a_note_that_changes_again_is_replaced_whole_and_no_line_of_it_is_quoted_alone
     let removal: Vec<Gap> = desk.gaps().into_iter().filter(|gap| gap.kind == GapKind::ChangedAtSource).collect();
     let mut without_the_news = desk.text().clone();
     revise(&mut without_the_news, removal.iter().map(|gap| &gap.revision));
-    assert_eq!(without_the_news.subject.notes, [format!("List us (no. 7): “{DOUBT}”")]);
+    let whole = [format!("List us (no. 7): “{DOUBT} He left in 2025.”")];
+    assert_eq!(without_the_news.subject.notes, whole);
 
     desk.draft_by_ids();
-    assert_eq!(desk.text().subject.notes, [format!("List us (no. 7): “{DOUBT} He left in 2025.”")]);
+    assert_eq!(desk.text().subject.notes, whole);
     assert_eq!(desk.gaps(), []);
 }
 
@@ -224,8 +225,9 @@ fn a_new_sentence_does_not_bring_back_a_removed_one_beside_it() {
     desk.amend(|part| part.statement_of_case = "He made munitions.".into());
     desk.import(record("us:7", &[], &[], &[&format!("{PLANT}. {ORDER}. He has retired.")]));
     desk.draft_by_ids();
-    assert_eq!(desk.text().subject.notes, ["List us (no. 7): “He has retired.”"]);
+    assert_eq!(desk.text().subject.notes, [""; 0]);
     assert_eq!(desk.text().statement_of_case, "He made munitions.");
+    assert!(desk.said().contains(&("remark: He has retired.".to_owned(), None)), "{:?}", desk.said());
 }
 
 #[test]
@@ -340,7 +342,7 @@ fn a_programme_is_that_of_its_authority_and_a_stored_digest_of_its_code_still_co
 }
 
 const POSTS: [&str; 3] = ["Minister of Defence", "Former Minister of Defence", "Adviser"];
-const SENTENCES: [&str; 5] = [PLANT, ORDER, "Deceased", "He buys precursors abroad", "Lives in Latakia"];
+const SENTENCES: [&str; 5] = [PLANT, ORDER, "Deceased", "He buys precursors abroad", "Lives in Homs"];
 
 /// The posts, the sentences of a remark, and those of the reasons.
 fn edition() -> impl Strategy<Value = [Vec<&'static str>; 3]> {
@@ -378,13 +380,19 @@ proptest! {
             let text = json!(desk.text()).to_string();
             let posts: BTreeSet<&str> = desk.text().subject.positions.iter().map(String::as_str).collect();
             prop_assert_eq!(posts, BTreeSet::from_iter(edition[0].iter().copied()));
+            // A text is quoted whole or not at all. If an amendment has removed a part, a gap leaves it to a person.
+            let gaps = desk.gaps();
+            let is_left = |text: &[&str]| text.len() > 1 && gaps.iter().any(|gap| text.iter().any(|it| gap.what.contains(it)));
             for sentence in SENTENCES {
-                prop_assert!(!edition[2].contains(&sentence) || text.contains(sentence), "{sentence} is missing: {text}");
+                let is_wanted = edition[2].contains(&sentence) && !is_left(&edition[2]);
+                prop_assert!(!is_wanted || text.contains(sentence), "{sentence} is missing: {text}");
                 prop_assert!(edition.concat().contains(&sentence) || !text.contains(sentence), "{sentence} stays: {text}");
             }
             // The entry may rest on a remark of the listing that it never quoted. Only a person can tell.
-            for gap in desk.gaps() {
-                prop_assert!(gap.revision.is_empty() && editions[0][1].iter().any(|it| gap.what.contains(it)), "{gap:?}");
+            for gap in &gaps {
+                let of_long_texts = edition[1..].iter().filter(|text| text.len() > 1).flatten();
+                let mut explained = editions[0][1].iter().chain(of_long_texts);
+                prop_assert!(gap.revision.is_empty() && explained.any(|it| gap.what.contains(it)), "{gap:?}");
             }
         }
     }
