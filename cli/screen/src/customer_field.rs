@@ -118,12 +118,13 @@ pub(crate) fn is_former_surname(header: &str) -> bool {
 
 /// Whether a header says that its column has the code or the name of a bank, and nothing that differs in each payment.
 pub(crate) fn names_bank(header: &str) -> bool {
-    const BANKS: &str =
-        "bic swift sort sortcode routing aba rtn blz bsb ifsc clearing agent institution banque banco branch";
-    const OF_PAYMENT: &str = "ref reference uetr date time message text details amount charges fee account acct";
+    const WORDS: &str = "sort routing aba rtn blz bsb ifsc ncc transit clearing agent agt institution branch";
+    const PARTS: &str = "bank bic swift sortcode banque banco банк";
+    const OF_PAYMENT: &str = "ref reference uetr date time message text amount charges fee";
     let words = header_words(header);
     let has_one_of = |known: &str| words.iter().any(|word| known.split(' ').any(|it| it == word));
-    (has_one_of(BANKS) || words.iter().any(|word| word.contains("bank"))) && !has_one_of(OF_PAYMENT)
+    let has_part = PARTS.split(' ').any(|part| words.iter().any(|word| word.contains(part)));
+    (has_part || has_one_of(WORDS)) && !has_one_of(OF_PAYMENT)
 }
 
 /// Each way to split a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which

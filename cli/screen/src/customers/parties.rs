@@ -21,7 +21,8 @@ impl ReadColumn {
     pub(super) fn of(column: &Column<PartyField>) -> Option<Self> {
         let (of, key) = (column.field.filter(|it| it.field != Field::Ignore)?, header_key(&column.header));
         let suffix = key.split(|c: char| !c.is_ascii_digit()).find(|it| !it.is_empty()).and_then(|it| it.parse().ok());
-        let is_of_customer = of.role.is_none() && ["customer", "client"].iter().any(|word| key.starts_with(word));
+        let is_of_customer =
+            of.role.is_none() && ["customer", "client", "kunden"].iter().any(|word| key.starts_with(word));
         Some(Self { at: column.at, of, suffix, is_middle_name: key.contains("middle"), is_of_customer })
     }
 
@@ -33,7 +34,7 @@ impl ReadColumn {
         if self.of.role.is_some() || self.is_of_customer {
             return self.of.word != word && (!word.is_empty() || is_word_of_payments(self.of.word));
         }
-        is_word_of_payments(word) && self.at != name.at + 1
+        is_word_of_payments(word) && (party.is_beside_nameless || self.at != name.at + 1)
     }
 
     fn group(&self) -> (Role, &'static str) {
@@ -51,6 +52,8 @@ pub(super) struct PartyColumns {
     pub(super) role: Role,
     /// The columns of the party's name, from left to right.
     pub(super) names: Vec<ReadColumn>,
+    /// Whether the table has columns of a holder whom it does not name, such as `Customer No` beside a payee.
+    is_beside_nameless: bool,
 }
 
 /// A column beside the names, and the parties whose it may be.
@@ -86,9 +89,12 @@ fn parties_of(names: Vec<ReadColumn>, data: &[ReadColumn]) -> Vec<PartyColumns> 
     // The first party gives the row its name and its id, so a word that a later matcher has learnt does not displace it.
     let is_new = |group: &[ReadColumn]| group.iter().any(|name| !name.of.is_known_to(FIRST_WITH_ACCOUNTS - 1));
     groups.sort_by_key(|group| (!is_plain_holder(group), is_new(group)));
+    let is_named = |column: &ReadColumn| groups.iter().flatten().any(|name| name.group() == column.group());
+    let names_holder = |column: &&ReadColumn| column.is_of_customer || column.of.role == Some(Role::Holder);
+    let is_beside_nameless = !data.iter().filter(names_holder).all(is_named);
     let party = |names: Vec<ReadColumn>| {
         let role = names.first().map_or(Role::Holder, |name| name.group().0);
-        PartyColumns { role, names }
+        PartyColumns { role, names, is_beside_nameless }
     };
     groups.into_iter().flat_map(people).map(party).collect()
 }

@@ -46,7 +46,8 @@ impl Table {
         let strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
         let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
         let former_surnames = former.map(|column| column.at).collect();
-        let banks = columns.iter().filter(|column| names_bank(&column.header)).map(|column| column.at).collect();
+        let banks = columns.iter().filter(|column| column.field.is_none_or(|it| it.field != Field::Account));
+        let banks = banks.filter(|column| names_bank(&column.header)).map(|column| column.at).collect();
         let further = FurtherColumns::new(&sample, columns);
         Self { sample, parties, data, texts, day_orders, strangers, former_surnames, banks, further }
     }

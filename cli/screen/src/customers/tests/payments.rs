@@ -34,9 +34,18 @@ fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
     let account = |header: &str, number: &str, bank: &str| {
         accounts(&format!("Beneficiary Name,Beneficiary Account,{header}\nAda Tern,{number},{bank}"), &[])
     };
-    for header in
-        ["Beneficiary BIC", "BIC", "Sort Code", "Beneficiary Bank", "Bank Name", "Receiver BIC", "RTN", "Empfängerbank"]
-    {
+    for header in [
+        "Beneficiary BIC",
+        "BIC",
+        "Sort Code",
+        "Beneficiary Bank",
+        "Bank Name",
+        "Receiver BIC",
+        "RTN",
+        "Empfängerbank",
+        "Account With Institution",
+        "CdtrAgt",
+    ] {
         assert_ne!(account(header, "55779911", "COBADEFF"), account(header, "55779911", "CMSYSYDA"), "{header}");
     }
     for header in ["Bank Reference", "Swift UETR", "Clearing Date"] {
@@ -61,6 +70,7 @@ fn a_date_of_birth_that_may_be_the_payers_supports_a_hit_on_the_payee_and_exclud
         assert_eq!(first(&row).birth_dates.len(), 1, "{header}");
         assert_eq!(!first(&row).shares_dates, excludes, "{header}");
     }
+    assert!(first(&read("Customer No,Creditor Name,DOB\nK1,Ada Tern,1990-01-05")[0]).shares_dates);
     assert!(!first(&read("Payee,DOB\nAda Tern,1990-01-05")[0]).shares_dates);
     let map = [("Wer", "payee"), ("Geboren", "payer.birth_date")];
     assert!(first(&read_with(b"Wer,Geboren\nAda Tern,1990-01-05", &[], &map).unwrap().0[0]).shares_dates);
