@@ -56,6 +56,9 @@ pub struct Answer<'a> {
     /// Whether `id` is a free reference.
     #[serde(skip)]
     pub(crate) has_reference: bool,
+    /// Whether `own_id` is the number of the first party, in a row that may be one of its payments.
+    #[serde(skip)]
+    pub(crate) may_be_payment: bool,
     #[serde(skip)]
     pub(crate) parties: Vec<Party>,
     #[serde(skip)]
@@ -82,6 +85,12 @@ impl Answer<'_> {
     /// Whether the row itself can be recognised in a later screening.
     pub(crate) fn is_identified(&self) -> bool {
         self.own_id.is_some() || self.kind != RowKind::Customer
+    }
+
+    /// Whether a hit may be on somebody else in each row that has this id, as a payee is under the payer's number.
+    pub(crate) fn may_be_of_one_payment(&self, hit: &ListHit<'_>) -> bool {
+        let is_of_first_party = hit.party.position == 0 || matches!(hit.party.role, Role::Owner | Role::Director);
+        self.may_be_payment && (hit.party.role == Role::Text || !is_of_first_party)
     }
 
     /// The party of a hit, if it has an account.

@@ -20,6 +20,9 @@ pub enum CustomerField {
     /// It is repeated in the same way, but it identifies nobody: different payments can have the reference `RENT`.
     /// No map has it.
     Reference,
+    /// A party's own number, in a table whose rows may be that party's payments. It identifies the party, but nobody
+    /// else whom the row names. No map has it.
+    PartyNumber,
     Name,
     GivenNames,
     FamilyName,
@@ -58,7 +61,7 @@ impl CustomerField {
 
     /// Whether the answer repeats it as its `id`.
     pub(crate) fn is_id(self) -> bool {
-        matches!(self, Self::Id | Self::Reference)
+        matches!(self, Self::Id | Self::Reference | Self::PartyNumber)
     }
 
     /// The text in a map.
@@ -66,6 +69,7 @@ impl CustomerField {
         match self {
             Self::Id => "id",
             Self::Reference => "reference",
+            Self::PartyNumber => "party_number",
             Self::Name => "name",
             Self::GivenNames => "given_names",
             Self::FamilyName => "family_name",
@@ -114,17 +118,6 @@ pub(crate) fn is_former_surname(header: &str) -> bool {
     let key = header_key(header);
     let has = |words: &str| words.split('|').any(|word| key.replace("holder", "").contains(word));
     key == "née" || (has(FORMER) && has("name|nom") && !has("mother|mutter|mère"))
-}
-
-/// Whether a header says that its column has the code or the name of a bank, and nothing that differs in each payment.
-pub(crate) fn names_bank(header: &str) -> bool {
-    const WORDS: &str = "sort routing aba rtn blz bsb ifsc ncc transit clearing agent agt institution branch";
-    const PARTS: &str = "bank bic swift sortcode banque banco банк";
-    const OF_PAYMENT: &str = "ref reference uetr date time message text amount charges fee";
-    let words = header_words(header);
-    let has_one_of = |known: &str| words.iter().any(|word| known.split(' ').any(|it| it == word));
-    let has_part = PARTS.split(' ').any(|part| words.iter().any(|word| word.contains(part)));
-    (has_part || has_one_of(WORDS)) && !has_one_of(OF_PAYMENT)
 }
 
 /// Each way to split a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which

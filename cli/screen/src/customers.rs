@@ -1,5 +1,6 @@
 //! Reads every row in all sheets and tables of CSV or a workbook, and notes what it leaves out.
 
+mod banks;
 mod doubts;
 mod further;
 mod headers;
@@ -45,8 +46,8 @@ pub enum CustomersError {
     #[error("{0} holds no names")]
     NotNames(Column<PartyField>),
     /// Nothing shows that the file is the export, and not the message with which that has failed.
-    #[error("it has one row and no header, as an error message has: if the row is a customer, add a header row")]
-    LoneRow,
+    #[error("it has no header, and its rows could be the lines of an error message: if they are not, add a header row")]
+    MayBeMessage,
 }
 
 /// A customer, and where it came from.
@@ -54,6 +55,8 @@ pub enum CustomersError {
 pub struct CustomerRow {
     /// The bank's own number.
     pub id: Option<String>,
+    /// Whether `id` is the number of the first party, in a row that may be one of its payments.
+    pub may_be_payment: bool,
     /// A free reference, which the answer has as its `id`. It identifies nobody.
     pub reference: Option<String>,
     /// Its sheet, and whether that is not the first one with customers.
@@ -161,6 +164,7 @@ impl FileRow {
                 let cells = table.further_cells(row, &parties);
                 CustomerRow {
                     id: table.id(row),
+                    may_be_payment: table.has_party_number(row),
                     reference: table.reference(row),
                     parties,
                     cells,
@@ -194,8 +198,8 @@ pub struct FileSummary {
     pub(crate) map_with_ids: BTreeMap<String, PartyField>,
     /// Set if no table has a column of names. Then finding nothing clears nobody.
     pub no_names: Option<CustomersError>,
-    /// Whether the file is one row without a header. Then finding nothing clears nobody, either.
-    pub(crate) is_lone_row: bool,
+    /// Whether neither a header nor its rows show that the file is an export. Then finding nothing clears nobody.
+    pub(crate) may_be_message: bool,
 }
 
 /// The rows of a file, in their order.
@@ -343,7 +347,8 @@ impl CustomerFile {
         self.summary.unknown_headers.extend(unknown);
         table.sample.taken_out.notes("screened, too", "screened, too").into_iter().for_each(|note| self.note(note));
         self.first_sheet = self.first_sheet.take().or(self.sheet.clone());
-        self.summary.is_lone_row = !self.has_customers && self.headers.are_absent() && table.sample.rows.len() == 1;
+        let is_undecided = !self.has_customers || self.summary.may_be_message;
+        self.summary.may_be_message = is_undecided && self.headers.are_absent() && doubts::may_be_message(&table);
         self.has_customers = true;
         let table = Arc::new(table);
         let above = GridRow::default();

@@ -87,7 +87,18 @@ impl Screening {
     }
 
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
-        let CustomerRow { id: own_id, reference, sheet, row, mut parties, cells, kind, mut unread, doubt } = row;
+        let CustomerRow {
+            id: own_id,
+            may_be_payment,
+            reference,
+            sheet,
+            row,
+            mut parties,
+            cells,
+            kind,
+            mut unread,
+            doubt,
+        } = row;
         let mut hits = Vec::new();
         let mut unchecked = Vec::new();
         let mut namesakes = Vec::new();
@@ -166,6 +177,7 @@ impl Screening {
             namesakes,
             own_id,
             has_reference,
+            may_be_payment,
             parties,
             cells,
             kind,
@@ -223,8 +235,8 @@ impl Screening {
         if let Some(error) = summary.no_names.take_if(|_| !has_hits) {
             return Err(Unfinished::NoNames(error));
         }
-        if summary.is_lone_row && !has_hits {
-            return Err(Unfinished::NoNames(CustomersError::LoneRow));
+        if summary.may_be_message && !has_hits {
+            return Err(Unfinished::NoNames(CustomersError::MayBeMessage));
         }
         if let Some(error) = &summary.no_names {
             summary.notes.push(format!("warning: {error}, so all cells were searched only as texts"));

@@ -162,7 +162,7 @@ fn refusal(path: &Path, error: CustomersError) -> Failure {
         \"YOUR HEADER\" = \"name\"";
     match error {
         CustomersError::Read(error) => unreadable(error),
-        CustomersError::LoneRow => Failure::error(format!("{}: {error}", path.display())),
+        CustomersError::MayBeMessage => Failure::error(format!("{}: {error}", path.display())),
         CustomersError::Table(_) | CustomersError::NotNames(_) => {
             Failure::error(format!("{}: {error}", path.display())).next(NEXT)
         }

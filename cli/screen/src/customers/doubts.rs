@@ -1,16 +1,41 @@
-//! Finds the rows whose cells may be in other columns than the header says.
+//! Finds the rows whose cells may be in other columns than the header says, and the files that may be no export.
+
+use std::collections::BTreeSet;
 
 use comity_core::subject::CountryCode;
 use comity_import::spreadsheet::{self, known};
 use comity_import::{GridRow, Shape};
 
-use super::looks::{is_full_name, is_other_value, is_remark, may_be_name};
+use super::looks::{is_figure, is_full_name, is_other_value, is_remark, may_be_name};
 use super::table::{Table, name};
 use crate::customer_field::CustomerField as Field;
 use crate::typed;
 
 /// With so many short rows among the first, the program that wrote the file leaves out empty cells at the end.
 const USUAL_SHORT_ROWS: usize = 3;
+/// So many rows with a name and a number are a table. `502,Bad Gateway` is one such row.
+const NUMBERED_ROWS_MIN: usize = 2;
+/// So many rows with only a name are a list, because a message of that length has code or markup.
+const BARE_ROWS_MIN: usize = 20;
+
+/// Whether a table without a header could be what an export leaves when it fails. Its words cannot show that, so most
+/// of its rows must have the form of a customer's.
+pub(super) fn may_be_message(table: &Table) -> bool {
+    let is_plain =
+        |name: String| name.starts_with(char::is_alphabetic) && !name.contains([':', '<', '>', '{', '}', '=']);
+    let has_name = |row: &&GridRow| table.parties.iter().any(|party| is_plain(name(row, party)));
+    let has_number = |row: &&GridRow| {
+        let mut others = row.cells.iter().enumerate().filter(|(at, _)| table.names().all(|it| it.at != *at));
+        others.any(|(_, cell)| is_figure(cell))
+    };
+    let rows = &table.sample.rows;
+    let are_enough = |fitting: Vec<&GridRow>, fewest: usize| {
+        2 * fitting.len() > rows.len() && BTreeSet::from_iter(fitting.iter().map(|row| &row.cells)).len() >= fewest
+    };
+    let numbered = rows.iter().filter(|row| table.parties.is_empty() || has_name(row)).filter(has_number);
+    !are_enough(numbered.collect(), NUMBERED_ROWS_MIN)
+        && !are_enough(rows.iter().filter(has_name).collect(), BARE_ROWS_MIN)
+}
 
 /// `short_rows` is their number in the table's sample.
 pub(super) fn is_doubtful(table: &Table, row: &GridRow, shape: Shape, short_rows: usize) -> bool {
@@ -23,7 +48,8 @@ pub(super) fn is_doubtful(table: &Table, row: &GridRow, shape: Shape, short_rows
         Field::BirthDate => cell.len() != 5 && typed::birth_dates(cell).is_some(),
         _ => false,
     };
-    let is_misplaced = |field, cell: &str| matches!(field, Field::Id | Field::BirthDate) && is_full_name(cell);
+    let is_misplaced =
+        |field, cell: &str| matches!(field, Field::Id | Field::PartyNumber | Field::BirthDate) && is_full_name(cell);
     let has_misplaced = || data.clone().any(|(column, cell)| is_misplaced(column.of.field, cell) && !is_remark(cell));
     // A company or a ship can have the name or the code of a country.
     let has_other_name = || row.cells.iter().any(|cell| is_full_name(cell));

@@ -200,7 +200,8 @@ fn is_covered(field: Field, text: &str, parties: &[Party]) -> bool {
         Field::Name | Field::GivenNames | Field::FamilyName => is_in_a_name(text),
         Field::Aliases => text.split([';', '\n']).map(str::trim).all(is_in_a_name),
         Field::Country => CountryCode::of_text(text).is_some(),
-        Field::Id | Field::Reference | Field::Kind | Field::BirthDate | Field::Identifier | Field::Account => false,
+        Field::Id | Field::Reference | Field::PartyNumber => false,
+        Field::Kind | Field::BirthDate | Field::Identifier | Field::Account => false,
     }
 }
 

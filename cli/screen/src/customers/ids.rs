@@ -1,9 +1,9 @@
 //! Decides which of a table's numbers identify its rows, and whose kinds it has, where a header alone does not say it.
 
 use comity_import::Grid;
-use comity_import::spreadsheet::{Column, header_key};
+use comity_import::spreadsheet::{Column, header_key, known};
 
-use super::looks::{is_other_header, may_be_name};
+use super::looks::{is_figure, is_in, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns};
 use super::table::{has_some_names, read_columns};
 use crate::customer_field::{CustomerField as Field, header_words};
@@ -11,8 +11,8 @@ use crate::party::{PartyField, Role, is_word_of_payments};
 
 const SUPPLIERS: [&str; 2] = ["vendor", "supplier"];
 /// A table with an amount and a date has payments, whatever it calls their parties.
-const AMOUNTS: &str = "amount amt debit credit betrag umsatz montant importe importo bedrag";
-const DATES: &str = "date datum buchungstag buchungsdatum valuta wertstellung fecha";
+pub(super) const AMOUNTS: &str = "amount amt debit credit betrag umsatz montant importe importo bedrag";
+pub(super) const DATES: &str = "date datum buchungstag buchungsdatum valuta wertstellung fecha";
 /// The other words that the header of a payment's amount or date can have. `Loan Amount` and `Date opened` are a
 /// customer's.
 const OF_PAYMENT: &str = "payment transaction txn booking value posting execution invoice due paid transfer time of in \
@@ -25,8 +25,8 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     let (parties, _) = parties::assign(read_columns(sample, columns));
     let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
     let only_party = only_party(&parties);
-    let has_amounts = has_column_of_payment(columns, AMOUNTS);
-    if !of_payments.is_empty() || (has_amounts && has_column_of_payment(columns, DATES)) {
+    let has_column = |main_words| columns.iter().any(|column| is_header_of_payment(&column.header, main_words));
+    if !of_payments.is_empty() || (has_column(AMOUNTS) && has_column(DATES)) {
         let only_party = only_party.filter(|party| {
             of_payments.iter().all(|column| column.field.is_some_and(|field| field.word == party.word))
         });
@@ -36,10 +36,21 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
                 column.field = column.field.map(|id| PartyField { field: Field::Reference, ..id });
             }
         }
+    } else if let Some(party) = only_party {
+        find_number_of_supplier(columns, party);
+    }
+    if columns.iter().any(|column| may_be_of_payment(sample, column)) {
+        for column in columns.iter_mut().filter(|column| !is_mapped(&column.header) && is_number_of_party(column)) {
+            column.field = column.field.map(|id| PartyField { field: Field::PartyNumber, ..id });
+        }
+    }
+}
+
+/// Takes `Vendor No` for the id, if the table has no other and its only party is that vendor.
+fn find_number_of_supplier(columns: &mut [Column<PartyField>], party: PartyField) {
+    if columns.iter().any(|column| column.field.is_some_and(|it| it.field == Field::Id)) {
         return;
     }
-    let has_id = columns.iter().any(|column| column.field.is_some_and(|it| it.field == Field::Id));
-    let Some(party) = only_party.filter(|_| !has_id) else { return };
     let Some(name) = columns.iter().find(|column| column.field == Some(party)) else { return };
     let name_words = header_words(&name.header);
     let is_of_party = |supplier: &str| match party.role {
@@ -56,14 +67,20 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     }
 }
 
+/// Whether a column may have the amounts or the dates of payments, by its header or because it has unexplained numbers.
+fn may_be_of_payment(sample: &Grid, column: &Column<PartyField>) -> bool {
+    let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(column.at)?));
+    let has_numbers = || 2 * cells().filter(|cell| is_figure(cell)).count() > cells().count();
+    let is_amount = header_words(&column.header).iter().any(|word| is_in(AMOUNTS, word));
+    let is_unexplained = || !is_other_header(&column.header) && has_numbers();
+    column.field.is_none() && (is_amount || is_header_of_payment(&column.header, DATES) || is_unexplained())
+}
+
 /// Whether a header has one of these words, and else only words that say that it is a payment's.
-fn has_column_of_payment(columns: &[Column<PartyField>], main_words: &str) -> bool {
-    let is_in = |words: &str, word: &str| words.split(' ').any(|known| known == word);
-    columns.iter().any(|column| {
-        let words = header_words(column.header.split(['(', '[']).next().unwrap_or_default());
-        words.iter().any(|word| is_in(main_words, word))
-            && words.iter().all(|word| is_in(main_words, word) || is_in(OF_PAYMENT, word))
-    })
+fn is_header_of_payment(header: &str, main_words: &str) -> bool {
+    let words = header_words(header.split(['(', '[']).next().unwrap_or_default());
+    words.iter().any(|word| is_in(main_words, word))
+        && words.iter().all(|word| is_in(main_words, word) || is_in(OF_PAYMENT, word))
 }
 
 /// Takes their field from the kinds that may be those of a party without a name in the row, because another kind
@@ -98,11 +115,16 @@ fn is_of_party_to_payment(sample: &Grid, column: &Column<PartyField>) -> bool {
 
 /// Whether an id is a customer's number, or that of a party which is not the only one.
 fn is_number_of_another_party(column: &Column<PartyField>, only_party: Option<PartyField>) -> bool {
-    let Some(id) = column.field.filter(|it| it.field == Field::Id) else { return false };
-    match id.role {
-        Some(_) => only_party.is_none_or(|party| (party.role, party.word) != (id.role, id.word)),
-        None => !matches!(header_key(&column.header).trim_end_matches(char::is_numeric), "id" | "uniqueid"),
-    }
+    let is_of_only_party = |id: PartyField| {
+        id.role.is_some() && only_party.is_some_and(|party| (party.role, party.word) == (id.role, id.word))
+    };
+    is_number_of_party(column) && !column.field.is_some_and(is_of_only_party)
+}
+
+/// Whether a column has ids, and its header says whose they are. A bare `ID` is the row's own.
+fn is_number_of_party(column: &Column<PartyField>) -> bool {
+    let is_bare = || matches!(header_key(&column.header).trim_end_matches(char::is_numeric), "id" | "uniqueid");
+    column.field.is_some_and(|id| id.field == Field::Id && (id.role.is_some() || !is_bare()))
 }
 
 /// The word for the supplier, if a header is like `Vendor No`.

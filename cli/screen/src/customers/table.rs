@@ -1,15 +1,16 @@
 //! Reads the parties in a row. A value that cannot be read is left out and reported: the name is screened without it.
 
 use comity_core::subject::{CountryCode, SubjectKind};
-use comity_import::spreadsheet::{self, Column, header_key, known};
+use comity_import::spreadsheet::{self, Column, known};
 use comity_import::{DayOrder, Grid, GridRow, Hints, is_formula_error};
 use comity_names::Customer;
 
+use super::banks::BankColumns;
 use super::further::{FurtherColumns, NAME_PART_WORDS};
 use super::looks::{is_full_name, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
 use crate::cell::FurtherCell;
-use crate::customer_field::{CustomerField as Field, is_former_surname, names_bank};
+use crate::customer_field::{CustomerField as Field, is_former_surname};
 use crate::party::{Party, PartyField, Role};
 use crate::typed::{self, VALUES_MAX};
 
@@ -25,8 +26,7 @@ pub(super) struct Table {
     /// The columns without a party that may name people whose dates of birth the table has.
     strangers: Vec<usize>,
     former_surnames: Vec<usize>,
-    /// The columns that say at which bank an account is.
-    banks: Vec<usize>,
+    banks: BankColumns,
     pub(super) further: FurtherColumns,
 }
 
@@ -46,8 +46,7 @@ impl Table {
         let strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
         let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
         let former_surnames = former.map(|column| column.at).collect();
-        let banks = columns.iter().filter(|column| column.field.is_none_or(|it| it.field != Field::Account));
-        let banks = banks.filter(|column| names_bank(&column.header)).map(|column| column.at).collect();
+        let banks = BankColumns::new(columns);
         let further = FurtherColumns::new(&sample, columns);
         Self { sample, parties, data, texts, day_orders, strangers, former_surnames, banks, further }
     }
@@ -87,7 +86,16 @@ impl Table {
 
     /// The bank's own number.
     pub(super) fn id(&self, row: &GridRow) -> Option<String> {
-        self.ids(row).find(|(field, _)| *field == Field::Id).and_then(|(_, cell)| known(cell)).map(str::to_owned)
+        self.own_id(row).and_then(|(_, cell)| known(cell)).map(str::to_owned)
+    }
+
+    /// Whether the row's id may also be that of other payments.
+    pub(super) fn has_party_number(&self, row: &GridRow) -> bool {
+        self.own_id(row).is_some_and(|(field, _)| field == Field::PartyNumber)
+    }
+
+    fn own_id<'a>(&'a self, row: &'a GridRow) -> Option<(Field, &'a str)> {
+        self.ids(row).find(|(field, _)| *field != Field::Reference)
     }
 
     /// A free reference that stands before any id.
@@ -141,16 +149,14 @@ impl Table {
         parties
     }
 
-    /// The accounts that can be no other party's. Two banks can give out the same number, so one that is no IBAN comes
-    /// with all that the row says of banks.
+    /// The accounts that can be no other party's. One that is no IBAN comes with its bank.
     fn accounts(&self, row: &GridRow, party: usize) -> Vec<String> {
-        let own = self.data.iter().filter(|it| it.parties == [party]).map(|it| &it.column);
-        let with_bank = |account: String| {
-            let banks = self.banks.iter().filter(|_| !typed::has_form_of_iban(&account));
-            let banks = banks.filter_map(|at| known(row.cells.get(*at)?)).map(header_key);
-            banks.fold(account.clone(), |all, bank| format!("{all}@{bank}"))
+        let own = self.data.iter().filter(|it| it.parties == [party] && it.column.of.field == Field::Account);
+        let read = |DataColumn { column, .. }: &DataColumn| {
+            let number = typed::account(row.cells.get(column.at)?)?;
+            Some(if typed::has_form_of_iban(&number) { number } else { self.banks.qualify(number, column, row) })
         };
-        cells(row, own, Field::Account).filter_map(typed::account).map(with_bank).collect()
+        own.filter_map(read).collect()
     }
 
     /// Whether the nearest name before a column without a role is in a column without a party.

@@ -47,6 +47,29 @@ async fn the_dismissal_of_a_payee_covers_no_payer_of_that_name() {
 }
 
 #[tokio::test]
+async fn a_partys_number_covers_no_other_payment_to_a_name_in_its_row() {
+    for (header, monday, tuesday, expected) in [
+        ("Customer No,Name,To,Sum", "120.50", "99", Exit::Hit),
+        ("Customer No,Name,Text,Amount", "120.50", "99", Exit::Hit),
+        ("Customer No,Name,Consignee,Kwota", "PLN 120", "PLN 99", Exit::Hit),
+        ("Vendor ID,Vendor Name,Pay To,Date", "2027-01-04", "2027-01-05", Exit::Hit),
+        ("Vendor No,Vendor Name,Pay To,Total", "120.50", "99", Exit::Hit),
+        ("Customer No,To,Name,Sum", "120.50", "99", Exit::Ok),
+        ("Customer No,Name,Director,Turnover", "120.50", "99", Exit::Ok),
+        ("Customer No,Name,Spouse,Balance", "120.50", "99", Exit::Ok),
+        ("ID,Name,To,Sum", "120.50", "99", Exit::Ok),
+    ] {
+        let home = published();
+        comity(&home, "key ~/key").await;
+        let file = |last: &str| format!("{header}\nK1,Ada Tern,Oskar Dravenne,{last}\n");
+        let results = with_receipt(&home, &file(monday), "").await.1;
+        assert_eq!(decide(&home, "dismiss", &results["customers"][0]["hits"][0]).await, Exit::Ok, "{header}");
+        assert_eq!(with_receipt(&home, &file(monday), "").await.0, Exit::Ok, "{header}");
+        assert_eq!(with_receipt(&home, &file(tuesday), "").await.0, expected, "{header}");
+    }
+}
+
+#[tokio::test]
 async fn another_payment_to_an_account_with_an_open_alert_is_new() {
     let home = published();
     comity(&home, "key ~/key").await;

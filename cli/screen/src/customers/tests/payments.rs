@@ -45,6 +45,9 @@ fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
         "Empfängerbank",
         "Account With Institution",
         "CdtrAgt",
+        "Kod banku",
+        "Payable At",
+        "Code",
     ] {
         assert_ne!(account(header, "55779911", "COBADEFF"), account(header, "55779911", "CMSYSYDA"), "{header}");
     }
@@ -52,6 +55,22 @@ fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
         assert_eq!(account(header, "55779911", "COBADEFF"), ["55779911"], "{header}");
     }
     assert_eq!(account("BIC", "DE89370400440532013000", "COBADEFF"), ["DE89370400440532013000"]);
+}
+
+#[test]
+fn an_unknown_column_may_be_the_bank_unless_the_row_names_that_of_the_account() {
+    for (header, bank, may_be_bank) in [
+        ("Beneficiary Bank", "COBADEFF", false),
+        ("Sort Code", "20-00-00", false),
+        ("Beneficiary Bank", "", true),
+        ("Beneficiary Bank", "n/a", true),
+        ("Payer Bank", "COBADEFF", true),
+        ("Intermediary BIC", "COBADEFF", true),
+    ] {
+        let start = format!("Beneficiary,Beneficiary Account,{header},Via\nAda Tern,55779911,{bank}");
+        let [one, other] = ["Bonn", "Homs"].map(|via| accounts(&format!("{start},{via}"), &[]));
+        assert_eq!(one != other, may_be_bank, "{header}: {bank}");
+    }
 }
 
 #[test]
@@ -196,11 +215,29 @@ fn a_map_of_places_needs_no_header() {
 }
 
 #[test]
-fn one_row_without_a_header_clears_nobody_because_it_may_be_an_error_message() {
-    let map = [("column A", "id"), ("column B", "name")];
-    for (file, is_lone) in [("502,Bad Gateway", true), ("id,name", true), ("K1,Ada Tern\nK2,Ivo Halden", false)] {
-        assert_eq!(open(file.as_bytes(), &[], &map).unwrap().1.is_lone_row, is_lone, "{file}");
+fn a_file_without_a_header_clears_nobody_if_it_could_be_an_error_message() {
+    let may_be_message = |file: &str, column: &str, field: &str| {
+        open(file.as_bytes(), &[], &[(column, field)]).unwrap().1.may_be_message
+    };
+    for (file, expected) in [
+        ("502,Bad Gateway", true),
+        ("id,name\n502,Bad Gateway", true),
+        ("503,Service Unavailable\n503,Service Unavailable", true),
+        ("ERROR,connection failed\nDETAIL,timeout error", true),
+        ("Error 502,Bad Gateway\nError 503,Service Unavailable", true),
+        ("2027-01-05 06:00:01,123 ERROR export failed\n2027-01-05 06:00:02,456 INFO giving up", true),
+        ("K1,Ada Tern\nK2,Ivo Halden", false),
+        ("id,name\nCUST-1,Ada Tern\nCUST-2,3M Company\nCUST-3,Ivo Halden\nCUST-4,Nordlicht", false),
+        ("5 Jan 2027,Ada Tern\n5 Jan 2027,Ivo Halden", false),
+    ] {
+        assert_eq!(may_be_message(file, "column B", "name"), expected, "{file}");
     }
+    assert!(!may_be_message("T1,Rent: May\nT2,Invoice: 7", "column B", "text"));
+
+    let lines = |line: fn(char) -> String| Vec::from_iter(('a'..='z').map(line)).join("\n");
+    assert!(may_be_message("Internal Server Error\nPlease try again later", "column A", "name"));
+    assert!(may_be_message(&lines(|it| format!("at org.export.Job.{it}(Job.java:12)")), "column A", "name"));
+    assert!(!may_be_message(&lines(|it| format!("Ada Tern{it}")), "column A", "name"));
 }
 
 #[test]
