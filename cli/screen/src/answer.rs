@@ -79,7 +79,7 @@ impl Answer<'_> {
     /// Whether a hit can be recognised in a later screening, so that it can be dismissed. For that, the customer's row
     /// needs an id, or the party of the hit needs an account.
     pub(crate) fn identifies(&self, hit: &ListHit<'_>) -> bool {
-        self.is_identified() || self.party_with_account(hit).is_some()
+        (self.is_identified() && !self.may_be_of_one_payment(hit)) || self.party_with_account(hit).is_some()
     }
 
     /// Whether the row itself can be recognised in a later screening.
@@ -89,8 +89,7 @@ impl Answer<'_> {
 
     /// Whether a hit may be on somebody else in each row that has this id, as a payee is under the payer's number.
     pub(crate) fn may_be_of_one_payment(&self, hit: &ListHit<'_>) -> bool {
-        let is_of_first_party = hit.party.position == 0 || matches!(hit.party.role, Role::Owner | Role::Director);
-        self.may_be_payment && (hit.party.role == Role::Text || !is_of_first_party)
+        self.may_be_payment && !self.parties.get(hit.party.position).is_some_and(|party| party.belongs_to_customer)
     }
 
     /// The party of a hit, if it has an account.

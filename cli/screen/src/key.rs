@@ -71,7 +71,7 @@ impl ReceiptKey {
     /// INVARIANT: it changes with the customer, the party, the entry's text and the verdict, so a dismissal covers only
     /// what a person has seen. Measures are left out: they do not say who the subject is. A further cell changes the
     /// codes of its own hits, and no others. A party with an account is the same in every row, so its hits rest on
-    /// nothing else of the row. A hit that may be on a payee rests on all of the row, if the id is only the payer's.
+    /// nothing else of the row.
     pub(crate) fn alerts<'a>(&'a self, customer: Hex32, answer: &'a Answer<'_>) -> impl Iterator<Item = Alert> {
         answer.hits.iter().map(move |hit| {
             let (entry, party) = (hit.entry, &hit.party);
@@ -88,11 +88,6 @@ impl ReceiptKey {
                 return Alert::of(
                     self.hash("account alert", &(accounts, whole_party, &party.name, listed, hit.verdict)),
                 );
-            }
-            if answer.may_be_of_one_payment(hit) {
-                let row = Vec::from_iter(cells(answer).map(|cell| &cell.text));
-                let seen = (customer, row, listed, hit.verdict, party.position, &party.name);
-                return Alert::of(self.hash("payment alert", &seen));
             }
             // Earlier versions had no hits in further cells, and none by a number in a text.
             let of_parties = answer.hits.iter().filter(|other| {

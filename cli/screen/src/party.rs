@@ -82,13 +82,15 @@ pub struct Party {
     pub customer: Customer,
     /// Its bank accounts, in capitals and digits. They are not screened as its identifiers.
     pub accounts: Vec<String>,
+    /// Whether the number of the row's first party identifies it, too.
+    pub belongs_to_customer: bool,
 }
 
 impl Party {
     /// A text in which names may stand.
     pub fn text(text: String) -> Self {
         let customer = Customer { name: text, is_text: true, ..Customer::default() };
-        Self { role: Role::Text, customer, accounts: Vec::new() }
+        Self { role: Role::Text, customer, ..Self::default() }
     }
 
     /// All that it is screened by as a name.

@@ -3,7 +3,6 @@
 use comity_import::GridRow;
 use comity_import::spreadsheet::{Column, header_key, known};
 
-use super::ids::{AMOUNTS, DATES};
 use super::looks::is_in;
 use super::parties::ReadColumn;
 use crate::customer_field::{CustomerField as Field, header_words};
@@ -14,8 +13,12 @@ const BANK_WORDS: &str = "sort routing aba rtn blz bsb ifsc ncc transit clearing
 const BANK_STEMS: &str = "bank bic swift sortcode banque banco банк";
 /// What a header can have beside a word for a bank without saying whose bank it is.
 const NEUTRAL_WORDS: &str = "code name no nr number id";
-/// The words of headers whose cells differ from one payment to the next.
-const OF_ONE_PAYMENT: &str = "ref reference uetr txn transaction time message text charges fee";
+/// The words of headers whose cells differ from one payment to the next, also beside a word for a bank.
+const OF_ONE_PAYMENT: &str =
+    "ref reference uetr date datum time message text amount amt betrag charges fee balance saldo";
+/// A header that has only these words has no bank. `Credit Bank` and `Credit To` may have one.
+const WITHOUT_BANK: &str = "credit debit txn transaction payment invoice id no number type status description details \
+    purpose memo currency ccy sum total value";
 
 /// The columns that can say at which bank an account is.
 #[derive(Debug, Default)]
@@ -31,7 +34,8 @@ impl BankColumns {
         let mut found = Self::default();
         for column in columns.iter().filter(|column| column.field.is_none_or(|it| it.field != Field::Account)) {
             let words = header_words(&column.header);
-            if words.iter().any(|word| [OF_ONE_PAYMENT, AMOUNTS, DATES].iter().any(|list| is_in(list, word))) {
+            let has_no_bank = !words.is_empty() && words.iter().all(|word| is_in(WITHOUT_BANK, word));
+            if has_no_bank || words.iter().any(|word| is_in(OF_ONE_PAYMENT, word)) {
                 continue;
             }
             if words.iter().any(|word| is_word_for_bank(word)) {
@@ -43,25 +47,29 @@ impl BankColumns {
         found
     }
 
+    /// Whether a row names the bank of an account, under a header that has the account's party or no party.
+    pub(super) fn has_bank_of(&self, account: &ReadColumn, row: &GridRow) -> bool {
+        let party = account.of.word;
+        let is_neutral =
+            |word: &String| is_in(NEUTRAL_WORDS, word) || (is_word_for_bank(word) && !is_word_of_payments(word));
+        let is_its_bank = |words: &[String]| {
+            words.iter().all(is_neutral) || (!party.is_empty() && words.iter().any(|word| word.starts_with(party)))
+        };
+        self.named.iter().any(|(at, words)| cell(row, *at).is_some() && is_its_bank(words))
+    }
+
     /// A number from the column `account`, with all that the row says of banks.
     ///
     /// INVARIANT: unless the row names that account's own bank, any column with an unknown header may do so.
     pub(super) fn qualify(&self, number: String, account: &ReadColumn, row: &GridRow) -> String {
-        let cell = |at: usize| row.cells.get(at).and_then(|cell| known(cell));
-        let has_own_bank = self.named.iter().any(|(at, words)| cell(*at).is_some() && is_bank_of(account, *at, words));
-        let unknown = self.unknown.iter().copied().filter(|_| !has_own_bank);
-        let cells = self.named.iter().map(|(at, _)| *at).chain(unknown).filter_map(cell);
+        let unknown = if self.has_bank_of(account, row) { &[] } else { self.unknown.as_slice() };
+        let cells = self.named.iter().map(|(at, _)| at).chain(unknown).filter_map(|at| cell(row, *at));
         cells.fold(number, |all, cell| format!("{all}@{}", header_key(cell)))
     }
 }
 
-/// Whether a bank's header names the party of the account, or names nobody and stands next to the account.
-fn is_bank_of(account: &ReadColumn, at: usize, words: &[String]) -> bool {
-    let party = account.of.word;
-    let is_neutral =
-        |word: &String| is_in(NEUTRAL_WORDS, word) || (is_word_for_bank(word) && !is_word_of_payments(word));
-    let names_party = !party.is_empty() && words.iter().any(|word| word.starts_with(party));
-    names_party || (at.abs_diff(account.at) == 1 && words.iter().all(is_neutral))
+fn cell(row: &GridRow, at: usize) -> Option<&str> {
+    known(row.cells.get(at)?)
 }
 
 fn is_word_for_bank(word: &str) -> bool {

@@ -21,20 +21,26 @@ const BARE_ROWS_MIN: usize = 20;
 /// Whether a table without a header could be what an export leaves when it fails. Its words cannot show that, so most
 /// of its rows must have the form of a customer's.
 pub(super) fn may_be_message(table: &Table) -> bool {
-    let is_plain =
-        |name: String| name.starts_with(char::is_alphabetic) && !name.contains([':', '<', '>', '{', '}', '=']);
-    let has_name = |row: &&GridRow| table.parties.iter().any(|party| is_plain(name(row, party)));
+    let rows = &table.sample.rows;
     let has_number = |row: &&GridRow| {
         let mut others = row.cells.iter().enumerate().filter(|(at, _)| table.names().all(|it| it.at != *at));
         others.any(|(_, cell)| is_figure(cell))
     };
-    let rows = &table.sample.rows;
-    let are_enough = |fitting: Vec<&GridRow>, fewest: usize| {
-        2 * fitting.len() > rows.len() && BTreeSet::from_iter(fitting.iter().map(|row| &row.cells)).len() >= fewest
-    };
-    let numbered = rows.iter().filter(|row| table.parties.is_empty() || has_name(row)).filter(has_number);
-    !are_enough(numbered.collect(), NUMBERED_ROWS_MIN)
-        && !are_enough(rows.iter().filter(has_name).collect(), BARE_ROWS_MIN)
+    let are_most = |count: usize| 2 * count > rows.len();
+    if table.parties.is_empty() {
+        let numbered = rows.iter().filter(has_number).count();
+        return !are_most(numbered) || numbered < NUMBERED_ROWS_MIN;
+    }
+    let is_plain =
+        |name: &String| name.starts_with(char::is_alphabetic) && !name.contains([':', '<', '>', '{', '}', '=']);
+    let plain_name = |row: &GridRow| table.parties.iter().map(|party| name(row, party)).find(is_plain);
+    let bare = Vec::from_iter(rows.iter().filter_map(plain_name));
+    let numbered = Vec::from_iter(rows.iter().filter(has_number).filter_map(plain_name));
+    // A log has one word in each row, such as `ERROR`.
+    let full_names = BTreeSet::from_iter(numbered.iter().filter(|name| name.contains(' ') || is_full_name(name)));
+    let is_table = are_most(numbered.len()) && full_names.len() >= NUMBERED_ROWS_MIN;
+    let is_list = are_most(bare.len()) && BTreeSet::from_iter(&bare).len() >= BARE_ROWS_MIN;
+    !is_table && !is_list
 }
 
 /// `short_rows` is their number in the table's sample.

@@ -1,9 +1,9 @@
 //! Decides which of a table's numbers identify its rows, and whose kinds it has, where a header alone does not say it.
 
 use comity_import::Grid;
-use comity_import::spreadsheet::{Column, header_key, known};
+use comity_import::spreadsheet::{Column, header_key};
 
-use super::looks::{is_figure, is_in, is_other_header, may_be_name};
+use super::looks::{is_in, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns};
 use super::table::{has_some_names, read_columns};
 use crate::customer_field::{CustomerField as Field, header_words};
@@ -11,8 +11,10 @@ use crate::party::{PartyField, Role, is_word_of_payments};
 
 const SUPPLIERS: [&str; 2] = ["vendor", "supplier"];
 /// A table with an amount and a date has payments, whatever it calls their parties.
-pub(super) const AMOUNTS: &str = "amount amt debit credit betrag umsatz montant importe importo bedrag";
-pub(super) const DATES: &str = "date datum buchungstag buchungsdatum valuta wertstellung fecha";
+const AMOUNTS: &str = "amount amt debit credit betrag umsatz montant importe importo bedrag";
+/// These are amounts in other tables, too.
+const SUMS: &str = "sum total value price paid summe wert";
+const DATES: &str = "date datum buchungstag buchungsdatum valuta wertstellung fecha";
 /// The other words that the header of a payment's amount or date can have. `Loan Amount` and `Date opened` are a
 /// customer's.
 const OF_PAYMENT: &str = "payment transaction txn booking value posting execution invoice due paid transfer time of in \
@@ -26,7 +28,8 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
     let only_party = only_party(&parties);
     let has_column = |main_words| columns.iter().any(|column| is_header_of_payment(&column.header, main_words));
-    if !of_payments.is_empty() || (has_column(AMOUNTS) && has_column(DATES)) {
+    let [has_amounts, has_sums, has_dates] = [AMOUNTS, SUMS, DATES].map(has_column);
+    if !of_payments.is_empty() || (has_amounts && has_dates) {
         let only_party = only_party.filter(|party| {
             of_payments.iter().all(|column| column.field.is_some_and(|field| field.word == party.word))
         });
@@ -39,7 +42,7 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     } else if let Some(party) = only_party {
         find_number_of_supplier(columns, party);
     }
-    if columns.iter().any(|column| may_be_of_payment(sample, column)) {
+    if has_amounts || has_sums || has_dates {
         for column in columns.iter_mut().filter(|column| !is_mapped(&column.header) && is_number_of_party(column)) {
             column.field = column.field.map(|id| PartyField { field: Field::PartyNumber, ..id });
         }
@@ -65,15 +68,6 @@ fn find_number_of_supplier(columns: &mut [Column<PartyField>], party: PartyField
         // Giving the number a role keeps it from replacing a reference as the `id` of the answers.
         number.field = Some(PartyField { role: party.role.or(Some(Role::Holder)), field: Field::Id, ..party });
     }
-}
-
-/// Whether a column may have the amounts or the dates of payments, by its header or because it has unexplained numbers.
-fn may_be_of_payment(sample: &Grid, column: &Column<PartyField>) -> bool {
-    let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(column.at)?));
-    let has_numbers = || 2 * cells().filter(|cell| is_figure(cell)).count() > cells().count();
-    let is_amount = header_words(&column.header).iter().any(|word| is_in(AMOUNTS, word));
-    let is_unexplained = || !is_other_header(&column.header) && has_numbers();
-    column.field.is_none() && (is_amount || is_header_of_payment(&column.header, DATES) || is_unexplained())
 }
 
 /// Whether a header has one of these words, and else only words that say that it is a payment's.

@@ -4,6 +4,8 @@ use comity_core::subject::CountryCode;
 use comity_import::spreadsheet::{self, ColumnField as _, Field};
 use comity_import::text::word;
 
+use crate::customer_field::header_words;
+
 /// The letters of `EUR` beside an amount, or of `Jan` in a date.
 const CURRENCY_LETTERS: usize = 3;
 const ANSWERS: [&str; 10] = ["yes", "no", "y", "n", "true", "false", "ja", "nein", "oui", "non"];
@@ -62,6 +64,12 @@ pub(super) fn is_ditto(text: &str) -> bool {
 /// Whether it is a title, or says that there is no value: `Customer export`, `Not provided`.
 pub(super) fn is_remark(text: &str) -> bool {
     text.ends_with(':') || word(text).split_whitespace().any(|word| is_in(REMARKS, word))
+}
+
+/// Whether a header begins with a word for the bank's own customer, or for that customer's account.
+pub(super) fn is_about_customer(header: &str) -> bool {
+    const WORDS: &str = "cust customer client member cif account acct iban kunde kunden kundennr konto kontonummer";
+    header_words(header).first().is_some_and(|word| is_in(WORDS, word))
 }
 
 /// Whether it is a usual header of a column that names nobody: `City`, `Address line 2`, `Date of opening`.

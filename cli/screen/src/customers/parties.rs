@@ -56,6 +56,17 @@ pub(super) struct PartyColumns {
     is_beside_nameless: bool,
 }
 
+impl PartyColumns {
+    /// Whether it is a part of the customer, as a joint holder or a director is, and not somebody in trade with it.
+    pub(super) fn belongs_to_customer(&self) -> bool {
+        match self.role {
+            Role::Holder => self.names.iter().all(|name| name.of.word.is_empty()),
+            Role::Company | Role::Owner | Role::Director => true,
+            Role::Consignee | Role::EndUser | Role::Text => false,
+        }
+    }
+}
+
 /// A column beside the names, and the parties whose it may be.
 #[derive(Debug)]
 pub(super) struct DataColumn {

@@ -7,11 +7,11 @@ use comity_names::Customer;
 
 use super::banks::BankColumns;
 use super::further::{FurtherColumns, NAME_PART_WORDS};
-use super::looks::{is_full_name, is_other_header, may_be_name};
+use super::looks::{is_about_customer, is_full_name, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
 use crate::cell::FurtherCell;
 use crate::customer_field::{CustomerField as Field, is_former_surname};
-use crate::party::{Party, PartyField, Role};
+use crate::party::{Party, PartyField, Role, is_word_of_payments};
 use crate::typed::{self, VALUES_MAX};
 
 /// How the rows below one header are read.
@@ -26,6 +26,8 @@ pub(super) struct Table {
     /// The columns without a party that may name people whose dates of birth the table has.
     strangers: Vec<usize>,
     former_surnames: Vec<usize>,
+    /// Whether a column with an unknown header seems to be about the bank's own customer, as `Cust No` does.
+    has_unknown_customer: bool,
     banks: BankColumns,
     pub(super) further: FurtherColumns,
 }
@@ -46,9 +48,21 @@ impl Table {
         let strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
         let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
         let former_surnames = former.map(|column| column.at).collect();
+        let has_unknown_customer = columns.iter().any(|it| it.field.is_none() && is_about_customer(&it.header));
         let banks = BankColumns::new(columns);
         let further = FurtherColumns::new(&sample, columns);
-        Self { sample, parties, data, texts, day_orders, strangers, former_surnames, banks, further }
+        Self {
+            sample,
+            parties,
+            data,
+            texts,
+            day_orders,
+            strangers,
+            former_surnames,
+            has_unknown_customer,
+            banks,
+            further,
+        }
     }
 
     /// The same table, if its rows are no customers. Only its id and what a map ignores count then.
@@ -142,7 +156,12 @@ impl Table {
                 customer.kind =
                     customer.kind.or(Some(SubjectKind::Organization)).filter(|it| *it != SubjectKind::Person);
             }
-            Party { role: party.role, customer, accounts: self.accounts(row, at) }
+            Party {
+                role: party.role,
+                customer,
+                accounts: self.accounts(row, at),
+                belongs_to_customer: at == 0 || party.belongs_to_customer(),
+            }
         };
         let mut parties: Vec<Party> = present.into_iter().map(read).collect();
         parties.extend(cells(row, &self.texts, Field::Text).map(|text| Party::text(text.to_owned())));
@@ -154,7 +173,13 @@ impl Table {
         let own = self.data.iter().filter(|it| it.parties == [party] && it.column.of.field == Field::Account);
         let read = |DataColumn { column, .. }: &DataColumn| {
             let number = typed::account(row.cells.get(column.at)?)?;
-            Some(if typed::has_form_of_iban(&number) { number } else { self.banks.qualify(number, column, row) })
+            if typed::has_form_of_iban(&number) {
+                return Some(number);
+            }
+            // In a list of vendors, the id is surer than a number whose bank is not known.
+            let is_in_trade = !column.of.word.is_empty() && !is_word_of_payments(column.of.word);
+            let is_needless = is_in_trade && self.id(row).is_some() && !self.banks.has_bank_of(column, row);
+            (!is_needless).then(|| self.banks.qualify(number, column, row))
         };
         own.filter_map(read).collect()
     }
@@ -164,6 +189,13 @@ impl Table {
         let before = |at: &usize| *at < column.at;
         let name = self.names().map(|it| it.at).filter(before).max();
         column.of.role.is_none() && self.strangers.iter().copied().filter(before).max() > name
+    }
+
+    /// Whether a column may be that of a party which has no name in the row.
+    fn may_be_anothers(&self, column: &ReadColumn, party: usize) -> bool {
+        let Some(party) = self.parties.get(party) else { return false };
+        let is_of_payment = party.names.iter().any(|name| is_word_of_payments(name.of.word));
+        column.may_be_anothers(party) || (self.has_unknown_customer && is_of_payment && column.of.role.is_none())
     }
 
     /// What the row says of one of the parties that are `present`.
@@ -188,9 +220,8 @@ impl Table {
                     shared.extend(parties.contains(&party).then_some((field, *order, value)));
                     continue;
                 }
-                let may_be_anothers = || self.parties.get(party).is_some_and(|it| column.may_be_anothers(it));
-                customer.shares_dates |=
-                    field == Field::BirthDate && (owners > 1 || self.follows_stranger(column) || may_be_anothers());
+                customer.shares_dates |= field == Field::BirthDate
+                    && (owners > 1 || self.follows_stranger(column) || self.may_be_anothers(column, party));
                 texts.push((field, *order, value));
             }
         }

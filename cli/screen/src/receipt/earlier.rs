@@ -17,17 +17,20 @@ impl EarlierCodes {
     /// The earlier codes whose decisions still hold, because the row's earlier id still counts as an id, or because the
     /// row needed none.
     pub(super) fn still_valid(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
-        match answer.earlier.as_deref() {
-            Some(earlier) if !has_lost_id(answer, earlier) => Self::of(key, answer, earlier, earlier.own_id.as_deref()),
-            _ => Self::default(),
+        let earlier = answer.earlier.as_deref().filter(|earlier| !has_lost_id(answer, earlier));
+        let Some(earlier) = earlier else { return Self::default() };
+        let mut codes = Self::of(key, answer, earlier, earlier.own_id.as_deref());
+        for (code, hit) in codes.hits.iter_mut().zip(&answer.hits) {
+            code.take_if(|_| answer.may_be_of_one_payment(hit));
         }
+        codes
     }
 
     /// The earlier codes that rested on a reference or a payer's number, which no longer counts as an id.
     pub(super) fn lapsed(key: &ReceiptKey, answer: &Answer<'_>) -> Vec<Self> {
         let earlier = answer.earlier.as_deref().unwrap_or(answer);
         let reference = earlier.has_reference.then_some(earlier.id.as_str());
-        let number = earlier.own_id.as_deref().filter(|_| has_lost_id(answer, earlier));
+        let number = earlier.own_id.as_deref().filter(|_| answer.may_be_payment || has_lost_id(answer, earlier));
         reference.into_iter().chain(number).map(|id| Self::of(key, answer, earlier, Some(id))).collect()
     }
 

@@ -47,26 +47,43 @@ async fn the_dismissal_of_a_payee_covers_no_payer_of_that_name() {
 }
 
 #[tokio::test]
-async fn a_partys_number_covers_no_other_payment_to_a_name_in_its_row() {
-    for (header, monday, tuesday, expected) in [
-        ("Customer No,Name,To,Sum", "120.50", "99", Exit::Hit),
-        ("Customer No,Name,Text,Amount", "120.50", "99", Exit::Hit),
-        ("Customer No,Name,Consignee,Kwota", "PLN 120", "PLN 99", Exit::Hit),
-        ("Vendor ID,Vendor Name,Pay To,Date", "2027-01-04", "2027-01-05", Exit::Hit),
-        ("Vendor No,Vendor Name,Pay To,Total", "120.50", "99", Exit::Hit),
-        ("Customer No,To,Name,Sum", "120.50", "99", Exit::Ok),
-        ("Customer No,Name,Director,Turnover", "120.50", "99", Exit::Ok),
-        ("Customer No,Name,Spouse,Balance", "120.50", "99", Exit::Ok),
-        ("ID,Name,To,Sum", "120.50", "99", Exit::Ok),
+async fn beside_amounts_a_partys_number_identifies_only_the_customer() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    for (header, can_be_dismissed) in [
+        ("Customer No,Name,To,Sum", false),
+        ("Customer No,Name,Text,Amount", false),
+        ("Customer No,Name,Consignee,Value", false),
+        ("Customer No,Name,Supplier,Amount", false),
+        ("Vendor ID,Vendor Name,Pay To,Date", false),
+        ("Vendor No,Vendor Name,Pay To,Total", false),
+        ("Customer No,To,Name,Sum", true),
+        ("Customer No,Name,Director,Total", true),
+        ("Customer No,Account Holder 1,Account Holder 2,Total", true),
+        ("Customer No,Name,Spouse,Saldo", true),
+        ("Customer No,Name,Spouse,Loan Amount", true),
+        ("ID,Name,To,Sum", true),
     ] {
-        let home = published();
-        comity(&home, "key ~/key").await;
-        let file = |last: &str| format!("{header}\nK1,Ada Tern,Oskar Dravenne,{last}\n");
-        let results = with_receipt(&home, &file(monday), "").await.1;
-        assert_eq!(decide(&home, "dismiss", &results["customers"][0]["hits"][0]).await, Exit::Ok, "{header}");
-        assert_eq!(with_receipt(&home, &file(monday), "").await.0, Exit::Ok, "{header}");
-        assert_eq!(with_receipt(&home, &file(tuesday), "").await.0, expected, "{header}");
+        let results = with_receipt(&home, &format!("{header}\nK1,Ada Tern,Oskar Dravenne,120\n"), "").await.1;
+        let hit = &results["customers"][0]["hits"][0];
+        assert_eq!(hit["party"]["name"], "Oskar Dravenne", "{header}");
+        assert_eq!(hit["alert"].is_string(), can_be_dismissed, "{header}");
     }
+}
+
+/// The codes that 0.7.0 gave are those that a map of the number to `id` gives.
+#[tokio::test]
+async fn an_earlier_dismissal_under_a_partys_number_lapses_beside_amounts_unless_a_map_keeps_it() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    fs::write(home.path().join("map"), "\"Customer No\" = \"id\"").unwrap();
+    let file = "Customer No,Name,Amount,Purpose\nK1,Ada Tern,5,to Oskar Dravenne\n";
+    let results = with_receipt(&home, file, "--map ~/map").await.1;
+    assert_eq!(decide(&home, "dismiss", &results["customers"][0]["hits"][0]).await, Exit::Ok);
+    assert_eq!(with_receipt(&home, file, "--map ~/map").await.0, Exit::Ok);
+    let (exit, said) = screen(&home, file, RECEIPTS).await;
+    assert_eq!(exit, Exit::Hit);
+    assert!(said.out().contains("LAPSED: 1 earlier decision"), "{}", said.out());
 }
 
 #[tokio::test]

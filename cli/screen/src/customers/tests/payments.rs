@@ -46,12 +46,15 @@ fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
         "Account With Institution",
         "CdtrAgt",
         "Kod banku",
+        "Credit Bank",
+        "Credit Union",
+        "Transaction Bank",
         "Payable At",
         "Code",
     ] {
         assert_ne!(account(header, "55779911", "COBADEFF"), account(header, "55779911", "CMSYSYDA"), "{header}");
     }
-    for header in ["Bank Reference", "Swift UETR", "Clearing Date"] {
+    for header in ["Bank Reference", "Swift UETR", "Clearing Date", "Payment ID", "Description", "Balance"] {
         assert_eq!(account(header, "55779911", "COBADEFF"), ["55779911"], "{header}");
     }
     assert_eq!(account("BIC", "DE89370400440532013000", "COBADEFF"), ["DE89370400440532013000"]);
@@ -71,6 +74,8 @@ fn an_unknown_column_may_be_the_bank_unless_the_row_names_that_of_the_account() 
         let [one, other] = ["Bonn", "Homs"].map(|via| accounts(&format!("{start},{via}"), &[]));
         assert_eq!(one != other, may_be_bank, "{header}: {bank}");
     }
+    let vendor = |bank: &str| accounts(&format!("ID,Vendor,Vendor Account,BIC\nV1,Ada Tern,55779911,{bank}"), &[]);
+    assert_eq!([vendor(""), vendor("COBADEFF")], [[""], ["55779911@cobadeff"]]);
 }
 
 #[test]
@@ -89,7 +94,10 @@ fn a_date_of_birth_that_may_be_the_payers_supports_a_hit_on_the_payee_and_exclud
         assert_eq!(first(&row).birth_dates.len(), 1, "{header}");
         assert_eq!(!first(&row).shares_dates, excludes, "{header}");
     }
-    assert!(first(&read("Customer No,Creditor Name,DOB\nK1,Ada Tern,1990-01-05")[0]).shares_dates);
+    for (header, excludes) in [("Customer No", false), ("Cust No", false), ("CIF", false), ("Txn", true)] {
+        let row = read(&format!("{header},Creditor Name,DOB\nK1,Ada Tern,1990-01-05")).remove(0);
+        assert_eq!(!first(&row).shares_dates, excludes, "{header}");
+    }
     assert!(!first(&read("Payee,DOB\nAda Tern,1990-01-05")[0]).shares_dates);
     let map = [("Wer", "payee"), ("Geboren", "payer.birth_date")];
     assert!(first(&read_with(b"Wer,Geboren\nAda Tern,1990-01-05", &[], &map).unwrap().0[0]).shares_dates);
@@ -226,6 +234,7 @@ fn a_file_without_a_header_clears_nobody_if_it_could_be_an_error_message() {
         ("ERROR,connection failed\nDETAIL,timeout error", true),
         ("Error 502,Bad Gateway\nError 503,Service Unavailable", true),
         ("2027-01-05 06:00:01,123 ERROR export failed\n2027-01-05 06:00:02,456 INFO giving up", true),
+        ("2027-01-05 06:00:01,ERROR,Connection refused\n2027-01-05 06:00:31,INFO,Export aborted", true),
         ("K1,Ada Tern\nK2,Ivo Halden", false),
         ("id,name\nCUST-1,Ada Tern\nCUST-2,3M Company\nCUST-3,Ivo Halden\nCUST-4,Nordlicht", false),
         ("5 Jan 2027,Ada Tern\n5 Jan 2027,Ivo Halden", false),
