@@ -29,8 +29,7 @@ pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {
 pub(super) fn routine_of(gap: &Gap) -> Option<Gap> {
     match gap.kind {
         _ if gap.remedy == Some(Remedy::Reconsider) => None,
-        GapKind::MissingDetail => Some(gap.clone()),
-        GapKind::WithdrawnDetail if gap.remedy.is_some() => Some(gap.clone()),
+        _ if is_of_detail(gap) => Some(gap.clone()),
         GapKind::NewAtSource | GapKind::ChangedAtSource if gap.revision.has_routine() => {
             Some(Gap { revision: gap.revision.routine_part(), ..gap.clone() })
         }
@@ -38,14 +37,19 @@ pub(super) fn routine_of(gap: &Gap) -> Option<Gap> {
     }
 }
 
+/// Whether a draft can close a gap by adding or removing one detail.
+pub(super) fn is_of_detail(gap: &Gap) -> bool {
+    gap.kind == GapKind::MissingDetail || (gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some())
+}
+
 /// The other halves among details. A withdrawn detail is paired with what its record has instead. A new detail is
 /// paired with a withdrawn one only if the record has withdrawn exactly one of that sort.
 fn of_details<'a>(open: &'a [Gap], requested: &'a [Gap]) -> Vec<Gap> {
     let halves = |gap: &'a Gap| {
-        let is_removed = gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some();
+        let is_removed = gap.kind == GapKind::WithdrawnDetail;
         // What would undo a decision comes only with another such gap.
         let undoes = gap.remedy == Some(Remedy::Reconsider);
-        let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail);
+        let detail = gap.detail.as_ref().filter(|_| is_of_detail(gap));
         gap.records
             .iter()
             .filter_map(move |record| Some(((gap.entry.as_ref()?, record, detail?.code(), undoes), is_removed)))

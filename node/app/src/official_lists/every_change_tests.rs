@@ -274,7 +274,7 @@ async fn a_withdrawn_accusation_is_a_gap_while_the_entry_quotes_it() {
     let (node, entry) = listed_by("FR", &record).await;
     record.reasons = vec!["He ran a filling plant.".to_owned()];
     import(&node, &record).await;
-    let what = format!("us:7 has changed: reasons: now without “{ACCUSATION}.”; this node lacks un-sc:3");
+    let what = format!("us:7 has changed: reasons: now without “{ACCUSATION}.” (excerpt); this node lacks un-sc:3");
     assert_eq!(only_gap(&node).await.what, what);
     amend(&node, &entry, |part| part.subject.birth_places.push("Hama".to_owned())).await;
     assert_eq!(only_gap(&node).await.kind, GapKind::ChangedAtSource);

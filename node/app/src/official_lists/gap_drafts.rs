@@ -9,7 +9,7 @@ use comity_core::{SpiffeId, Violations};
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
-use crate::official_lists::corrections::routine_of;
+use crate::official_lists::corrections::{is_of_detail, routine_of};
 use crate::official_lists::drafted::{Drafted, GapDrafts};
 use crate::official_lists::gaps::GapFilter;
 
@@ -70,8 +70,8 @@ impl OfficialLists {
                 _ if open.of(gap).is_some() => done.drafted_before += 1,
                 // INVARIANT: routine undoes no decision.
                 _ if gap.remedy == Some(Remedy::Reconsider) && !filter.ids.contains(&gap.id) => {}
-                GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap.clone()),
-                GapKind::WithdrawnDetail if gap.remedy.is_some() => texts.push(gap.clone()),
+                GapKind::MissingEntry => texts.push(gap.clone()),
+                _ if is_of_detail(gap) => texts.push(gap.clone()),
                 GapKind::NewAtSource | GapKind::ChangedAtSource if !open.amends_entry_of(gap) => {
                     let is_named = filter.ids.contains(&gap.id) && !gap.revision.is_empty();
                     texts.extend(if is_named { Some(gap.clone()) } else { routine_of(gap) });
@@ -82,6 +82,7 @@ impl OfficialLists {
                 }
                 GapKind::MissingMeasure if gap.members.contains(&self.members.member()) => measures.push(gap),
                 GapKind::MissingMeasure
+                | GapKind::MissingDetail
                 | GapKind::DelistedAtSource
                 | GapKind::NoContribution
                 | GapKind::ReviewDue

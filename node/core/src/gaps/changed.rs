@@ -7,9 +7,10 @@ use std::collections::BTreeMap;
 
 use crate::designation::Designation;
 use crate::gaps::fact::{Fact, Facts, Field};
+use crate::gaps::generated::texts_in;
 use crate::gaps::history::History;
 use crate::gaps::listed_measure::is_under;
-use crate::gaps::normal::words;
+use crate::gaps::normal::{letters, words};
 use crate::gaps::removed::Removed;
 use crate::list::Measure;
 use crate::network::Network;
@@ -42,10 +43,18 @@ pub(super) struct Changes(BTreeMap<Field, Change>);
 
 #[derive(Debug, Default)]
 struct Change {
-    old: Vec<String>,
-    new: Vec<String>,
+    old: Vec<Quoted>,
+    new: Vec<Quoted>,
     /// When the newest part of it was imported.
     imported: Option<Timestamp>,
+}
+
+/// A fact in the record's words.
+#[derive(Debug)]
+struct Quoted {
+    text: String,
+    /// Whether it is only a part of a post, a remark or a reason. The rest may deny it.
+    is_excerpt: bool,
 }
 
 /// One text of a record.
@@ -83,7 +92,7 @@ impl Changes {
         for fact in now.facts.all.iter().filter(|fact| agreed.misses_addition(fact, (then, now))) {
             let since = texts.iter().rev().take_while(|text| text.facts.has(fact)).last();
             let change = changes.of_field(fact.field, since.unwrap_or(now).imported);
-            push_once(&mut change.new, fact);
+            push_once(&mut change.new, fact, now);
         }
         changes
     }
@@ -91,13 +100,13 @@ impl Changes {
     /// Adds a fact that the record has lost, and what the record has in its place.
     fn add_old(&mut self, old: &Fact, (earlier, now): (&Text<'_>, &Text<'_>), imported: Timestamp) {
         let change = self.of_field(old.field, imported);
-        push_once(&mut change.old, old);
+        push_once(&mut change.old, old, earlier);
         let is_new = |fact: &&Fact| match now.facts.has(old) {
             true => fact.is(old),
             // What is left of a shortened sentence is not new, but without it the whole would seem to be gone.
             false => fact.field == old.field && earlier.facts.like(fact).next().is_none(),
         };
-        now.facts.all.iter().filter(is_new).for_each(|fact| push_once(&mut change.new, fact));
+        now.facts.all.iter().filter(is_new).for_each(|fact| push_once(&mut change.new, fact, now));
     }
 
     fn of_field(&mut self, field: Field, imported: Timestamp) -> &mut Change {
@@ -252,28 +261,32 @@ fn codes<'a>(text: &'a Text<'_>) -> impl Iterator<Item = &'a str> {
     text.designation.subject.programmes.iter().map(|programme| programme.code.as_str())
 }
 
-fn push_once(texts: &mut Vec<String>, fact: &Fact) {
-    if !texts.contains(&fact.text) {
-        texts.push(fact.text.clone());
+fn push_once(quoted: &mut Vec<Quoted>, fact: &Fact, of: &Text<'_>) {
+    if quoted.iter().all(|it| it.text != fact.text) {
+        let is_whole = |text: &str| letters(text) == letters(&fact.text);
+        let is_excerpt = fact.field.is_prose() && !texts_in(of.designation, fact.field).any(is_whole);
+        quoted.push(Quoted { text: fact.text.clone(), is_excerpt });
     }
 }
 
 /// Citations without the parts that the others have, too. So a renamed schedule reads the same for each of its items.
-fn own_parts(citations: &[String], others: &[String]) -> Vec<String> {
-    let is_shared = |part: &&str| others.iter().flat_map(|other| other.split(", ")).any(|other| other == *part);
-    let own = |citation: &String| {
-        let parts: Vec<&str> = citation.split(", ").filter(|part| !is_shared(part)).collect();
-        if parts.is_empty() { citation.clone() } else { parts.join(", ") }
+fn own_parts(citations: &[Quoted], others: &[Quoted]) -> Vec<Quoted> {
+    let is_shared = |part: &&str| others.iter().flat_map(|other| other.text.split(", ")).any(|other| other == *part);
+    let own = |citation: &Quoted| {
+        let parts: Vec<&str> = citation.text.split(", ").filter(|part| !is_shared(part)).collect();
+        let text = if parts.is_empty() { citation.text.clone() } else { parts.join(", ") };
+        Quoted { text, is_excerpt: false }
     };
     citations.iter().map(own).collect()
 }
 
 /// The last ones are the newest.
-fn quoted(texts: &[String]) -> String {
+fn quoted(texts: &[Quoted]) -> String {
     let left_out = texts.len().saturating_sub(FACTS_MAX);
-    let shown = texts.iter().skip(left_out).map(|text| {
+    let shown = texts.iter().skip(left_out).map(|Quoted { text, is_excerpt }| {
         let more = if text.chars().nth(FACT_MAX_CHARS).is_some() { "…" } else { "" };
-        format!("“{}{more}”", String::from_iter(text.chars().take(FACT_MAX_CHARS)))
+        let caveat = if *is_excerpt { " (excerpt)" } else { "" };
+        format!("“{}{more}”{caveat}", String::from_iter(text.chars().take(FACT_MAX_CHARS)))
     });
     Vec::from_iter(shown.chain((left_out > 0).then(|| format!("and {left_out} more")))).join(", ")
 }

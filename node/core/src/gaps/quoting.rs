@@ -11,18 +11,16 @@ use crate::gaps::revision::{Edit, Revision};
 use crate::subject::Subject;
 
 /// The edits that add the posts with new sentences.
+///
+/// INVARIANT: a post is added whole or not at all, because “Minister” may be the rest of “Former Dep. Minister”.
 pub(super) fn with_posts(sources: &EntrySources<'_>, history: &History, new: &[Fact]) -> Revision {
     let is_new = |fact: &Fact| new.iter().any(|it| it.is(fact));
-    let mut routine = Vec::new();
-    for post in texts_in(&history.last.designation, Field::Position) {
+    let is_wanted = |post: &&str| {
         let facts: Vec<Fact> = Fact::of_prose(Field::Position, post).collect();
-        if facts.iter().any(|fact| !is_new(fact) && sources.removed.has(fact)) {
-            routine.extend(facts.into_iter().filter(is_new).map(|fact| Edit::AddPost(fact.text)));
-        } else if facts.iter().any(is_new) {
-            routine.push(Edit::AddPost(post.to_owned()));
-        }
-    }
-    Revision { routine, of_grounds: Vec::new() }
+        facts.iter().any(is_new) && !facts.iter().any(|fact| !is_new(fact) && sources.removed.has(fact))
+    };
+    let posts = texts_in(&history.last.designation, Field::Position).filter(is_wanted);
+    Revision { routine: posts.map(|post| Edit::AddPost(post.to_owned())).collect(), of_grounds: Vec::new() }
 }
 
 /// The edits that put the texts with new sentences into the notes, and into the statement if a new draft would quote

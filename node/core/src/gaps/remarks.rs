@@ -12,8 +12,10 @@ use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::{self, letters, words};
 use crate::gaps::passage::{QUOTE_MAX_CHARS, is_left_over_value};
 use crate::gaps::quoting::{with_posts, with_remarks};
-use crate::gaps::revision::has_post;
+use crate::gaps::revision::{Revision, has_post};
 use crate::subject::{Link, Subject};
+
+const NO_DRAFT: &str = "; no draft can quote the whole text, so add it to the entry's notes or posts by hand";
 
 /// What live records say, and the entry lacks.
 #[derive(Debug, Default)]
@@ -105,11 +107,14 @@ fn gap_of_sentences(sources: &EntrySources<'_>, history: &History, facts: &[Fact
     } else {
         (MissingDetail::Remark { text }, with_remarks(sources, history, facts), Remedy::ReadFirst)
     };
+    // A long text is quoted only up to a limit, so the entry may have its quotation already.
+    let revision = if revision.changes(sources.part) { revision } else { Revision::default() };
     let mut gap = new_gap(sources, history, &joined(facts), detail, history.since(has_all));
     let decided = sources.removed.objection_to(facts);
     let is_from_table = !sources.has_official_notes(history) && facts.iter().any(|fact| fact.field == Field::Remark);
     let unusable = is_from_table.then(|| format!("; import {} again before it is drafted", history.record().list));
-    for objection in decided.map(str::to_owned).into_iter().chain(unusable) {
+    let by_hand = || revision.is_empty().then(|| NO_DRAFT.to_owned());
+    for objection in decided.map(str::to_owned).into_iter().chain(unusable.or_else(by_hand)) {
         gap.what.push_str(&objection);
         gap.change.iter_mut().for_each(|change| change.push_str(&objection));
     }
@@ -119,7 +124,7 @@ fn gap_of_sentences(sources: &EntrySources<'_>, history: &History, facts: &[Fact
     Some(Gap { revision, ..gap })
 }
 
-/// Sentences in one line: as the record has them if they fill one of its texts, and otherwise one by one.
+/// Sentences in one line: as the record has them if they fill one of its texts, and otherwise as an excerpt.
 fn as_written(record: &Designation, facts: &[Fact]) -> String {
     let mut left: Vec<&Fact> = facts.iter().collect();
     let mut parts = Vec::new();
@@ -130,9 +135,8 @@ fn as_written(record: &Designation, facts: &[Fact]) -> String {
             if new.len() == own.len() && !new.is_empty() {
                 parts.push(in_one_line(text));
             } else {
-                let has_news = |it: &&str| Fact::of_prose(field, it).any(|part| new.iter().any(|fact| fact.is(&part)));
-                let sentences = normal::whole_sentences(text).into_iter().filter(has_news);
-                parts.extend(sentences.map(in_one_line));
+                let has_news = |it: &str| Fact::of_prose(field, it).any(|part| new.iter().any(|fact| fact.is(&part)));
+                parts.extend((!new.is_empty()).then(|| excerpt(text, has_news)));
             }
         }
     }
@@ -140,6 +144,15 @@ fn as_written(record: &Designation, facts: &[Fact]) -> String {
     let mut text: String = whole.chars().take(QUOTE_MAX_CHARS).collect();
     text.extend((text.len() < whole.len()).then_some('…'));
     text
+}
+
+/// The wanted sentences of a text, with an ellipsis for each stretch that is left out. What is taken for a sentence can
+/// be a part of one, so the reader must see that there is more.
+fn excerpt(text: &str, is_wanted: impl Fn(&str) -> bool) -> String {
+    let shown = |sentence| if is_wanted(sentence) { sentence } else { "…" };
+    let mut parts: Vec<&str> = normal::whole_sentences(text).into_iter().map(shown).collect();
+    parts.dedup();
+    in_one_line(&parts.join(" "))
 }
 
 fn in_one_line(text: &str) -> String {

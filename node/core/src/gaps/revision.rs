@@ -44,6 +44,13 @@ impl Revision {
         self.routine.is_empty() && self.of_grounds.is_empty()
     }
 
+    /// Whether a text would be another one after it.
+    pub(super) fn changes(&self, part: &PublicPart) -> bool {
+        let mut revised = part.clone();
+        revise(&mut revised, [self]);
+        revised != *part
+    }
+
     /// Whether it changes remarks or reasons.
     pub fn concerns_grounds(&self) -> bool {
         !self.of_grounds.is_empty()

@@ -227,7 +227,41 @@ fn a_new_sentence_does_not_bring_back_a_removed_one_beside_it() {
     desk.draft_by_ids();
     assert_eq!(desk.text().subject.notes, [""; 0]);
     assert_eq!(desk.text().statement_of_case, "He made munitions.");
-    assert!(desk.said().contains(&("remark: He has retired.".to_owned(), None)), "{:?}", desk.said());
+    let by_hand = "no draft can quote the whole text, so add it to the entry's notes or posts by hand";
+    assert!(desk.said().contains(&(format!("remark: … He has retired.; {by_hand}"), None)), "{:?}", desk.said());
+    desk.amend(|part| part.subject.notes.push("He has retired.".into()));
+    assert!(desk.gaps().iter().all(|gap| !gap.what.contains(by_hand)), "{:?}", desk.said());
+}
+
+#[test]
+fn a_remark_that_is_too_long_for_a_note_is_not_drafted_again_and_again() {
+    let mut desk = Desk::listing(&[record("un-sc:7", &[], &["He ran a plant."], &[])]);
+    let long = String::from_iter((0..400).map(|number| format!("He ran the plant number {number}. ")));
+    desk.import(record("un-sc:7", &[], &[&long], &[]));
+    desk.draft_by_ids();
+    let left = desk.gaps();
+    assert!(left.iter().any(|gap| gap.what.contains("by hand")), "{:?}", desk.said());
+    assert!(left.iter().all(|gap| gap.revision.is_empty()), "{:?}", desk.said());
+}
+
+#[test]
+fn a_part_of_a_text_is_shown_as_an_excerpt() {
+    let denial = |end: &str| format!("There is no proof that Messrs. Olm and Verik hid the {end}. He has retired.");
+    let mut desk = Desk::listing(&[record("us:7", &[], &[], &[&denial("fuel")])]);
+    desk.import(record("us:7", &[], &[], &[&denial("shells")]));
+    let said = Vec::from_iter(desk.said().into_iter().map(|(what, _)| what)).join("\n");
+    assert!(said.contains("was “Olm and Verik hid the fuel” (excerpt)"), "{said}");
+    assert!(said.contains("remark: … Olm and Verik hid the shells. …"), "{said}");
+}
+
+#[test]
+fn no_part_of_a_post_is_drafted_if_an_amendment_has_removed_the_rest() {
+    let mut desk = Desk::listing(&[record("us:7", &["Former Dep. Minister of Industry"], &[], &[PLANT])]);
+    desk.amend(|part| part.subject.positions.clear());
+    desk.import(record("us:7", &["Former Dep. Minister of Defence"], &[], &[PLANT]));
+    desk.draft_by_ids();
+    assert_eq!(desk.text().subject.positions, [""; 0]);
+    assert!(desk.said().iter().any(|(what, _)| what.contains("Minister of Defence")), "{:?}", desk.said());
 }
 
 #[test]
