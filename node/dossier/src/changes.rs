@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::dossier::{Differences, DossierChange};
+use comity_core::dossier::{Difference, Differences, DossierChange};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::{MemberId, Timestamp};
 
@@ -13,6 +13,10 @@ use crate::files::named_entries;
 use crate::history::{ListHistory, Step};
 use crate::replay::Replay;
 use crate::side::Side;
+
+/// The line above the differences that reach across a text which cannot be shown.
+const LAST_SHOWN: &str =
+    "[a text in between cannot be shown, so earlier decisions may have made some of these changes]";
 
 /// A dossier that has left its ministry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,7 +55,7 @@ struct Comparison<'a> {
     annulled: &'a BTreeSet<EntryId>,
     max_chars: usize,
     /// The last side that could be shown, while the entry's text is erased or unknown. The next text that can be shown
-    /// is compared with them.
+    /// is compared with it.
     last_shown: Option<Side>,
 }
 
@@ -176,15 +180,22 @@ impl<'a> Comparison<'a> {
     /// Applies a step that can give the dossier's entry another text. Only what rests on an unfit or unknown text is
     /// left out of the differences.
     fn compare_texts(&mut self, step: &'a Step) -> Differences {
+        let last_shown = self.last_shown.take().map(|side| side.in_network_of(&self.replay));
         let [before, after] = self.apply(step, self.replay.entry);
         let of_others = before.other_differences(&after);
-        let shown = self.last_shown.take().or(before.has_fit_text().then_some(before));
+        let caveat = last_shown.is_some().then(|| Difference {
+            fact: "Caveat".to_owned(),
+            was: Vec::new(),
+            now: vec![LAST_SHOWN.to_owned()],
+        });
+        let shown = last_shown.or(before.has_fit_text().then_some(before));
         let found = match shown {
             Some(shown) if after.has_fit_text() => {
-                [shown.text_differences(&after), of_others, shown.tie_differences(&after)].concat()
+                let found = [shown.text_differences(&after), of_others, shown.tie_differences(&after)].concat();
+                caveat.filter(|_| !found.is_empty()).into_iter().chain(found).collect()
             }
             shown => {
-                self.last_shown = shown.map(Side::without_erased_names);
+                self.last_shown = shown;
                 of_others
             }
         };

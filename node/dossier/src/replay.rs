@@ -1,10 +1,11 @@
 //! The public facts of a dossier on one entry, at each position of the list.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use comity_core::contact::Contact;
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
-use comity_core::network::{Network, Standing, Tie};
+use comity_core::network::{LinkedText, Network, Standing, Tie};
 use comity_core::same_subject::Profile;
 use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
@@ -46,6 +47,12 @@ struct EntryState<'a> {
     texts: u32,
     reasons: Option<&'a str>,
     measures: Vec<AttachedMeasure>,
+}
+
+impl EntryState<'_> {
+    fn links(&self) -> Arc<LinkedText> {
+        self.text.map(|text| Arc::clone(&text.linked)).unwrap_or_default()
+    }
 }
 
 impl<'a> Replay<'a> {
@@ -195,6 +202,16 @@ impl<'a> Replay<'a> {
 
     /// At least those of the entry's ties that a decision on `decided` can change. A hub has thousands of others.
     pub(crate) fn ties(&self, decided: &EntryId) -> Vec<Tie> {
+        self.ties_with(&self.own_links(), decided)
+    }
+
+    /// What the last known text of the dossier's entry adds to the network.
+    pub(crate) fn own_links(&self) -> Arc<LinkedText> {
+        self.entries.get(self.entry).map(EntryState::links).unwrap_or_default()
+    }
+
+    /// As [`Self::ties`], if the text of the dossier's entry had these links.
+    pub(crate) fn ties_with(&self, own_links: &Arc<LinkedText>, decided: &EntryId) -> Vec<Tie> {
         let Neighbourhood { near, linking } = &self.neighbourhood;
         let mut ids = BTreeSet::from_iter(near);
         if !ids.insert(decided) {
@@ -202,7 +219,7 @@ impl<'a> Replay<'a> {
         }
         let parts = ids.into_iter().filter_map(|id| {
             let state = self.entries.get(id)?;
-            let text = state.text.map(|text| text.linked.clone()).unwrap_or_default();
+            let text = if id == self.entry { Arc::clone(own_links) } else { state.links() };
             Some((id.clone(), state.end.clone().unwrap_or(Standing::Listed), text))
         });
         Network::new(parts).ties_also_if_delisted(self.entry)

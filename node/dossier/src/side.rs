@@ -4,11 +4,12 @@
 //! be shown, unless this dossier has printed it and it was in force at that step or is the "before".
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use comity_core::Timestamp;
 use comity_core::dossier::Difference;
 use comity_core::list::EntryId;
-use comity_core::network::Tie;
+use comity_core::network::{LinkedText, Tie};
 
 use crate::compare::differences;
 use crate::facts::{Facts, tie_row};
@@ -26,8 +27,7 @@ pub(crate) struct Side {
     pub(crate) ties: Vec<Tie>,
     /// The entries whose texts must not be shown on this side.
     unfit: BTreeSet<EntryId>,
-    /// The entries whose known text is erased, even if this dossier has printed their names.
-    erased: BTreeSet<EntryId>,
+    own_links: Arc<LinkedText>,
 }
 
 impl Side {
@@ -39,14 +39,15 @@ impl Side {
             others: replay.other_facts(time),
             ties: replay.ties(decided),
             unfit: unfit.into_iter().cloned().collect(),
-            erased: replay.erased().cloned().collect(),
+            own_links: replay.own_links(),
         }
     }
 
-    /// This side for a comparison with a much later one, which need not repeat a printed name that is erased by now.
-    pub(crate) fn without_erased_names(mut self) -> Self {
-        self.unfit.append(&mut self.erased);
-        self
+    /// This side's text among the other entries as they are by now, so that a comparison with the next text shows
+    /// nothing that another decision has changed. It need not repeat a printed name that is erased by now.
+    pub(crate) fn in_network_of(self, replay: &Replay<'_>) -> Self {
+        let unfit = replay.unfit_as_before().into_iter().chain(replay.erased()).cloned().collect();
+        Self { ties: replay.ties_with(&self.own_links, replay.entry), unfit, ..self }
     }
 
     pub(crate) fn has_fit_text(&self) -> bool {

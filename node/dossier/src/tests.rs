@@ -282,6 +282,7 @@ fn after_an_erased_text_the_next_one_is_compared_with_what_the_reader_has() {
     history.decide(france(), Motion::EraseTexts { entry: stays, count: 1 });
     let told = changes(&then, &history, &gone).concat();
     assert!(told.contains("Name: was “DARWAN, Samir”, now “QUIBELL, Yusuf”"), "{told}");
+    assert!(told.contains("earlier decisions may have made some of these changes"), "{told}");
 }
 
 #[test]
@@ -302,6 +303,24 @@ fn across_an_erased_text_the_network_is_compared_without_the_names_that_are_eras
     assert!(told.contains("New Brigade"), "{told}");
     assert!(!told.contains("WITHDRAWN"), "{told}");
     assert!(!told.contains("Between"), "{told}");
+}
+
+#[test]
+fn across_an_erased_text_an_amendment_is_not_credited_with_the_links_of_other_decisions() {
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
+    let names = ["Old Brigade", "New Brigade", "Same Brigade"];
+    let [old, new, same] = names.map(|name| history.list_text(france(), text(name, &[])));
+    let own = history.list_text(france(), text("DARWAN, Samir", &[&old, &same]));
+    let then = history.clone();
+    history.amend_text(france(), own.clone(), text("DARWAN, Between", &[]));
+    history.list_text(france(), text("LATER, Linker", &[&own]));
+    history.amend_text(france(), same.clone(), text("Renamed Brigade", &[]));
+    history.amend_text(france(), own.clone(), text("DARWAN, Samir Ali", &[&new, &same]));
+    history.decide(france(), Motion::EraseTexts { entry: own.clone(), count: 2 });
+    let told = changes(&then, &history, &own);
+    let amendment = told.iter().find(|change| change.contains("DARWAN, Samir Ali")).unwrap();
+    assert!(amendment.contains("Old Brigade") && amendment.contains("New Brigade"), "{amendment}");
+    assert!(!amendment.contains("Linker") && !amendment.contains("Renamed"), "{amendment}");
 }
 
 #[test]
