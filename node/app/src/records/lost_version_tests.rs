@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::approval::Attention;
 use comity_core::document::{GrantDecision, IntendedUse};
+use comity_core::erasure::Remainder;
 use comity_core::holder::AfterRestore;
 use comity_core::obstacle::Obstacle;
 use comity_core::reason::Reason;
@@ -19,7 +20,8 @@ use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_policy, ask_take_back, node, share, shared};
 use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
-use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
+use crate::records::view::RecordStanding;
+use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
 /// The last number that DE has from the lost store.
 pub(super) const LOST_UP_TO: u64 = 9;
@@ -252,6 +254,35 @@ async fn replaced_evidence_takes_no_handover() {
     node.edit(id, &tape).await;
     hand_over().await.unwrap();
     assert_eq!(germany.fetch().await, [].into());
+}
+
+#[tokio::test]
+async fn a_record_that_was_withdrawn_after_the_backup_is_shown_so_and_can_be_withdrawn_again() {
+    let node = node().await;
+    let record = shared(&node, "restricted").await;
+    node.store.merge_late_erasures(&format!("{record} all\n"), comity_system::now()).await.unwrap();
+    assert_eq!(node.records.record(&operator(), record).await.unwrap().standing, RecordStanding::Withdrawn);
+    assert!(situations(&node).await[0].contains_key(&AfterRestore::Withdrawn));
+    node.records.withdraw_record(&operator(), record, None).await.unwrap();
+    assert_eq!(situations(&node).await, []);
+}
+
+#[tokio::test]
+async fn an_erasure_after_a_restore_names_the_partners_that_have_not_reported() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join(comity_store::RESTORED_FILE), "").unwrap();
+    let node = TestNode::in_folder(folder, 1).await;
+    let record = node.draft().await.id;
+    let remains = async || node.recalls.remains(None, record).await.unwrap();
+    let germany = Remainder::Unanswered { party: de() };
+    assert!(!remains().await.contains(&germany));
+
+    for witness in ["DE", "CA"] {
+        node.confirmation.note_witness_heads(member(witness), Vec::new()).await.unwrap();
+    }
+    let admin = person("admin", "ops-1");
+    node.approve(node.confirmation.ask_declare_loss(&admin, "The disk failed.".into()).await.unwrap()).await;
+    assert!(remains().await.contains(&germany));
 }
 
 #[tokio::test]

@@ -43,7 +43,8 @@ impl Records {
             let ballot = self.ballot_of(of);
             let was_left_out = ballot.is_none() && left_out.contains(&of);
             let holders = holders.remove(&of).unwrap_or_default();
-            own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, row });
+            let was_withdrawn = self.store.records().was_withdrawn(of);
+            own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, was_withdrawn, row });
         }
         Ok(own)
     }

@@ -30,6 +30,8 @@ pub(crate) struct OwnRecord {
     pub(crate) struck_from: Option<String>,
     /// Whether a filter has left it out for its marking, which is not lower since.
     pub(crate) was_left_out: bool,
+    /// Whether it was withdrawn or recalled. A row that comes from a backup may not say so.
+    pub(crate) was_withdrawn: bool,
 }
 
 /// An own record or a copy.
@@ -156,6 +158,7 @@ impl OwnRecord {
             _ if self.row.recalled.is_some() => RecordStanding::Recalled,
             RecordState::Withdrawn => RecordStanding::Withdrawn,
             _ if self.ballot.is_some() => RecordStanding::Tabled,
+            _ if self.was_withdrawn => RecordStanding::Withdrawn,
             RecordState::Draft => RecordStanding::Draft,
             // INVARIANT: a record that no partner can see is not reported as shared.
             RecordState::Shared if !self.is_with_a_party() => RecordStanding::Draft,
