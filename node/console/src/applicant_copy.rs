@@ -140,6 +140,7 @@ mod tests {
             "Records of partners (2)",
             "alert(1)",
             "may be incomplete",
+            "the reasons of reviews are left out",
         ] {
             assert!(page.contains(words), "{words}: {page}");
         }

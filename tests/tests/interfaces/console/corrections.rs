@@ -25,6 +25,8 @@ async fn a_shared_proposal_is_corrected_with_one_approval_and_can_be_recalled_af
     assert!(!visitor.get(&format!("/proposals/{proposal}/edit?page=marking")).text.contains(BUTTON));
     let asked = visitor.send(&editor, "statement_of_case=The+case+for+correction.&correct=yes").text;
     assert!(asked.contains("Awaiting approval"), "{asked}");
+    let own = visitor.get(&format!("/approvals/{}", pending(&setup, "FR").await)).text;
+    assert!(own.contains("its new text is deleted"), "{own}");
 
     visitor.act_as("fr-approver-desk-2");
     let approval = visitor.get(&format!("/approvals/{}", pending(&setup, "FR").await)).text;

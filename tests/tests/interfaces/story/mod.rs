@@ -44,6 +44,8 @@ struct Case {
     proposal: String,
     evidence: String,
     entry: String,
+    /// The approval of the entry's review, which has its reasons.
+    review: String,
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -65,6 +67,7 @@ async fn people_are_told_what_the_snapshots_say() {
     court_and_bank(story, &case).await;
     annulment(story, &case).await;
     erasure(story, &case).await;
+    audit(story, &case).await;
 }
 
 /// France shares a proposal, corrects it, takes it back, and shares it again. Returns the proposal.
@@ -118,11 +121,12 @@ async fn listing(story: &mut Transcript, proposal: String) -> Case {
     let entry = adopted["entry"].as_str().unwrap().to_owned();
     let measure = "--id CHEM-19 --programme CHEM --legal-act 'Decree 2020-14' --imposes asset_freeze --from 2020-02-03";
     story.approved_unseen(DESK, &format!("measure attach {entry} {measure}")).await;
-    story.approved(DESK, &format!("list review {entry} --reason 'The call is confirmed.' --tier restricted")).await;
+    let review = format!("list review {entry} --reason 'The call is confirmed.' --tier restricted");
+    let review = story.approved(DESK, &review).await;
     story.command(CANADA, &format!("list show {entry}")).await;
     story.page(DESK, &format!("/cases/{entry}"));
     story.end_chapter("2-listing");
-    Case { proposal, evidence, entry }
+    Case { proposal, evidence, entry, review }
 }
 
 /// A subject of France's own list is listed. Then the list changes her post, and says that she has died.
@@ -229,7 +233,19 @@ async fn erasure(story: &mut Transcript, case: &Case) {
     story.command(DESK, "tasks tick authority_told --all").await;
     story.until_erased(&case.evidence).await;
     story.command(DESK, "personal-data search 'Emerik Voltrane'").await;
+    story.approved(DESK, &format!("personal-data erase {} --reason 'File 2025/114' --yes", case.review)).await;
     story.end_chapter("6-erasure");
+}
+
+/// The log has the readers of the review's reasons under the entry, and each erasure under its approver. Its other
+/// leaves depend on timing, so this has no snapshot.
+async fn audit(story: &Transcript, case: &Case) {
+    let readers = story.unseen(AUDITOR, &format!("audit who-saw {}", case.entry)).await;
+    assert!(readers.to_string().contains("review_reasons"), "{readers}");
+    let report = story.audit_report().await;
+    let erasures = report["figures"].as_array().unwrap().iter().filter(|figure| figure["kind"] == "records_erased");
+    let erasures = Vec::from_iter(erasures.map(|figure| (figure["subject"].as_str().unwrap(), &figure["count"])));
+    assert!(matches!(erasures[..], [(person, count)] if person.contains("approver") && *count == 3), "{erasures:?}");
 }
 
 async fn open_ballot(story: &Transcript) -> String {

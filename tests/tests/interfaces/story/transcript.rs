@@ -54,7 +54,9 @@ impl Transcript {
 
     /// Makes a request, which the approver reads with the command and on its page. Returns the approval's id.
     pub async fn request(&mut self, person: Person, line: &str) -> String {
-        let approval = first_id(&self.command(person, line).await, "A-");
+        let printed = self.command(person, line).await;
+        // A request can also name the approval that it is about.
+        let approval = first_id(printed.split_once("waits for approval").map_or(&printed, |(_, rest)| rest), "A-");
         let approver = (person.0, Approver);
         self.command(approver, &format!("approve show {approval}")).await;
         self.page(approver, &format!("/approvals/{approval}"));
@@ -103,6 +105,12 @@ impl Transcript {
         let operator = self.setup.context("FR", Operator);
         let preview = ["personal-data", "erase", record, "--dry-run"];
         self.setup.runner.until("the erasure", &operator, &preview, |preview| preview["is_erased"] == true).await;
+    }
+
+    /// France's audit report, as soon as the log can be proven.
+    pub async fn audit_report(&self) -> Value {
+        let auditor = self.setup.context("FR", Role::Auditor);
+        self.setup.runner.until("a proof", &auditor, &["audit", "report"], |_| true).await
     }
 
     /// Compares what was written down with the snapshot of this name, and begins the next chapter.
