@@ -238,6 +238,7 @@ async fn show(
     seen::remember(session, &view);
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
+    let must_wait = view.cautions.iter().any(|it| it.code.as_ref().is_some_and(Attention::will_pass));
     let taken_back = take_back::Named::of(node, &view).await?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
@@ -249,7 +250,7 @@ async fn show(
         status::show(&mut page, &view);
         page.fields("marking", Some(&view.banner).filter(|banner| !banner.is_empty()));
         if let Some(over) = &over {
-            page.heading("Cannot be approved any more");
+            page.heading(if must_wait { "Cannot be approved yet" } else { "Cannot be approved any more" });
             page.prose(over);
         }
         status::show_review_reasons(&mut page, &view);
@@ -291,7 +292,9 @@ async fn show(
     // The page has said these.
     view.cautions.retain(|it| !warnings::is_condition(it) && !it.code.as_ref().is_some_and(Attention::prevents));
     warnings::warn(session, &view);
-    if over.is_some() {
+    if over.is_some() && must_wait {
+        session.output.note(&format!("next:  once that is settled, comity approve show {}", view.id));
+    } else if over.is_some() {
         session.output.note(&format!("next:  comity approve no {} --reason TEXT", view.id));
     } else if number < view.pages {
         let next = format!("comity approve show {} --page {}, or --all", view.id, number + 1);

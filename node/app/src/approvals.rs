@@ -248,7 +248,7 @@ impl Approvals {
             }
             // The failure may be temporary. The approval stays pending, and approving it again submits the same
             // command.
-            Err(error) if error.is_temporary() => {
+            Err(error) if error.is_temporary() || error.reason().will_pass() => {
                 // INVARIANT: a command that other nodes may have received is not reported as refused.
                 let underway = matches!(error, AppError::NoQuorum(_)).then_some(Outcome::Submitted);
                 self.store.approvals().put_back(id, underway).await?;

@@ -37,14 +37,6 @@ impl ActionObstacle {
         let changed = changed.into_iter().chain(obstacles.flat_map(|next| next.changed)).collect();
         Err(Self { error, changed })
     }
-
-    /// Whether it ends when another approval is decided, or when more nodes answer.
-    pub(crate) fn will_pass(&self) -> bool {
-        matches!(
-            self.error.reason(),
-            Reason::NotReplaced | Reason::CorrectionWaits | Reason::TooFewHeard | Reason::NodeKeyNeeded
-        )
-    }
 }
 
 pub(crate) fn changed(id: RecordId) -> AppError {

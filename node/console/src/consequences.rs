@@ -88,6 +88,7 @@ pub(crate) fn sentences(language: Language, consequences: &Consequences) -> Vec<
 fn of_one(language: Language, consequence: &Consequence, is_former: bool) -> String {
     let words = Words::of(language);
     match consequence {
+        Consequence::Refused { reason } if reason.will_pass() => language.reason(*reason).to_owned(),
         Consequence::Refused { reason } => fill(words.refused, &[language.reason(*reason)]),
         Consequence::EndsNow { outcome } => fill(words.now, &[&result(language, outcome, is_former)]),
         Consequence::Veto => words.veto.to_owned(),

@@ -218,3 +218,10 @@ crate::words! {
         WouldLockOut = "WOULD_LOCK_OUT",
     }
 }
+
+impl Reason {
+    /// Whether the obstacle ends when another approval is decided, or when more nodes answer.
+    pub const fn will_pass(self) -> bool {
+        matches!(self, Self::NotReplaced | Self::CorrectionWaits | Self::TooFewHeard | Self::NodeKeyNeeded)
+    }
+}

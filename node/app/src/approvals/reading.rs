@@ -195,7 +195,7 @@ impl Approvals {
             return Ok(false);
         }
         match (self.obstacle(person, approval, action).await?, action) {
-            (Some(obstacle), _) => Ok(!obstacle.will_pass()),
+            (Some(obstacle), _) => Ok(!obstacle.error.reason().will_pass()),
             (None, Action::Set(set)) => self.ballots.has_no_item_left(set).await,
             (None, _) => Ok(false),
         }

@@ -49,6 +49,9 @@ impl Approvals {
         // Without the key or a quorum, nothing is struck or sent.
         self.ballots.ensure_decision_key().await?;
         self.agreed_list.read_barrier_for_set().await?;
+        if outcome.is_none() {
+            self.ensure_not_too_early(set, &decision).await?;
+        }
         let people = self.signatures_of_items(approver, waiting, set, &decision).await?;
         self.store.approvals().claim_set(id, approver, decision.struck, comity_system::now()).await?;
         let work = tokio::spawn(self.clone().run(approver.clone(), id.clone(), set.clone(), people));
@@ -56,6 +59,15 @@ impl Approvals {
             ended.map_err(|error| InternalError::Stopped(error.to_string()))??;
         }
         self.approval(approver, id).await
+    }
+
+    /// Keeps a set pending if nothing of it can be done now, but something later. Otherwise it would fail for good.
+    async fn ensure_not_too_early(&self, set: &SetAction, decision: &SetDecision) -> Result<(), AppError> {
+        let kept = Vec::from_iter((1..=set.items().len()).filter(|number| !decision.struck.contains(number)));
+        let obstacles = self.ballots.obstacles_to_all(set, &kept).await?.unwrap_or_default();
+        let Some(error) = obstacles.into_iter().find(|error| error.reason().will_pass()) else { return Ok(()) };
+        let problem = format!("no item can be done yet, so nothing was approved: {error}");
+        Err(AppError::Precondition { reason: error.reason(), problem })
     }
 
     #[boxed]

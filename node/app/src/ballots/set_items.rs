@@ -156,17 +156,28 @@ impl Ballots {
         }
     }
 
-    /// Whether no item of a set that was never begun can be done any more. Usually only its first item is read.
+    /// Whether no item of a set that was never begun can be done any more.
     pub(crate) async fn has_no_item_left(&self, set: &SetAction) -> Result<bool, AppError> {
-        let numbers: Vec<usize> = (1..=set.items().len()).collect();
+        let obstacles = self.obstacles_to_all(set, &Vec::from_iter(1..=set.items().len())).await?;
+        Ok(obstacles.is_some_and(|all| !all.iter().any(|error| error.reason().will_pass())))
+    }
+
+    /// Why each of these items of a set that was never begun would fail. `None` if one would not. Usually only the first
+    /// item is read.
+    pub(crate) async fn obstacles_to_all(
+        &self,
+        set: &SetAction,
+        numbers: &[usize],
+    ) -> Result<Option<Vec<AppError>>, AppError> {
+        let mut obstacles = Vec::new();
         let (first, others) = numbers.split_at(numbers.len().min(1));
         for step in [first].into_iter().chain(others.chunks(ROWS_PER_STEP)) {
-            let items = self.set_items(set, &BTreeMap::new(), step, |_| true).await?;
-            if !items.iter().all(|item| matches!(&item.next, Next::Fail(obstacle) if !obstacle.will_pass())) {
-                return Ok(false);
+            for item in self.set_items(set, &BTreeMap::new(), step, |_| true).await? {
+                let Next::Fail(obstacle) = item.next else { return Ok(None) };
+                obstacles.push(obstacle.error);
             }
         }
-        Ok(true)
+        Ok(Some(obstacles))
     }
 
     fn changed_entry(&self, set: &SetAction, action: &CommandAction) -> Option<EntryId> {

@@ -4,6 +4,7 @@ use comity_core::approval::Attention;
 use comity_core::designation::Unread;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::list::EntryId;
+use comity_core::reason::Reason;
 use comity_core::same_subject::Decision;
 use comity_core::subject::SourceRecord;
 use comity_core::testing::member;
@@ -201,6 +202,9 @@ async fn a_moved_measure_needs_its_new_act_and_ends_when_its_successor_begins() 
     let unknown = drafted(&node, &[], Drafting::Replace(GivenParts::default())).await;
     assert!(unknown.drafts.is_empty() && unknown.incomplete[0].missing.legal_act);
     let made = drafted(&node, &[], Drafting::Replace(given("Order 2", "2025-06-30"))).await;
+    // The end is approved too early, and stays pending.
+    let early = node.approve_with(&made.ending.as_ref().unwrap().approval.id, Default::default()).await;
+    assert_eq!(early.unwrap_err().reason(), Reason::NotReplaced);
     approve(&node, made.approval).await;
     approve(&node, made.ending).await;
     let measures = node.agreed_list.consensus().read(|list| list.entry(&entry).unwrap().measures.clone());

@@ -104,8 +104,11 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
     ask_table().await.unwrap();
 
     let correction = waiting(&node, record).await;
-    approve(&node, &tabling).await.ok();
+    assert_eq!(approve(&node, &tabling).await.unwrap_err().reason(), Reason::CorrectionWaits);
     assert_eq!(node.records.ballot_of(record), None);
+    // The correction may still be refused, so the tabling waits.
+    let state = node.approvals.approval(&approver(), &tabling).await.unwrap().approval.state;
+    assert_eq!(state, comity_store::approvals::ApprovalState::Pending);
     approve(&node, &correction).await.unwrap();
     assert_eq!(node.stored(record).await.document.title(), "On Quorvath");
 }

@@ -285,7 +285,7 @@ crate::code::codes! {
         #[error("this member has voted {choice} since the request, so this vote will not count")]
         VotedSince = "VOTED_SINCE" { choice: Choice },
         /// Any other reason, for example a proposal that was withdrawn. `message` is in English.
-        #[error("it will not be done: {message}")]
+        #[error("it will not be done{}: {message}", if reason.will_pass() { " if it is approved now" } else { "" })]
         CannotBeDone = "CANNOT_BE_DONE" { reason: Reason, message: String },
     }
 }
@@ -326,6 +326,11 @@ impl Attention {
     /// Whether the item fails even if it is approved. It then has no command to sign.
     pub const fn prevents(&self) -> bool {
         matches!(self, Self::Changed | Self::BallotClosed { .. } | Self::VotedSince { .. } | Self::CannotBeDone { .. })
+    }
+
+    /// Whether it prevents the item only for now.
+    pub const fn will_pass(&self) -> bool {
+        matches!(self, Self::CannotBeDone { reason, .. } if reason.will_pass())
     }
 
     /// Whether it speaks against keeping or delisting an entry, so that the approver must have been shown it.

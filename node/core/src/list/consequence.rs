@@ -37,7 +37,7 @@ crate::code::codes! {
     /// `Display` writes the English text that is sent beside the code.
     #[derive(thiserror::Error)]
     pub enum Consequence {
-        #[error("the rules refuse it ({})", .reason.as_str())]
+        #[error("{} ({})", if reason.will_pass() { "it must wait" } else { "the rules refuse it" }, .reason.as_str())]
         Refused = "REFUSED" { reason: Reason },
         /// An adoption never names the new entry: another ballot may take its number first.
         #[error("the ballot ends immediately: {outcome}")]

@@ -265,6 +265,9 @@ impl Writer {
                 say(words.not_done, words.closed, &[&ballot_outcome::sentence(language, outcome)])
             }
             A::VotedSince { .. } => say(words.not_done, words.voted, &[]),
+            A::CannotBeDone { reason, .. } if reason.will_pass() => {
+                say(words.not_yet, "{}", &[&language.reason(*reason)])
+            }
             A::CannotBeDone { reason, message } => {
                 say(words.not_done, "{}", &[&language.with_detail(language.reason(*reason), message)])
             }

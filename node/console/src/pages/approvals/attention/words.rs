@@ -269,6 +269,7 @@ texts! { pub(super) struct Words {
         "La version sur laquelle portait la demande n’est plus consultable sur ce nœud";
     not_shown: "The text of {} is therefore not shown.", "Le texte de {} n’est donc pas affiché.";
     not_done: "This will not be done, even if it is approved", "Ceci ne sera pas exécuté, même en cas d’approbation";
+    not_yet: "This will not be done if it is approved now", "Ceci ne sera pas exécuté en cas d’approbation immédiate";
     request_again: "The text has changed since the request, and needs a new one.",
         "Le texte a changé depuis la demande, qui doit être renouvelée.";
     closed: "The ballot has closed. {}", "Le scrutin est clos. {}";
