@@ -27,11 +27,13 @@ pub(super) struct BankColumns {
     named: Vec<(usize, Vec<String>)>,
     /// Those whose header is not known.
     unknown: Vec<usize>,
+    /// Whether a bank without a party in its header may be that of the customer's own account.
+    has_unknown_customer: bool,
 }
 
 impl BankColumns {
-    pub(super) fn new(columns: &[Column<PartyField>]) -> Self {
-        let mut found = Self::default();
+    pub(super) fn new(columns: &[Column<PartyField>], has_unknown_customer: bool) -> Self {
+        let mut found = Self { has_unknown_customer, ..Self::default() };
         for column in columns.iter().filter(|column| column.field.is_none_or(|it| it.field != Field::Account)) {
             let words = header_words(&column.header);
             let has_no_bank = !words.is_empty() && words.iter().all(|word| is_in(WITHOUT_BANK, word));
@@ -48,23 +50,30 @@ impl BankColumns {
     }
 
     /// Whether a row names the bank of an account, under a header that has the account's party or no party.
-    pub(super) fn has_bank_of(&self, account: &ReadColumn, row: &GridRow) -> bool {
+    fn has_bank_of(&self, account: &ReadColumn, row: &GridRow) -> bool {
         let party = account.of.word;
         let is_neutral =
             |word: &String| is_in(NEUTRAL_WORDS, word) || (is_word_for_bank(word) && !is_word_of_payments(word));
         let is_its_bank = |words: &[String]| {
-            words.iter().all(is_neutral) || (!party.is_empty() && words.iter().any(|word| word.starts_with(party)))
+            let has_party = !party.is_empty() && words.iter().any(|word| word.starts_with(party));
+            has_party || (!self.has_unknown_customer && words.iter().all(is_neutral))
         };
         self.named.iter().any(|(at, words)| cell(row, *at).is_some() && is_its_bank(words))
     }
 
     /// A number from the column `account`, with all that the row says of banks.
     ///
-    /// INVARIANT: unless the row names that account's own bank, any column with an unknown header may do so.
-    pub(super) fn qualify(&self, number: String, account: &ReadColumn, row: &GridRow) -> String {
-        let unknown = if self.has_bank_of(account, row) { &[] } else { self.unknown.as_slice() };
-        let cells = self.named.iter().map(|(at, _)| at).chain(unknown).filter_map(|at| cell(row, *at));
-        cells.fold(number, |all, cell| format!("{all}@{}", header_key(cell)))
+    /// INVARIANT: unless the row names that account's own bank, any column with an unknown header may do so. The `id`
+    /// of the account's holder can stand for those, which change from day to day in a list of vendors.
+    pub(super) fn qualify(&self, number: String, account: &ReadColumn, row: &GridRow, id: Option<&str>) -> String {
+        let mut cells = Vec::from_iter(self.named.iter().filter_map(|(at, _)| cell(row, *at)));
+        if !self.unknown.is_empty() && !self.has_bank_of(account, row) {
+            match id {
+                Some(id) => cells.push(id),
+                None => cells.extend(self.unknown.iter().filter_map(|at| cell(row, *at))),
+            }
+        }
+        cells.into_iter().fold(number, |all, cell| format!("{all}@{}", header_key(cell)))
     }
 }
 

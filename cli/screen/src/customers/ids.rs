@@ -12,8 +12,10 @@ use crate::party::{PartyField, Role, is_word_of_payments};
 const SUPPLIERS: [&str; 2] = ["vendor", "supplier"];
 /// A table with an amount and a date has payments, whatever it calls their parties.
 const AMOUNTS: &str = "amount amt debit credit betrag umsatz montant importe importo bedrag";
-/// These are amounts in other tables, too.
-const SUMS: &str = "sum total value price paid summe wert";
+/// With one of these words in a header, a table may have payments, whatever else the header says.
+const SUMS: &str = "amount amt betrag montant importe importo bedrag sum total value price paid summe wert";
+/// With one of these words, a sum is what a customer has or owes.
+const OF_STANDING: &str = "loan mortgage limit balance outstanding assets annual lifetime portfolio account income";
 const DATES: &str = "date datum buchungstag buchungsdatum valuta wertstellung fecha";
 /// The other words that the header of a payment's amount or date can have. `Loan Amount` and `Date opened` are a
 /// customer's.
@@ -28,7 +30,7 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     let of_payments: Vec<_> = columns.iter().filter(|column| is_of_party_to_payment(sample, column)).collect();
     let only_party = only_party(&parties);
     let has_column = |main_words| columns.iter().any(|column| is_header_of_payment(&column.header, main_words));
-    let [has_amounts, has_sums, has_dates] = [AMOUNTS, SUMS, DATES].map(has_column);
+    let [has_amounts, has_dates] = [AMOUNTS, DATES].map(has_column);
     if !of_payments.is_empty() || (has_amounts && has_dates) {
         let only_party = only_party.filter(|party| {
             of_payments.iter().all(|column| column.field.is_some_and(|field| field.word == party.word))
@@ -42,7 +44,7 @@ pub(super) fn correct(sample: &Grid, columns: &mut [Column<PartyField>], is_mapp
     } else if let Some(party) = only_party {
         find_number_of_supplier(columns, party);
     }
-    if has_amounts || has_sums || has_dates {
+    if has_amounts || has_dates || columns.iter().any(|column| may_be_sum_of_payment(&column.header)) {
         for column in columns.iter_mut().filter(|column| !is_mapped(&column.header) && is_number_of_party(column)) {
             column.field = column.field.map(|id| PartyField { field: Field::PartyNumber, ..id });
         }
@@ -68,6 +70,12 @@ fn find_number_of_supplier(columns: &mut [Column<PartyField>], party: PartyField
         // Giving the number a role keeps it from replacing a reference as the `id` of the answers.
         number.field = Some(PartyField { role: party.role.or(Some(Role::Holder)), field: Field::Id, ..party });
     }
+}
+
+fn may_be_sum_of_payment(header: &str) -> bool {
+    let words = header_words(header);
+    let has_one_of = |list| words.iter().any(|word| is_in(list, word));
+    has_one_of(SUMS) && !has_one_of(OF_STANDING)
 }
 
 /// Whether a header has one of these words, and else only words that say that it is a payment's.

@@ -49,7 +49,7 @@ impl Table {
         let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
         let former_surnames = former.map(|column| column.at).collect();
         let has_unknown_customer = columns.iter().any(|it| it.field.is_none() && is_about_customer(&it.header));
-        let banks = BankColumns::new(columns);
+        let banks = BankColumns::new(columns, has_unknown_customer);
         let further = FurtherColumns::new(&sample, columns);
         Self {
             sample,
@@ -176,10 +176,9 @@ impl Table {
             if typed::has_form_of_iban(&number) {
                 return Some(number);
             }
-            // In a list of vendors, the id is surer than a number whose bank is not known.
             let is_in_trade = !column.of.word.is_empty() && !is_word_of_payments(column.of.word);
-            let is_needless = is_in_trade && self.id(row).is_some() && !self.banks.has_bank_of(column, row);
-            (!is_needless).then(|| self.banks.qualify(number, column, row))
+            let id = self.id(row).filter(|_| is_in_trade);
+            Some(self.banks.qualify(number, column, row, id.as_deref()))
         };
         own.filter_map(read).collect()
     }

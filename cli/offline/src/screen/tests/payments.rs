@@ -53,6 +53,8 @@ async fn beside_amounts_a_partys_number_identifies_only_the_customer() {
     for (header, can_be_dismissed) in [
         ("Customer No,Name,To,Sum", false),
         ("Customer No,Name,Text,Amount", false),
+        ("Customer No,Name,To,Net Amount in AED", false),
+        ("Customer No,Name,To,Order Total", false),
         ("Customer No,Name,Consignee,Value", false),
         ("Customer No,Name,Supplier,Amount", false),
         ("Vendor ID,Vendor Name,Pay To,Date", false),

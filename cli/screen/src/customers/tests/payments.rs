@@ -74,8 +74,18 @@ fn an_unknown_column_may_be_the_bank_unless_the_row_names_that_of_the_account() 
         let [one, other] = ["Bonn", "Homs"].map(|via| accounts(&format!("{start},{via}"), &[]));
         assert_eq!(one != other, may_be_bank, "{header}: {bank}");
     }
-    let vendor = |bank: &str| accounts(&format!("ID,Vendor,Vendor Account,BIC\nV1,Ada Tern,55779911,{bank}"), &[]);
-    assert_eq!([vendor(""), vendor("COBADEFF")], [[""], ["55779911@cobadeff"]]);
+    let beside_own = "Sort Code,Account Number,Payee,Payee Account,Via\n20-00-00,7,Ada Tern,55779911";
+    assert_ne!(accounts(&format!("{beside_own},Bonn"), &[]), accounts(&format!("{beside_own},Homs"), &[]));
+}
+
+#[test]
+fn a_vendors_id_stands_for_the_unknown_columns_beside_its_account() {
+    let vendor =
+        |header: &str, cells: &str| accounts(&format!("Vendor,Vendor Account,ID,{header}\nAda Tern,{cells}"), &[]);
+    assert_eq!(vendor("Rating", "55779911,V1,A"), vendor("Rating", "55779911,V1,B"));
+    assert_ne!(vendor("Rating", "55779911,V1,A"), vendor("Rating", "99887716,V1,A"));
+    assert_ne!(vendor("Via", "55779911,T1,Bonn"), vendor("Via", "55779911,T2,Homs"));
+    assert_eq!(vendor("Amount", "55779911,T1,5"), vendor("Amount", "55779911,T2,9"));
 }
 
 #[test]
