@@ -68,8 +68,9 @@ pub(super) fn is_remark(text: &str) -> bool {
 
 /// Whether a header begins with a word for the bank's own customer, or for that customer's account.
 pub(super) fn is_about_customer(header: &str) -> bool {
-    const WORDS: &str = "cust customer client member cif account acct iban kunde kunden kundennr konto kontonummer";
-    header_words(header).first().is_some_and(|word| is_in(WORDS, word))
+    const WORDS: &str =
+        "cust customer client member cif policy account acct ac iban kunde kunden kundennr konto kontonummer";
+    header_words(&header.replace('/', "")).first().is_some_and(|word| is_in(WORDS, word))
 }
 
 /// Whether it is a usual header of a column that names nobody: `City`, `Address line 2`, `Date of opening`.

@@ -162,8 +162,8 @@ impl Ballots {
         Ok(obstacles.is_some_and(|all| !all.iter().any(|error| error.reason().will_pass())))
     }
 
-    /// Why each of these items of a set that was never begun would fail. `None` if one would not. Usually only the first
-    /// item is read.
+    /// Why each of these items of a set that was never begun would fail. `None` if one would not. Usually only the
+    /// first item is read.
     pub(crate) async fn obstacles_to_all(
         &self,
         set: &SetAction,

@@ -104,7 +104,9 @@ fn a_date_of_birth_that_may_be_the_payers_supports_a_hit_on_the_payee_and_exclud
         assert_eq!(first(&row).birth_dates.len(), 1, "{header}");
         assert_eq!(!first(&row).shares_dates, excludes, "{header}");
     }
-    for (header, excludes) in [("Customer No", false), ("Cust No", false), ("CIF", false), ("Txn", true)] {
+    for (header, excludes) in
+        [("Customer No", false), ("Cust No", false), ("CIF", false), ("A/C No", false), ("Txn", true)]
+    {
         let row = read(&format!("{header},Creditor Name,DOB\nK1,Ada Tern,1990-01-05")).remove(0);
         assert_eq!(!first(&row).shares_dates, excludes, "{header}");
     }
