@@ -53,7 +53,10 @@ def test(machines, step):
     fr = machines["fr"]
     check("cannot sign" in fr.run("comity-node status"), "nothing says that the token is missing")
     reader.follow(PAGE, "Prepare the token")
-    fr.run("cd /var/lib/softhsm/tokens && rm -r ./* && tar -xf /media/usb/token.tar && comity-node seal")
+    # A node that looks for its key writes into the token's folder, which then cannot be removed.
+    fr.run("systemctl stop comity-node")
+    fr.run("cd /var/lib/softhsm/tokens && rm -r ./* && tar -xf /media/usb/token.tar")
+    fr.run("systemctl start comity-node && comity-node seal")
     wait_until("the node", lambda: reader.person("fr", "operator", "comity list status"))
     table(reader)
 
