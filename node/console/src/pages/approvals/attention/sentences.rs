@@ -265,11 +265,9 @@ impl Writer {
                 say(words.not_done, words.closed, &[&ballot_outcome::sentence(language, outcome)])
             }
             A::VotedSince { .. } => say(words.not_done, words.voted, &[]),
-            A::CannotBeDone { reason, .. } if reason.will_pass() => {
-                say(words.not_yet, "{}", &[&language.reason(*reason)])
-            }
             A::CannotBeDone { reason, message } => {
-                say(words.not_done, "{}", &[&language.with_detail(language.reason(*reason), message)])
+                let heading = if reason.will_pass() { words.not_yet } else { words.not_done };
+                say(heading, "{}", &[&language.with_detail(language.reason(*reason), message)])
             }
         }
     }
