@@ -328,7 +328,10 @@ impl CustomerFile {
     fn begin_table(&mut self, sample: Grid, short_rows: usize) -> Arc<Table> {
         let columns = self.headers.columns(&sample);
         self.earlier = self.earlier_reading(&sample, &columns);
-        let table = Table::new(sample, &columns, &self.hints);
+        let mut table = Table::new(sample, &columns, &self.hints);
+        let mapped = columns.iter().filter(|column| self.headers.is_mapped(&column.header));
+        let accounts = mapped.filter(|column| column.field.is_some_and(|it| it.field == Field::Account));
+        table.banks.mapped_accounts = accounts.map(|column| column.at).collect();
         for column in columns.iter().filter(|column| further::is_ignored(column)) {
             self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);
         }

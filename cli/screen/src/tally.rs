@@ -146,8 +146,9 @@ impl Tally {
             format!("{field}: a value of {customers} is not usable and was left out, first at id {first}")
         });
         let no_id = "hits of customers without an id cannot be dismissed, and always count as new: give each an id, \
-            or a party to a payment its account, under a header such as `Beneficiary IBAN`. An account does not count if \
-            another column repeats the name: a map can `ignore` that one";
+            or a party to a payment its account, under a header such as `Beneficiary IBAN`. Any other number \
+            needs its bank, as under `Beneficiary Bank`. An account does not count if another column repeats the name: a \
+            map can `ignore` that one";
         let no_id = (receipt.is_some() && self.has_hits_without_id).then(|| no_id.to_owned());
         let since = receipt.and_then(|it| it.changes.as_ref()).map(|it| it.warnings.clone()).unwrap_or_default();
         unread.chain(no_id).chain(since).collect()

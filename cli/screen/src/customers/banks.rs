@@ -29,6 +29,8 @@ pub(super) struct BankColumns {
     unknown: Vec<usize>,
     /// Whether a bank without a party in its header may be that of the customer's own account.
     has_unknown_customer: bool,
+    /// The columns of which a map says that they identify an account.
+    pub(super) mapped_accounts: Vec<usize>,
 }
 
 impl BankColumns {
@@ -63,17 +65,23 @@ impl BankColumns {
 
     /// A number from the column `account`, with all that the row says of banks.
     ///
-    /// INVARIANT: unless the row names that account's own bank, any column with an unknown header may do so. The `id`
-    /// of the account's holder can stand for those, which change from day to day in a list of vendors.
-    pub(super) fn qualify(&self, number: String, account: &ReadColumn, row: &GridRow, id: Option<&str>) -> String {
+    /// INVARIANT: without its own bank, a number is an account only with the `id` of its holder, or because a map says
+    /// so. In the latter case, any column with an unknown header may have the bank.
+    pub(super) fn qualify(
+        &self,
+        number: String,
+        account: &ReadColumn,
+        row: &GridRow,
+        id: Option<&str>,
+    ) -> Option<String> {
         let mut cells = Vec::from_iter(self.named.iter().filter_map(|(at, _)| cell(row, *at)));
-        if !self.unknown.is_empty() && !self.has_bank_of(account, row) {
-            match id {
-                Some(id) => cells.push(id),
-                None => cells.extend(self.unknown.iter().filter_map(|at| cell(row, *at))),
+        if !self.has_bank_of(account, row) {
+            match self.mapped_accounts.contains(&account.at) {
+                true => cells.extend(self.unknown.iter().filter_map(|at| cell(row, *at))),
+                false => cells.push(id?),
             }
         }
-        cells.into_iter().fold(number, |all, cell| format!("{all}@{}", header_key(cell)))
+        Some(cells.into_iter().fold(number, |all, cell| format!("{all}@{}", header_key(cell))))
     }
 }
 

@@ -94,7 +94,7 @@ impl CustomerHeaders {
         field.filter(|field| field.is_known_to(self.matcher))
     }
 
-    fn is_mapped(&self, header: &str) -> bool {
+    pub(super) fn is_mapped(&self, header: &str) -> bool {
         self.map.lines().next().is_some() && self.map.field(header).is_some()
     }
 

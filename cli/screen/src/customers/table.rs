@@ -28,7 +28,7 @@ pub(super) struct Table {
     former_surnames: Vec<usize>,
     /// Whether a column with an unknown header seems to be about the bank's own customer, as `Cust No` does.
     has_unknown_customer: bool,
-    banks: BankColumns,
+    pub(super) banks: BankColumns,
     pub(super) further: FurtherColumns,
 }
 
@@ -178,7 +178,7 @@ impl Table {
             }
             let is_in_trade = !column.of.word.is_empty() && !is_word_of_payments(column.of.word);
             let id = self.id(row).filter(|_| is_in_trade);
-            Some(self.banks.qualify(number, column, row, id.as_deref()))
+            self.banks.qualify(number, column, row, id.as_deref())
         };
         own.filter_map(read).collect()
     }

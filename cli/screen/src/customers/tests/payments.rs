@@ -32,7 +32,8 @@ fn an_account_is_a_partys_only_if_a_header_or_a_map_says_so() {
 #[test]
 fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
     let account = |header: &str, number: &str, bank: &str| {
-        accounts(&format!("Beneficiary Name,Beneficiary Account,{header}\nAda Tern,{number},{bank}"), &[])
+        let file = format!("Beneficiary Name,Beneficiary Account,{header}\nAda Tern,{number},{bank}");
+        accounts(&file, &[("Beneficiary Account", "account")])
     };
     for header in [
         "Beneficiary BIC",
@@ -61,6 +62,21 @@ fn a_number_that_is_no_iban_is_an_account_only_at_its_bank() {
 }
 
 #[test]
+fn without_a_map_a_number_is_no_account_unless_the_row_names_its_bank() {
+    for (header, bank, is_account) in [
+        ("Beneficiary Bank", "COBADEFF", true),
+        ("Sort Code", "20-00-00", true),
+        ("Beneficiary Bank", "", false),
+        ("Payer Bank", "COBADEFF", false),
+        ("Via", "COBADEFF", false),
+        ("Amount", "5", false),
+    ] {
+        let file = format!("Beneficiary,Beneficiary Account,{header}\nAda Tern,55779911,{bank}");
+        assert_eq!(accounts(&file, &[]) != [""], is_account, "{header}: {bank}");
+    }
+}
+
+#[test]
 fn an_unknown_column_may_be_the_bank_unless_the_row_names_that_of_the_account() {
     for (header, bank, may_be_bank) in [
         ("Beneficiary Bank", "COBADEFF", false),
@@ -71,21 +87,22 @@ fn an_unknown_column_may_be_the_bank_unless_the_row_names_that_of_the_account() 
         ("Intermediary BIC", "COBADEFF", true),
     ] {
         let start = format!("Beneficiary,Beneficiary Account,{header},Via\nAda Tern,55779911,{bank}");
-        let [one, other] = ["Bonn", "Homs"].map(|via| accounts(&format!("{start},{via}"), &[]));
+        let [one, other] = ["Bonn", "Homs"]
+            .map(|via| accounts(&format!("{start},{via}"), &[("Beneficiary Account", "beneficiary.account")]));
         assert_eq!(one != other, may_be_bank, "{header}: {bank}");
     }
     let beside_own = "Sort Code,Account Number,Payee,Payee Account,Via\n20-00-00,7,Ada Tern,55779911";
-    assert_ne!(accounts(&format!("{beside_own},Bonn"), &[]), accounts(&format!("{beside_own},Homs"), &[]));
+    assert_eq!(accounts(&format!("{beside_own},Bonn"), &[]), [""]);
 }
 
 #[test]
-fn a_vendors_id_stands_for_the_unknown_columns_beside_its_account() {
+fn a_vendors_id_stands_for_the_bank_of_its_account() {
     let vendor =
         |header: &str, cells: &str| accounts(&format!("Vendor,Vendor Account,ID,{header}\nAda Tern,{cells}"), &[]);
     assert_eq!(vendor("Rating", "55779911,V1,A"), vendor("Rating", "55779911,V1,B"));
     assert_ne!(vendor("Rating", "55779911,V1,A"), vendor("Rating", "99887716,V1,A"));
     assert_ne!(vendor("Via", "55779911,T1,Bonn"), vendor("Via", "55779911,T2,Homs"));
-    assert_eq!(vendor("Amount", "55779911,T1,5"), vendor("Amount", "55779911,T2,9"));
+    assert_eq!(vendor("BIC", "55779911,T1,COBADEFF"), vendor("BIC", "55779911,T2,COBADEFF"));
 }
 
 #[test]
@@ -145,7 +162,7 @@ fn a_masked_number_or_a_filler_is_no_account() {
         "123456789",
         "5.32013E+17",
     ] {
-        assert_eq!(accounts(&format!("Payee,Payee Account\nAda Tern,{number}"), &[]), [""], "{number}");
+        assert_eq!(accounts(&format!("Payee,Payee Account,BIC\nAda Tern,{number},COBADEFF"), &[]), [""], "{number}");
     }
 }
 
