@@ -56,7 +56,7 @@ pub enum UnreadableZip {
 /// Whether a ZIP file is meant to be a dossier, by the names in it. It may be a damaged one.
 pub fn is_zipped_dossier(file: impl io::Read + io::Seek) -> bool {
     let is_of_dossier = |name: &str| ["bagit.txt", STATEMENT].iter().any(|last| name.ends_with(last));
-    ZipArchive::new(file).is_ok_and(|archive| archive.file_names().any(is_of_dossier))
+    ZipArchive::new(file).is_ok_and(|archive| archive.file_names().flatten().any(|name| is_of_dossier(&name)))
 }
 
 /// The bag in a ZIP file, at its top or in its only folder.

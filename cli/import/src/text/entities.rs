@@ -3,36 +3,15 @@
 use std::borrow::Cow;
 
 use encoding_rs::WINDOWS_1252;
-use unicode_normalization::char::compose;
+use htmlize::{ENTITIES, ENTITY_MAX_LENGTH};
+use unicode_script::{Script, UnicodeScript as _};
 
-/// The longest name or number of an entity.
-const NAME_MAX_BYTES: usize = 10;
-
-/// The endings of the names of letters with accents, as in `&eacute;`.
-#[rustfmt::skip]
-const ACCENTS: &[(&str, char)] = &[
-    ("grave", '\u{300}'), ("acute", '\u{301}'), ("circ", '\u{302}'), ("tilde", '\u{303}'), ("macr", '\u{304}'), ("breve", '\u{306}'),
-    ("dot", '\u{307}'), ("uml", '\u{308}'), ("ring", '\u{30A}'), ("dblac", '\u{30B}'), ("caron", '\u{30C}'), ("cedil", '\u{327}'),
-    ("ogon", '\u{328}'),
-];
-
-/// Other letters, whose names begin with a capital if they are capitals.
-#[rustfmt::skip]
-const LETTERS: &[(&str, char)] = &[
-    ("aelig", 'æ'), ("oelig", 'œ'), ("oslash", 'ø'), ("eth", 'ð'), ("thorn", 'þ'), ("lstrok", 'ł'), ("dstrok", 'đ'),
-];
-
-#[rustfmt::skip]
-const SIGNS: &[(&str, char)] = &[
-    ("amp", '&'), ("lt", '<'), ("gt", '>'), ("quot", '"'), ("apos", '\''), ("szlig", 'ß'), ("imath", 'ı'), ("inodot", 'ı'),
-    ("nbsp", '\u{A0}'), ("ensp", '\u{2002}'), ("emsp", '\u{2003}'), ("thinsp", '\u{2009}'), ("shy", '\u{AD}'), ("zwnj", '\u{200C}'),
-    ("zwj", '\u{200D}'), ("lrm", '\u{200E}'), ("rlm", '\u{200F}'), ("lsquo", '‘'), ("rsquo", '’'), ("sbquo", '‚'), ("ldquo", '“'),
-    ("rdquo", '”'), ("bdquo", '„'), ("laquo", '«'), ("raquo", '»'), ("lsaquo", '‹'), ("rsaquo", '›'), ("acute", '´'), ("prime", '′'),
-    ("ndash", '–'), ("mdash", '—'), ("minus", '−'), ("hellip", '…'), ("bull", '•'), ("middot", '·'), ("deg", '°'), ("ordm", 'º'),
-    ("ordf", 'ª'), ("numero", '№'), ("sect", '§'), ("para", '¶'), ("copy", '©'), ("reg", '®'), ("trade", '™'), ("euro", '€'),
-    ("pound", '£'), ("yen", '¥'), ("cent", '¢'), ("times", '×'), ("plusmn", '±'), ("sup2", '²'), ("sup3", '³'), ("frac12", '½'),
-    ("iexcl", '¡'), ("iquest", '¿'),
-];
+/// The signs that names and addresses have. HTML names many more, often with a word: `Moon&Star;` and `Tool&Die;` are
+/// names of firms in a list of aliases.
+const SIGNS: &str =
+    "&<>\"'‘’‚“”„«»‹›´′–—−…•·°ºª№§¶©®™€£¥¢×±²³½¡¿\u{A0}\u{2002}\u{2003}\u{2009}\u{AD}\u{200C}\u{200D}\u{200E}\u{200F}";
+/// Names of wanted characters that are more often words, as in `Trading&Eng;`.
+const WORDS: [&str; 6] = ["angst", "bullet", "eng", "half", "micro", "pm"];
 
 /// A text with characters in the place of its entities, also if it was escaped several times. `R&D; Sales` is not changed.
 pub(crate) fn without_entities(text: &str) -> Cow<'_, str> {
@@ -56,7 +35,7 @@ pub(crate) fn without_entities(text: &str) -> Cow<'_, str> {
 
 /// The character that a text after `&` begins with, and the rest.
 fn entity(text: &str) -> Option<(char, &str)> {
-    let end = text.bytes().take(NAME_MAX_BYTES + 1).position(|byte| byte == b';')?;
+    let end = text.bytes().take(ENTITY_MAX_LENGTH).position(|byte| byte == b';')?;
     let (name, rest) = (text.get(..end)?, text.get(end + 1..)?);
     Some((name.strip_prefix('#').map_or_else(|| named(name), numbered)?, rest))
 }
@@ -80,15 +59,26 @@ fn numbered(number: &str) -> Option<char> {
     }
 }
 
-/// Lists that write names in capitals do so with entities, too: `&AMP;`, `&EACUTE;`.
+/// Lists that write names in capitals do so with entities, too: `&AMP;`, `&EACUTE;`. So only the case of the first
+/// letter counts.
 fn named(name: &str) -> Option<char> {
-    let find = |table: &[(&str, char)], name: &str| {
-        table.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, c)| *c)
-    };
-    let first = name.chars().next().filter(char::is_ascii_alphabetic)?;
-    let letter =
-        || find(LETTERS, name).and_then(|c| if first.is_uppercase() { c.to_uppercase().next() } else { Some(c) });
-    find(SIGNS, name).or_else(letter).or_else(|| compose(first, find(ACCENTS, name.get(1..)?)?))
+    let lower_case = name.to_ascii_lowercase();
+    if WORDS.contains(&lower_case.as_str()) {
+        return None;
+    }
+    let (first, rest) = lower_case.split_at_checked(1)?;
+    let found = in_table(&lower_case).or_else(|| in_table(&format!("{}{rest}", first.to_ascii_uppercase())))?;
+    let is_capital = name.starts_with(|c: char| c.is_ascii_uppercase());
+    let cased: String = if is_capital { found.to_uppercase().collect() } else { found.to_lowercase().collect() };
+    // The other case of ß and of İ has two characters.
+    Some(cased.parse().unwrap_or(found))
+}
+
+/// The character that HTML gives a name, if it is a Latin letter or one of the [`SIGNS`].
+fn in_table(name: &str) -> Option<char> {
+    let bytes = ENTITIES.get(format!("&{name};").as_bytes())?;
+    let found: char = str::from_utf8(bytes).ok()?.parse().ok()?;
+    (found.script() == Script::Latin || SIGNS.contains(found)).then_some(found)
 }
 
 #[cfg(test)]
@@ -105,11 +95,20 @@ mod tests {
             ("Reed &amp;amp; Sons &#038; O&amp;#39;Hara", "Reed & Sons & O'Hara"),
             ("O&#x2019;Hara, O&#146;Hara", "O’Hara, O’Hara"),
             ("Jos&eacute; &Scaron;&uuml;&ccedil; &Oslash;&aelig;&szlig;", "José Šüç Øæß"),
+            ("JOS&EACUTE; &AELIG;&OElig;&SZLIG;&NBSP;&Gt;", "JOSÉ ÆŒß\u{A0}>"),
+            ("&Idot;&imath; &Gcedil;&gcedil; &Hstrok;amrun", "İı Ģģ Ħamrun"),
             ("&laquo;Заря&raquo;", "«Заря»"),
         ] {
             assert_eq!(without_entities(text), expected, "{text}");
         }
         for text in ["R&D; AT&T; A & B;", "x.org/?a=1&copy=2;", "&;&#;&#0;&#27;&#xD800;&#99999999;", "&é;&qgrave;&"] {
+            assert_eq!(without_entities(text), text);
+        }
+    }
+
+    #[test]
+    fn words_after_an_ampersand_stay() {
+        for text in ["Smith&notaries", "Moon&Star; Tool&die; MAR&SOL;", "Trading&Eng; AM&PM; M&IT;", "Li&Xi; Wu&Mu;"] {
             assert_eq!(without_entities(text), text);
         }
     }

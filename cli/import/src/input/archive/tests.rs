@@ -4,6 +4,9 @@ use super::pack::zip;
 use super::*;
 use crate::input::Input;
 
+/// The first bytes of an entry in the table of contents.
+const ENTRY: &[u8] = b"PK\x01\x02";
+
 fn opened(bytes: &[u8]) -> Result<String, String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
@@ -50,10 +53,37 @@ fn damaged_archives_are_refused() {
 
 #[test]
 fn an_oversized_table_of_contents_is_refused() {
-    let mut archive = zip(&[("a", b"1"), ("b", b"2")], false);
-    let end = archive.len() - END_BYTES;
-    archive[end + 12..end + 16].copy_from_slice(&(CONTENTS_MAX_BYTES as u32 + 1).to_le_bytes());
-    assert!(opened(&archive).unwrap_err().contains("more files than any list"));
+    let with_files = |count: usize| {
+        let names: Vec<String> = (0..count).map(|number| format!("xl/worksheets/sheet{number}.xml")).collect();
+        let files: Vec<(&str, &[u8])> = names.iter().map(|name| (name.as_str(), b"".as_slice())).collect();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, zip(&files, false)).unwrap();
+        Archive::open(file.path(), &Progress::default()).map(|archive| archive.parts().count())
+    };
+    assert_eq!(with_files(10_000).unwrap(), 10_000);
+    assert!(with_files(20_000).unwrap_err().to_string().contains("more files than any list"));
+}
+
+#[test]
+fn two_parts_of_one_name_are_refused() {
+    let archive = zip(&[("LIST.XML", b"<list>one</list>"), ("LIST.XML", b"<list/>")], false);
+    assert!(opened(&archive).unwrap_err().contains("two files of the same name"));
+}
+
+#[test]
+fn an_archive_inside_one_that_is_cut_short_is_not_read_in_its_place() {
+    let inner = zip(&[("OLD.XML", b"<list/>")], false);
+    let outer = zip(&[("old.zip", &inner), ("NEW.XML", b"<list>new</list>")], false);
+    let cut = memchr::memmem::find(&outer, b"NEW.XML").unwrap();
+    assert!(opened(&outer[..cut]).unwrap_err().contains("download it again"));
+}
+
+#[test]
+fn an_archive_in_the_format_for_large_files_is_read() {
+    let mut writer = ::zip::ZipWriter::new(io::Cursor::new(Vec::new()));
+    writer.start_file("LIST.XML", ::zip::write::SimpleFileOptions::default().large_file(true)).unwrap();
+    io::Write::write_all(&mut writer, b"<list/>").unwrap();
+    assert_eq!(opened(writer.finish().unwrap().get_ref()).as_deref(), Ok("<list/>"));
 }
 
 #[test]
@@ -70,6 +100,4 @@ fn parts_that_unpack_to_too_much_are_refused() {
         assert!(opened(&archive).unwrap_err().contains("unpacks to more than"));
     }
     assert!(opened(&with_size(&["a"], 6)).unwrap_err().contains("damaged"), "a part is larger than it says");
-    let fields = [[9, 0, 1, 0, 7, 1, 0, 8, 0].as_slice(), &(6_u64 << 30).to_le_bytes()].concat();
-    assert_eq!(large_size(&fields), Some(6 << 30));
 }
