@@ -86,10 +86,6 @@ pub(crate) async fn run(command: DossierCommand, session: &mut Session<'_>) -> R
         DossierCommand::Make { entry, authority, case, intended_use, with_sources, add, leave_out } => {
             let (node, to) = (session.node().await?, Addressee { authority, case });
             let asked = Asked::about(format!("dossier on {entry}"), format!("comity evidence list --about {entry}"));
-            if !add.is_empty() {
-                // An older node would ignore the option.
-                list::read(&node, Some(&entry)).await?;
-            }
             let choices = Choices { with_sources, add, leave_out };
             let approval = comity_client::dossier::request(&node, &entry, to, intended_use, choices).await;
             let approval = approval.map_err(|error| asked.refused(error))?.with_omissions(&node).await;

@@ -168,8 +168,8 @@ pub(crate) enum MemberCommand {
         /// The next version
         #[arg(value_name = "VERSION")]
         next: u32,
-        /// Go on although the nodes of these recipients cannot follow that version
-        #[arg(long, value_name = "PARTY", value_delimiter = ',')]
+        /// Has no effect: every node can follow every version
+        #[arg(long, value_name = "PARTY", value_delimiter = ',', hide = true)]
         leave_behind: Vec<MemberId>,
         /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
@@ -273,8 +273,8 @@ pub(crate) async fn run(command: MemberCommand, session: &mut Session<'_>) -> Re
         MemberCommand::ChangeRule { kind, rule, statement } => {
             table(session, Motion::ChangeRule { kind, rule }, statement).await
         }
-        MemberCommand::RaiseVersion { next, statement, leave_behind } => {
-            raise_version::run(session, next, statement, &leave_behind).await
+        MemberCommand::RaiseVersion { next, statement, leave_behind: _ } => {
+            raise_version::run(session, next, statement).await
         }
         MemberCommand::ReplaceNode(options) => replace_node::run(&options, session),
         MemberCommand::Submit { file } => submit::run(session, &file).await,

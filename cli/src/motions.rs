@@ -1,7 +1,6 @@
 //! Tables motions that have no proposal, with a statement for publication.
 
 use comity_client::answer::Ballot;
-use comity_core::MemberId;
 use comity_core::list::{Motion, Statement};
 use comity_offline::failure::Failure;
 
@@ -16,21 +15,9 @@ pub(crate) async fn table(
     statement: String,
     look: &str,
 ) -> Result<(), Failure> {
-    table_leaving(session, motion, statement, look, &[]).await
-}
-
-/// Tables a motion. If it raises the rules, `behind` names the recipients that cannot follow them.
-pub(crate) async fn table_leaving(
-    session: &mut Session<'_>,
-    motion: &Motion,
-    statement: String,
-    look: &str,
-    behind: &[MemberId],
-) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(motion.to_string(), look);
-    let approval =
-        Ballot::table_motion(&node, motion, &statement, behind).await.map_err(|error| asked.refused(error))?;
+    let approval = Ballot::table_motion(&node, motion, &statement).await.map_err(|error| asked.refused(error))?;
     let text = Statement { statement };
     approve::deferred(session, &node, approval.clone(), |command| approval.tables(command, motion, &text)).await
 }

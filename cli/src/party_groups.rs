@@ -1,7 +1,6 @@
 //! Expands groups of partners such as `@eu` to codes, in options and in documents. The node gets only the codes.
 
 use comity_client::answer::PartyGroups;
-use comity_client::{CallError, StatusCode};
 use comity_core::document::Document;
 use comity_core::party_group::{Expansion, GroupName, InvalidPartyOrGroup, PartyGroup, PartyOrGroup, UnusableGroup};
 use comity_core::{MemberId, RecordKind, VersionId};
@@ -27,7 +26,7 @@ pub(crate) async fn expand(session: &mut Session<'_>, named: &[PartyOrGroup]) ->
     let mut groups = Vec::new();
     if named.iter().any(|item| matches!(item, PartyOrGroup::Group(_))) {
         let asked = Asked::about("groups", "comity node status");
-        groups = PartyGroups::get(&session.node().await?).await.map_err(|error| refused(&asked, error))?.groups;
+        groups = PartyGroups::get(&session.node().await?).await.map_err(|error| asked.refused(error))?.groups;
         groups.retain(|group| named.contains(&PartyOrGroup::Group(group.name.clone())));
     }
     groups.iter().for_each(|group| note_left_out(session, group));
@@ -52,15 +51,6 @@ fn unusable(problem: UnusableGroup) -> Failure {
         UnusableGroup::Empty(_) => Exit::Error,
     };
     Failure::new(exit, problem).next(LIST_COMMAND)
-}
-
-/// The failure of a call that released nodes do not have.
-pub(crate) fn refused(asked: &Asked, error: CallError) -> Failure {
-    if error.code() != Some(StatusCode::Unimplemented) {
-        return asked.refused(error);
-    }
-    Failure::error("this node is too old for groups, and for one policy for several partners; nothing was done")
-        .next("upgrade the node; until then, name partners by their codes, and apply a policy to one at a time")
 }
 
 /// Reads and checks the document of a record, with the groups in its marking expanded.

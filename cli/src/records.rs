@@ -13,8 +13,8 @@ pub(crate) mod view;
 mod withdrawing;
 
 use clap::{Args, ValueEnum};
+use comity_client::Node;
 use comity_client::answer::{ProposalStatus, Reached, Record, RecordChange, RecordFilter, RecordState, ShareRequest};
-use comity_client::{Node, StatusCode};
 use comity_core::document::{Document, LinkTarget};
 use comity_core::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId, RecordKind, counted};
@@ -265,12 +265,8 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
         ids => Asked::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
     session.output.working("checking what each partner would see");
-    match request.preview(&node).await {
-        Ok(reached) => warn_of_hidden_records(session, &reached),
-        // A node of the first release has no preview.
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {}
-        Err(error) => return Err(asked.refused(error)),
-    }
+    let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
+    warn_of_hidden_records(session, &reached);
     let approval = request.send(&node).await.map_err(|e| asked.refused(e))?;
     options.until.iter().for_each(|until| session.output.note(&until.said()));
     // Sharing makes no command for the list, so there is nothing to sign.

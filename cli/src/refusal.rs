@@ -125,7 +125,6 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::RulesTooOld => "comity member raise-version --help",
         Reason::LeafArchived => "comity audit verify FILE, with that archive",
         Reason::ProposerLeft => "comity list delist --help",
-        Reason::HeldBack => "to send it now: comity opinion withdraw ID, then repeat this",
         Reason::AlreadyVoted => "repeat this with --correct, to replace that vote",
         Reason::NothingToReplace => "repeat this without --correct",
         Reason::NeverInProceedings => "repeat this with --use lead",

@@ -138,7 +138,6 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
             let terms = ReleaseTerms { to, purpose, intended_use, until: until.map(Until::instant) };
             let approval =
                 OnwardRelease::grant(&node, about, terms).await.map_err(|error| asked(about).refused(error))?;
-            ensure_use_was_accepted(&node, &approval, intended_use).await?;
             until.iter().for_each(|until| session.output.note(&until.said()));
             approval
         }
@@ -161,30 +160,15 @@ async fn request(
         let (reason, failure) = (error.reason().filter(|_| to == node.member()), asked(record).refused(error));
         match reason {
             Some(Reason::NeverInProceedings) => failure.next("ask its originator to change the marking"),
-            Some(Reason::FieldInvalid) => failure.next("comity release consent --help, which needs a node of 0.5.0"),
+            Some(Reason::FieldInvalid) => failure.next("comity release consent --help"),
             _ => failure,
         }
     })?;
-    ensure_use_was_accepted(node, &approval, intended_use).await?;
     if let Some(request) = approval.record() {
         warn_if_hidden_from(session, node, request, record.originator()).await;
     }
     until.iter().for_each(|until| session.output.note(&until.said()));
     Ok(approval)
-}
-
-/// An older node ignores the use, and would release the record without it.
-async fn ensure_use_was_accepted(node: &Node, approval: &Approval, named: Option<IntendedUse>) -> Result<(), Failure> {
-    if named.is_none() || approval.act.as_ref().and_then(|act| act.intended_use) == named {
-        return Ok(());
-    }
-    let id = &approval.id;
-    let result = match Approval::withdraw(node, id).await {
-        Ok(_) => format!("{id} is withdrawn"),
-        Err(_) => format!("have an approver refuse {id}"),
-    };
-    Err(Failure::error(format!("this node's version does not know --use: {result}"))
-        .next("have the node upgraded, or leave out --use and name the use in --purpose"))
 }
 
 async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {

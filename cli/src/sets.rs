@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use comity_client::CallError;
 use comity_client::answer::LeftOut;
-use comity_client::{CallError, StatusCode};
 use comity_core::action::SetAction;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
@@ -26,10 +26,6 @@ pub(crate) fn ensure_fits(count: usize, what: &str, next: &str) -> Result<(), Fa
 
 /// Converts the error of a call for many items. `what` is a plural.
 pub(crate) fn set_refused(what: &str, error: CallError) -> Failure {
-    if error.code() == Some(StatusCode::Unimplemented) {
-        return Failure::error(format!("{what}: this node is too old to take many at once; nothing was done"))
-            .next("have the node upgraded, or repeat this with one id at a time");
-    }
     Asked::about(what, "comity node status").refused(error)
 }
 
@@ -71,7 +67,6 @@ pub(crate) fn left_out_table(style: &Style, left_out: &[LeftOut]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_client::Refusal;
 
     use super::*;
 
@@ -91,11 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_released_node_and_a_set_that_is_too_large_are_explained() {
-        let (code, raw_reason, message) = (StatusCode::Unimplemented, String::new(), String::new());
-        let refusal =
-            Refusal { code, reason: None, raw_reason, message, fields: Vec::new(), more: 0, fingerprint: None };
-        assert!(set_refused("votes", refusal.into()).next_command().unwrap().contains("one id at a time"));
+    fn a_set_that_is_too_large_is_explained() {
         assert!(ensure_fits(1_000, "ballots", "").is_ok());
         assert!(ensure_fits(1_001, "ballots", "").unwrap_err().message().starts_with("1001 ballots"));
     }

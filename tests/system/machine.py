@@ -160,11 +160,11 @@ class Machines(dict):
         super().__init__()
         self.base, self.folder, self.package = base, folder, package
 
-    def new(self, member):
-        """An empty machine, which replaces the member's present one."""
+    def new(self, member, package=None):
+        """An empty machine, which replaces the member's present one. It has today's package, unless another is named."""
         if member in self:
             self[member].switch_off()
-        self[member] = Machine(member, self.base, self.folder, self.package)
+        self[member] = Machine(member, self.base, self.folder, package or self.package)
         self[member].boot()
         return self[member]
 

@@ -1,34 +1,48 @@
-"""From 0.2.0, installed by hand, to the package; then its upgrade, removal and purge. Germany and Canada stay with 0.2.0."""
+"""From the last release's package to today's, one member after the other; then a further upgrade, removal and purge."""
 
 import json
-import lzma
-import os
 import re
 import shutil
 
 from machine import check, host, wait_until
-from page import CHECKOUT, commands
+from page import commands
+from reader import Reader
 
-RELEASED = "0f55eb7c"
 MEMBERS = ["fr", "de", "ca"]
 FOLDERS = "/etc/comity /var/lib/comity /var/backups/comity"
 
 
 def test(machines, step):
-    step("0.2.0, installed by its manual")
-    install_released(machines)
+    step("the last release, installed by its manual")
+    reader = Reader(machines)
+    install_released(reader)
     fr = machines["fr"]
-    draft = json.loads(fr.run("comity proposal draft --example >case.yaml; comity -o json proposal draft -f case.yaml"))["id"]
+    draft = reader.person("fr", "operator", "comity proposal draft --example >case.yaml; comity -o json proposal draft -f case.yaml")
+    draft = json.loads(draft)["id"]
 
     def serves():
-        wait_until("the draft and the list", lambda: fr.run(f"comity proposal show {draft} && comity list status"))
+        wait_until("the draft and the list", lambda: reader.person("fr", "operator", f"comity proposal show {draft} && comity list status"))
 
-    def typed(heading):
-        return "\n".join(fr.run(command.text, with_stderr=True) for command in commands("docs/package.md", heading))
+    def typed(heading, machine=fr):
+        return "\n".join(machine.run(command.text, with_stderr=True) for command in commands("docs/package.md", heading))
+
+    step("from the last release's package")
+    de = machines["de"]
+    before = de.node_pid()
+    bring(machines.package, de)
+    typed("Upgrade", de)
+    check(de.node_pid() not in (0, before), "the node was not restarted")
+    check(f"_{de.run('comity-node --version').split()[-1]}_" in machines.package.name, "the package was not upgraded")
+    wait_until("the list", lambda: reader.person("de", "operator", "comity list status"))
 
     step("from an installation by hand")
+    fr.run("""
+        cp /usr/bin/comity /usr/bin/comity-node /usr/local/bin
+        sed s,/usr/bin/,/usr/local/bin/, /lib/systemd/system/comity-node.service >/etc/systemd/system/comity-node.service
+        systemctl daemon-reload; systemctl reenable comity-node; systemctl restart comity-node""")
+    bring(machines.package, fr)
     printed = typed("From an installation by hand")
-    check("used instead of the package's" in printed, f"the files of 0.2.0 are not named:\n{printed}")
+    check("used instead of the package's" in printed, f"the files that were installed by hand are not named:\n{printed}")
     serves()
     check(fr.run(f"readlink /proc/{fr.node_pid()}/exe") == "/usr/bin/comity-node", "the old program still runs")
     check(fr.run("command -v comity") == "/usr/bin/comity", "the old command is still found first")
@@ -47,7 +61,7 @@ def test(machines, step):
     fr.run("cp -p good.toml /etc/comity/node.toml")
 
     step("upgrade")
-    fr.run("umount comity_*.deb; rm comity_*.deb")
+    fr.run("rm comity_*.deb")
     later_version(machines.package, fr.root / "root/comity_9.0.0_amd64.deb", machines.folder / "unpacked")
     typed("Upgrade")
     check(fr.run("dpkg-query -W -f '${Version}' comity") == "9.0.0", "the package was not upgraded")
@@ -78,44 +92,25 @@ def test(machines, step):
     empty.run(f"apt purge comity; for folder in {FOLDERS}; do test ! -e $folder; done")
 
 
-def released_file(path):
-    return host("git", "-C", CHECKOUT, "show", f"{RELEASED}:{path}")
+def install_released(reader):
+    """Founds a federation with the package and the manual that tests/system/run has taken from the last release."""
+    machines = reader.machines
+    released = machines.folder.parent / "released"
+    manual = (released / "checkout/docs/install.md").read_text()
+    (package,) = released.glob("comity_*.deb")
+    for member in MEMBERS:
+        machines.new(member, package)
+    for heading in ["Install the package", "Found a federation"]:
+        for command in commands("docs/install.md", heading, manual):
+            for member in [None] if command.text.startswith("comity member genesis") else MEMBERS:
+                reader.type(command, member)
+    wait_until("the federation of the last release", lambda: reader.person("fr", "operator", "comity list status"))
 
 
-def install_released(machines):
-    data = os.environ.get("COMITY_TEST_DATA", "")
-    check(data, "set COMITY_TEST_DATA to the folder with the released programs: see tests/README.md")
-    programs = CHECKOUT / data / "released" / RELEASED / "bin"
-    check(programs.is_dir(), f"the released programs are not in {programs}")
-    for member in MEMBERS:
-        machine = machines.new(member)
-        home = machine.root / "root"
-        (home / "deploy").mkdir()
-        (home / "target/release").mkdir(parents=True)
-        for program in ["comity", "comity-node"]:
-            with lzma.open(programs / f"{program}.xz") as packed, (home / "target/release" / program).open("wb") as file:
-                shutil.copyfileobj(packed, file)
-            (home / "target/release" / program).chmod(0o755)
-        (home / "deploy/comity-node.service").write_text(released_file("deploy/comity-node.service"))
-        # The manual sets these paths after the first start, which therefore fails.
-        config = released_file("deploy/node.toml").replace('member = "FR"', f'member = "{member.upper()}"')
-        config = re.sub(r'(?m)^(data_dir|policy_dir|key_file) = "', r"\g<0>/var/lib/comity/", config)
-        (home / "deploy/node.toml").write_text(config)
-        machine.run(f"""
-            PATH=$PWD/target/release:$PATH
-            comity pki init --member {member.upper()} --endpoint node.{member}.example:7443
-            comity pki issue --member {member.upper()} --role node --name paris-1
-            comity pki issue --member {member.upper()} --role operator --name desk-1
-            cp pki/{member}/* .
-            cp member.json /media/usb/{member}.json""")
-    machines["fr"].run("target/release/comity member genesis /media/usb/??.json --name Test -O /media/usb/genesis.json")
-    for member in MEMBERS:
-        machines[member].run("cp /media/usb/genesis.json .")
-        for command in commands("docs/operation.md", "Install", released_file("docs/operation.md")):
-            machines[member].run(command.text)
-    files = "--genesis genesis.json --certificate operator-desk-1.pem --key operator-desk-1.key"
-    machines["fr"].run(f"comity context add fr --endpoint 127.0.0.1:7444 {files}")
-    wait_until("the federation of 0.2.0", lambda: machines["fr"].run("comity list status"))
+def bring(package, machine):
+    """Makes this the only package in root's folder."""
+    machine.run("umount comity_*.deb; rm comity_*.deb")
+    shutil.copy(package, machine.root / "root")
 
 
 def later_version(package, later, unpacked):

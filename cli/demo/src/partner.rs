@@ -2,6 +2,7 @@
 
 use comity_client::anchors;
 use comity_core::MemberId;
+use comity_core::document::DocumentVersion;
 use comity_core::genesis::Genesis;
 use comity_identity::{ConnectorLimits, Credentials, Expectation, MemberConnector, SharedTrust, TrustStore};
 use comity_proto::v1;
@@ -22,7 +23,7 @@ pub(crate) async fn pull(genesis: &Genesis, asker: &Host, asked: &Host) -> Resul
         federation: genesis.federation().0.to_vec(),
         cursor: Vec::new(),
         last_number: None,
-        document_version: None,
+        document_version: Some(DocumentVersion::CURRENT.get()),
         paced: false,
     };
     let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)), ..Default::default() };

@@ -28,7 +28,7 @@ pub enum ListCommand {
     ///
     /// In a folder of an older edition, the data files are proven. Its pages are only compared with pages.sha256, and the
     /// first line says that they are not proven. This machine remembers the editions that it has verified. It refuses an
-    /// older edition of the same list at the same or a later position, except edition 7 without pages.
+    /// older edition of the same list at the same or a later position.
     #[command(
         after_long_help = "Examples:\n  comity list verify list.json --genesis genesis.json\n  comity list verify ./list --genesis genesis.json\n  comity list verify ./list --genesis genesis.json --require-pages"
     )]

@@ -16,7 +16,7 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All but the eleventh are released. A change to a data file needs a new one, and is written like
+/// newest. All are released. A change to a data file needs a new one, and is written like
 /// `if edition >= Edition::Tenth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
@@ -43,12 +43,8 @@ pub enum Edition {
 }
 
 impl Edition {
-    /// The edition of a new folder, and of every site.
+    /// The edition in which every folder is published. The others are only proven.
     pub const NEWEST: Self = Self::Eleventh;
-    /// The edition of comity 0.7.0, which fits every version of the rules.
-    pub const PREVIOUS: Self = Self::Tenth;
-    /// The oldest edition that is still published, without a site, for readers who have not upgraded.
-    pub const OLDEST_PUBLISHED: Self = Self::Seventh;
 
     /// Whether it can say all that a list under this version of the rules can.
     pub(crate) fn fits_rules(self, version: u32) -> bool {

@@ -73,12 +73,6 @@ pub enum PublishError {
     /// Somebody changed a published file.
     #[error("{path}: somebody changed or removed it since it was published", path = .0.display())]
     Edited(PathBuf),
-    /// Pages are made in the newest edition only.
-    #[error("edition {0} can be written only without the site")]
-    SiteInOlderEdition(u32),
-    /// The edition has no place for what newer rules allow.
-    #[error("edition {0} cannot be written under version 4 of the rules: its readers need comity 0.5.0 or later")]
-    EditionTooOld(u32),
     /// A page could not be made.
     #[error("a page could not be made: {0}")]
     Page(#[from] askama::Error),

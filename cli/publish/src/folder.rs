@@ -9,7 +9,6 @@ use std::thread;
 
 use crate::access::FolderAccess;
 use crate::before::OldFolder;
-use crate::edition::Edition;
 use crate::error::{PublishError, at};
 use crate::exchange;
 use crate::files::INDEX;
@@ -44,7 +43,7 @@ pub enum Pages {
 
 impl Pages {
     /// Whether the folder gets a site. `by_default` says whether it is new or has one.
-    pub(crate) const fn are_included(self, by_default: bool) -> bool {
+    const fn are_included(self, by_default: bool) -> bool {
         match self {
             Self::AsBefore => by_default,
             Self::With => true,
@@ -103,9 +102,6 @@ pub(crate) fn replace(
     how: How,
     ready: &mut Prepared,
 ) -> Result<(Published, Replaced), PublishError> {
-    if !proven.edition().fits_rules(proven.list().list.rules_version()) {
-        return Err(PublishError::EditionTooOld(proven.edition().number()));
-    }
     // The folder itself is exchanged, not a link to it.
     let dir = if dir.exists() {
         fs::canonicalize(dir).map_err(at(dir))?
@@ -125,9 +121,6 @@ pub(crate) fn replace(
     let old_pages = before.iter().flat_map(|before| &before.pages).flat_map(SitePages::iter);
     exchange::check_subfolders(&dir, folders_of(old_pages.map(|(page, _)| page)))?;
     let has_pages = how.pages.are_included(before.as_ref().is_none_or(|before| before.pages.is_some()));
-    if has_pages && proven.edition() != Edition::NEWEST {
-        return Err(PublishError::SiteInOlderEdition(proven.edition().number()));
-    }
     // If edited files are replaced, nothing is copied from the old folder.
     let before = before.filter(|_| !how.replaces_edited);
     let known = ready.known.as_ref().filter(|_| before.as_ref().is_some_and(|before| before.is_known));

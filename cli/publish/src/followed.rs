@@ -7,7 +7,6 @@ use std::thread::{self, JoinHandle};
 use comity_core::export::{CheckedBefore, Known, UnprovenExport};
 use comity_core::genesis::Genesis;
 
-use crate::edition::Edition;
 use crate::error::PublishError;
 use crate::folder::{How, Published, replace};
 use crate::known::KnownFolder;
@@ -20,7 +19,6 @@ pub struct FollowedList {
     genesis: Arc<Genesis>,
     known: Known,
     proven: Option<Proven>,
-    edition: Edition,
     /// The part of the list that was already verified, if known.
     checked: Option<CheckedBefore>,
 }
@@ -28,12 +26,7 @@ pub struct FollowedList {
 impl FollowedList {
     /// `checked` is the part of the list that this machine has already verified.
     pub fn new(genesis: &Arc<Genesis>, known: Known, checked: Option<CheckedBefore>) -> Self {
-        Self { genesis: Arc::clone(genesis), known, proven: None, edition: Edition::NEWEST, checked }
-    }
-
-    /// Sets the edition in which the exports that are verified from now on will be written.
-    pub fn set_edition(&mut self, edition: Edition) {
-        self.edition = edition;
+        Self { genesis: Arc::clone(genesis), known, proven: None, checked }
     }
 
     /// Verifies an export. Signatures that were checked before are skipped.
@@ -54,7 +47,7 @@ impl FollowedList {
             },
         }?;
         self.checked = None;
-        Ok(self.proven.insert(proven.without_annulled_texts().with_edition(self.edition)))
+        Ok(self.proven.insert(proven.without_annulled_texts()))
     }
 
     /// The verified state, to be saved for the next run. This takes a moment, so call it after publishing.

@@ -172,13 +172,6 @@ impl Index {
         index.positions().map(|_| index)
     }
 
-    /// The number of the edition that an index names, even if its other lines are damaged.
-    pub(crate) fn readable_edition(bytes: &[u8]) -> u32 {
-        let text = String::from_utf8_lossy(bytes);
-        let named = readable_values(&text, "  \"edition\":").find_map(|number| number.parse().ok());
-        named.unwrap_or(Edition::First.number())
-    }
-
     /// The contents of the file, with one field on each line.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         // INVARIANT: this cannot fail, because the index has no map and no fallible serializer.

@@ -45,7 +45,6 @@ mod access;
 #[cfg(unix)]
 mod before;
 #[cfg(unix)]
-mod edition_choice;
 #[cfg(unix)]
 mod exchange;
 #[cfg(unix)]
@@ -75,7 +74,6 @@ pub use self::text_workbook::{TextSheet, text_workbook};
 pub use self::workbook::CELL_MAX_UNITS;
 #[cfg(unix)]
 pub use self::{
-    edition_choice::EditionChoice,
     folder::{How, Made, Pages, Published, publish, publish_after},
     followed::{FollowedFolder, FollowedList},
     known::KnownFolder,

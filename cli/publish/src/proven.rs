@@ -149,7 +149,7 @@ impl Proven {
         micros.and_then(Timestamp::from_micros).unwrap_or(self.list.list.list_time())
     }
 
-    /// The same list, to be written in another edition.
+    /// The same list, to make again the data files of a folder in an older edition.
     #[must_use]
     pub fn with_edition(self, edition: Edition) -> Self {
         Self { edition, link_history: OnceLock::new(), ..self }
@@ -246,13 +246,6 @@ impl Proven {
             changed: changes(entry, self.list.size).last().map_or(entry.list_time, |(_, p)| p.list_time),
             edition: self.edition,
         })
-    }
-
-    /// The listed entries whose whole text the files of this edition do not have.
-    pub fn lacking_merged(&self) -> Vec<&EntryId> {
-        let listed = self.list.list.entries().filter(|entry| entry.status == PublishedStatus::Listed);
-        let is_lacking = |text: &WholeText| !text.supplies().is_empty() && *self.edition.part_of(text) != **text;
-        listed.filter(|entry| entry.whole_text().is_some_and(is_lacking)).map(|entry| &entry.id).collect()
     }
 
     /// The whole text of an entry at this size of the log. `None` if it is erased.

@@ -322,6 +322,7 @@ mod tests {
             (Edition::Eighth, "487f4ede67a5a05a71b286d6bbedba3a3fb1308fd26b5db706f57b1f13a7d846"),
             (Edition::Ninth, "682e6becb472498601d1c016976a758cc68b7c89c33b5615eb47600c64b4affb"),
             (Edition::Tenth, "eb9b7d356da206caa5da6102bc4c257734683354741e32ac328eb518ebc1771e"),
+            (Edition::Eleventh, "7ab96410a802b7500ecbf7848f5e9f9ddd3b24cc99b5bff0e7e5915af84d0243"),
         ] {
             assert_eq!(sha256_in(&FIRST_RULES, edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }
@@ -331,6 +332,8 @@ mod tests {
             (MERGER, Edition::Ninth, "efb8bcaa1dba125b8ef816eb38b98b7f96e01e9423bba1514f40cdf65273efa9"),
             (FOURTH_RULES, Edition::Tenth, "88da27d29a8ce79fefc6e203c2cbddc934416be75969131ade052d45a455633d"),
             (MERGER, Edition::Tenth, "8054421adf6a3cb50b5b86486b44719909b461a2bd6833e8a056a160745d0b0d"),
+            (FOURTH_RULES, Edition::Eleventh, "22e508e93ce2629a1dfda0cd5d6811f4e0892e97c32f4944b1d696744212e672"),
+            (MERGER, Edition::Eleventh, "ca572da9de600f4157fe332b8489cf226918624d94ee6e9589b00c9def4cd6b0"),
         ] {
             assert_eq!(sha256_in(&sample, edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }

@@ -42,7 +42,7 @@ pub(super) fn after_failure(id: &ApprovalId, reason: Reason) -> Option<String> {
     }
 }
 
-/// The English text, unless that is kept for released clients only.
+/// The English text, unless the JSON has a shorter one.
 fn sentence(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Withdrawn => "withdrawn by its author".to_owned(),

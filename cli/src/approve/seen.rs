@@ -22,15 +22,11 @@ fn file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {
     Some(session.state_folder().ok()?.join("approvals").join(name.to_string()))
 }
 
-/// Identifies what was shown. A node of the first release sends no etag.
+/// Identifies what was shown.
 fn version(approval: &Approval) -> Option<String> {
-    if !approval.etag.is_empty() {
-        // An older client stores the same etag without showing the conditions.
-        let has_conditions = approval.cautions.iter().any(super::warnings::is_condition);
-        return Some(approval.etag.clone() + if has_conditions { " with conditions" } else { "" });
-    }
-    let unknown = approval.details_json.as_ref().filter(|_| approval.has_unknown_details())?;
-    Some(Hex32(comity_core::sha256(unknown.to_string().as_bytes())).to_string())
+    // The files of 0.8.0 have this ending.
+    let ending = if approval.cautions.iter().any(super::warnings::is_condition) { " with conditions" } else { "" };
+    (!approval.etag.is_empty()).then(|| format!("{}{ending}", approval.etag))
 }
 
 /// Stores which version was shown.

@@ -53,11 +53,6 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
         }
         _ => Asked::about(record.clone(), "comity audit log").refused(error),
     })?;
-    if watched.lacks_ballots && watched.is_case() {
-        session.output.note("left out: who read its proposals and ballots. Ask for each, or upgrade the node");
-    } else if watched.lacks_ballots {
-        session.output.note("left out: who read only its name in a list of ballots. Upgrade the node to see them");
-    }
     if watched.is_case() {
         session.output.note(NOT_OF_CASE);
         session.output.note("left out: who exported or followed the whole list. See comity audit log --record list");
@@ -313,7 +308,7 @@ mod tests {
     #[test]
     fn the_answer_for_an_entry_has_the_readers_of_its_case_each_with_their_id() {
         let ids = ["CW-2026-0001".to_owned(), RECORD.to_owned(), "ab".repeat(32)];
-        let mut seen = WhoSaw { watched: Watched { ids: ids.to_vec(), lacks_ballots: false }, rows: Tally::default() };
+        let mut seen = WhoSaw { watched: Watched { ids: ids.to_vec() }, rows: Tally::default() };
         for id in &ids {
             seen.take(id, &access(1, "operator/desk-1", "TaskService/ListTasks", vec![Touched::resource(id)]));
         }

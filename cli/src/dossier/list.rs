@@ -1,7 +1,6 @@
 //! `comity dossier list`.
 
 use comity_client::dossier::{self, Dossier};
-use comity_client::{Node, StatusCode};
 use comity_core::list::EntryId;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, one_line};
@@ -11,18 +10,9 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;
 
-pub(super) async fn read(node: &Node, entry: Option<&EntryId>) -> Result<Vec<Dossier>, Failure> {
-    dossier::list(node, entry).await.map_err(|error| match error.code() {
-        Some(StatusCode::Unimplemented) => {
-            Failure::error("this member's node is older than 0.5.0, and needs an upgrade for this")
-                .next("comity approve list --all")
-        }
-        _ => Asked::about("dossiers", "comity approve list --all").refused(error),
-    })
-}
-
 pub(super) async fn run(session: &mut Session<'_>, entry: Option<&EntryId>) -> Result<(), Failure> {
-    let dossiers = read(&session.node().await?, entry).await?;
+    let dossiers = dossier::list(&session.node().await?, entry).await;
+    let dossiers = dossiers.map_err(|error| Asked::about("dossiers", "comity approve list --all").refused(error))?;
     session.output.show(&json!({ "dossiers": dossiers }), |style| {
         let mut page = Page::new(style);
         dossiers.iter().for_each(|dossier| describe(&mut page, dossier));

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::Args;
 use comity_client::answer::Draft;
-use comity_client::{CallError, Node, StatusCode};
+use comity_client::{CallError, Node};
 use comity_core::RecordId;
 use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
@@ -136,10 +136,6 @@ pub(super) fn check_count(count: usize, advice: &str) -> Result<(), Failure> {
 
 /// The failure of a call for many drafts.
 pub(super) fn refused(error: CallError) -> Failure {
-    if error.code() == Some(StatusCode::Unimplemented) {
-        let message = "the node is too old to handle many drafts at once: upgrade it, or edit them one by one";
-        return Failure::error(message).next("comity proposal edit --help");
-    }
     Asked::about("the drafts", "comity proposal list").refused(error)
 }
 

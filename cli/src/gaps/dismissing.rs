@@ -30,13 +30,9 @@ pub(super) async fn dismiss(options: DismissOptions, session: &mut Session<'_>) 
     }
     let node = session.node_for_lists().await?;
     let asked = Asked::about(format!("nothing was dismissed; one of these {} gaps", gaps.len()), "comity gaps");
-    let count = GapJudgement::dismiss_all(&node, &gaps, &reason).await.map_err(|error| asked.refused(error))?;
-    let view = DismissedNowView { ids: gaps.iter().take(count).map(GapId::to_string).collect() };
-    session.output.show(&view, |_| format!("{} dismissed", counted(count, "gap")))?;
-    if count < gaps.len() {
-        return Err(Failure::error("this node's version dismisses one gap at a time").next("comity gaps"));
-    }
-    Ok(())
+    GapJudgement::dismiss_all(&node, &gaps, &reason).await.map_err(|error| asked.refused(error))?;
+    let view = DismissedNowView { ids: gaps.iter().map(GapId::to_string).collect() };
+    session.output.show(&view, |_| format!("{} dismissed", counted(gaps.len(), "gap")))
 }
 
 pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Session<'_>) -> Result<(), Failure> {

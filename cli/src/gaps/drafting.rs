@@ -54,18 +54,9 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     if marking.is_none() {
         filter = filter.for_measures(node.member());
     }
-    let call = async || match GapDrafts::create_together(&node, &filter, marking.as_ref(), &given, options.replace)
-        .await
-    {
-        Ok(None) if options.replace => {
-            Err(Failure::error("this node's version cannot replace measures; nothing was drafted")
-                .next("have the node upgraded"))
-        }
-        Ok(Some(made)) => Ok(made),
-        Ok(None) => Err(Failure::error("this node's version cannot draft gaps together; nothing was drafted").next(
-            "upgrade the node, or with one approval for each measure:  comity gaps --apply drafts --tier official",
-        )),
-        Err(error) => Err(asked().refused(error)),
+    let call = async || {
+        let made = GapDrafts::create_together(&node, &filter, marking.as_ref(), &given, options.replace).await;
+        made.map_err(|error| asked().refused(error))
     };
     session.output.working(WORKING);
     let (mut made, mut ended) = (call().await?, Ok(()));
@@ -116,7 +107,6 @@ async fn note_delisted(node: &Node, filter: &GapFilter, session: &mut Session<'_
         return;
     }
     let filter = GapFilter { kinds: vec![GapKind::DelistedBefore], ..filter.clone() };
-    // Older nodes refuse this kind, and skip nothing.
     if let Ok(Some(skipped)) = Gaps::page(node, &filter, 0, "").await
         && !skipped.gaps.is_empty()
     {

@@ -105,9 +105,7 @@ fn read_file(file: &Path) -> Result<(Scope, Option<u64>), Failure> {
 }
 
 async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Preview, Failure> {
-    ScopeVersion::preview(node, scope).await.map_err(|error| asked().refused(error))?.ok_or_else(|| {
-        Failure::error("this node's version has no preview of a scope and no rules by text: upgrade the node")
-    })
+    ScopeVersion::preview(node, scope).await.map_err(|error| asked().refused(error))
 }
 
 fn show_preview(preview: &Preview, is_of_file: bool, session: &mut Session<'_>) -> Result<(), Failure> {

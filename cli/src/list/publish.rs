@@ -20,6 +20,7 @@ use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> Result<(), Failure> {
     let options = PublishOptions { dir: stable_path(&options.dir), ..options };
+    options.check_edition()?;
     let genesis_path = match &options.genesis {
         Some(path) => path.clone(),
         None => {

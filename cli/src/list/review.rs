@@ -1,8 +1,8 @@
 //! `comity list review`: one entry, or many under one approval.
 
 use clap::{ArgGroup, Args};
+use comity_client::Node;
 use comity_client::answer::{Entry, EntryFilter, NewReviewReasons, RequestedSet, Tasks};
-use comity_client::{CallError, Node, StatusCode};
 use comity_core::Tier;
 use comity_core::list::{Command, EntryId};
 use comity_core::marking::Compartment;
@@ -41,15 +41,6 @@ impl ReviewOptions {
     fn reasons(&self) -> Option<NewReviewReasons> {
         Some(NewReviewReasons { text: self.reason.clone()?, tier: self.tier?, compartments: self.compartment.clone() })
     }
-
-    /// The failure for a node that would drop the reasons, or else the `usual` one.
-    fn refused(&self, error: CallError, usual: impl FnOnce(CallError) -> Failure) -> Failure {
-        if self.reason.is_none() || error.code() != Some(StatusCode::Unimplemented) {
-            return usual(error);
-        }
-        Failure::error("this node is too old to store the reasons of a review, so nothing was requested")
-            .next("have it upgraded, or keep the reasons elsewhere and leave out --reason")
-    }
 }
 
 pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> Result<(), Failure> {
@@ -60,7 +51,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
         let node = session.node().await?;
         let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
         let approval = Entry::review(&node, entry, options.reasons()).await;
-        let approval = approval.map_err(|error| options.refused(error, |error| asked.refused(error)))?;
+        let approval = approval.map_err(|error| asked.refused(error))?;
         let is_asked = |c: &Command| matches!(c, Command::Review(review) if review.entry == *entry);
         return approve::deferred(session, &node, approval, is_asked).await;
     }
@@ -72,7 +63,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
         options.chosen.named()?
     };
     let requested = RequestedSet::review(&node, &entries, options.reasons()).await;
-    let requested = requested.map_err(|error| options.refused(error, |error| set_refused("reviews", error)))?;
+    let requested = requested.map_err(|error| set_refused("reviews", error))?;
     let is_asked = |c: &Command| matches!(c, Command::Review(review) if entries.contains(&review.entry));
     approve::deferred_set(session, &node, requested, is_asked).await
 }
@@ -80,8 +71,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
 async fn found(node: &Node, options: &ReviewOptions) -> Result<Vec<EntryId>, Failure> {
     let refused = |error| set_refused("reviews", error);
     if options.due {
-        let is_old = || Failure::error("reviews: this node is too old to say which are due").next("have it upgraded");
-        return Tasks::reviews(node).await.map_err(refused)?.ok_or_else(is_old);
+        return Tasks::reviews(node).await.map_err(refused);
     }
     let (entries, _) = Entry::list(node, &EntryFilter::default(), usize::MAX).await.map_err(refused)?;
     let is_meant = |entry: &Entry| !options.chosen.from.is_empty() || entry.proposer == node.member();

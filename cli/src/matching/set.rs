@@ -116,7 +116,7 @@ fn split(proposed: Vec<Candidate>) -> (Vec<Candidate>, Vec<SinglePair>) {
             }
             CandidateSupport::NameOnly => "only the name is for it",
             CandidateSupport::Against => "something is against it",
-            CandidateSupport::Unknown => "the node is too old to say what is against it",
+            CandidateSupport::Unknown => "this version of comity does not know how it is rated",
         };
         singly.push(SinglePair { candidate, why });
     }

@@ -257,19 +257,16 @@ fn asked() -> Asked {
 /// The rules in force, and the version of the scope. A rule about a reused record id is left out: stored again, it would apply to the id's
 /// new subject.
 async fn own_scope(node: &Node) -> Result<(Scope, u64), Failure> {
-    let found = ScopeVersion::effective(node).await.map_err(|error| asked().refused(error))?;
-    found.ok_or_else(|| Failure::error("scope: this needs a node of version 0.3.0 or newer").next("comity node status"))
+    ScopeVersion::to_change(node).await.map_err(|error| asked().refused(error))
 }
 
 /// Says how many subjects a new scope adds and removes, and warns of rules that are too broad.
 async fn report_change(node: &Node, scope: &Scope, session: &mut Session<'_>) -> Result<(), Failure> {
     let preview = ScopeVersion::preview(node, Some(scope)).await.map_err(|error| asked().refused(error))?;
-    if let Some(preview) = preview {
-        let added = comity_core::counted(preview.added, "subject");
-        session.output.note(&format!("the new rules add {added} to your scope, and remove {}", preview.removed));
-        for rule in preview.rules.iter().filter(|rule| rule.is_too_broad) {
-            session.output.note(&format!("warning: the rule `{}` brings in {} subjects", rule.rule, rule.subjects));
-        }
+    let added = comity_core::counted(preview.added, "subject");
+    session.output.note(&format!("the new rules add {added} to your scope, and remove {}", preview.removed));
+    for rule in preview.rules.iter().filter(|rule| rule.is_too_broad) {
+        session.output.note(&format!("warning: the rule `{}` brings in {} subjects", rule.rule, rule.subjects));
     }
     Ok(())
 }

@@ -29,7 +29,7 @@ pub(crate) struct GenesisOptions {
     /// How ballots of one kind are decided; may be repeated
     #[arg(long, value_name = "KIND=RULE", value_parser = parse_rule_for)]
     rule_for: Vec<(BallotKind, Rule)>,
-    /// The first version of the rules: 4 if every node, bank and verifier has comity 0.5.0 or later
+    /// The first version of the rules; 4 is the newest
     #[arg(long, default_value_t = 3, value_name = "VERSION")]
     rules_version: u32,
     /// After how many days a delisting by the proposer is adopted unless all others vote to keep the entry

@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use comity_client::answer::ListStatus;
 use comity_client::invitation::{self, InvalidInvitation, Invitation, NoInvitation};
 use comity_core::canonical::Hex32;
 use comity_core::counted;
@@ -23,8 +22,6 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
             .next(format!("comity member invite -O {} --force", out.display())));
     }
     let node = session.node().await?;
-    // Without a quorum the latest position is unknown.
-    let decided = ListStatus::get(&node).await.map_or(0, |status| status.commands);
     session.output.working("fetching and verifying the list");
     let (list, bytes) = invitation::write(&node, out).await.map_err(|error| not_written(out, error))?;
     let view = InviteView {
@@ -56,14 +53,6 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     })?;
     warn(session, &list);
     known_voters::warn_if_too_few(session, list.known_signers.as_ref());
-    // A node before 0.3.0 sends only agreed commands.
-    if view.commands.commands < decided {
-        session.output.note(&format!(
-            "the latest decisions are not in it: too few members have cosigned them. Once comity list status shows {decided} commands agreed:  \
-             comity member invite -O {} --force",
-            out.display()
-        ));
-    }
     session.output.note(&format!(
         "next:  send it, give them the federation's name through a separate channel, and have them run\n       comity member join {} \
          --member CODE --endpoint HOST:PORT",
@@ -174,7 +163,7 @@ pub(super) fn warn(session: &mut Session<'_>, list: &ReplayedList) {
     if not_agreed > 0 {
         session.output.note(&format!(
             "warning: the invitation ends with {} that too few nodes have cosigned. Their signatures are valid, but only the inviting \
-             member confirms that none is missing. Versions before 0.3.0 cannot read it",
+             member confirms that none is missing",
             counted(not_agreed, "command")
         ));
     }

@@ -11,15 +11,10 @@ use crate::member::roster;
 use crate::motions;
 use crate::session::Session;
 
-pub(super) async fn run(
-    session: &mut Session<'_>,
-    next: u32,
-    statement: String,
-    behind: &[MemberId],
-) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, next: u32, statement: String) -> Result<(), Failure> {
     let node = session.node().await?;
     let look = prepare(session, &node, next).await?;
-    motions::table_leaving(session, &Motion::RaiseVersion { version: next }, statement, &look, behind).await
+    motions::table(session, &Motion::RaiseVersion { version: next }, statement, &look).await
 }
 
 /// Explains the consequences, and returns the command to suggest if the node refuses.

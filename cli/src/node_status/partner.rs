@@ -8,7 +8,7 @@ use comity_offline::page::{Style, table};
 use crate::when::span;
 
 const HEADINGS: [&str; 9] =
-    ["PARTNER", "STATUS", "HEARD", "QUEUED", "UNRECEIPTED", "LAST RECEIPT", "COPIES", "ROUND TRIP", "DOC VERSION"];
+    ["PARTNER", "STATUS", "HEARD", "QUEUED", "UNRECEIPTED", "LAST RECEIPT", "COPIES", "ROUND TRIP", "VERSION"];
 
 /// A partner sends a message every ten seconds. One that is silent for longer than this is not called up to date.
 const SILENCE_MAX_SECONDS: i64 = 60;
@@ -99,7 +99,7 @@ fn row(partner: &Partner) -> Vec<String> {
         or_dash(partner.queued.map(|_| ago(partner.last_receipt_seconds))),
         or_dash(partner.copies),
         round_trip(partner),
-        or_dash(partner.document_version),
+        or_dash(partner.version.as_ref()),
     ]
 }
 
@@ -137,7 +137,8 @@ mod tests {
             round_trip_ms: Some(290),
             connection: Some(ConnectionState::Answered),
             clock_ahead_seconds: None,
-            document_version: Some(2),
+            document_version: Some(4),
+            version: Some("0.8.0".to_owned()),
         };
         let mut all: Vec<Partner> = comity_core::testing::forty().into_iter().map(healthy).collect();
         all[39].connection = Some(ConnectionState::Unreachable);

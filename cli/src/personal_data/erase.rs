@@ -131,9 +131,6 @@ async fn erase_many(
     }
     let refused = |error| Asked::about("one of the records", "comity personal-data search NAME").refused(error);
     let preview = ErasuresPreview::get(node, records).await.map_err(refused)?;
-    if preview.records.is_empty() {
-        return Err(Failure::usage("the node erases one record at a time: name one, or have it upgraded to 0.8.0"));
-    }
     let Some(reason) = options.reason.filter(|_| !options.dry_run) else {
         return session.output.show(&preview, |style| page_of_many(style, &preview));
     };

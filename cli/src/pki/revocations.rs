@@ -17,14 +17,12 @@ pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
         page.heading("Partners");
         page.fields("have all lists", names(&status.confirmed));
         page.fields("not confirmed", names(&status.unconfirmed));
-        page.fields("cannot enforce", names(&status.cannot_enforce));
         let lists = match status.lists.as_slice() {
             [] => "no revocation list is in force".to_owned(),
             lists => lists_table(style, lists),
         };
         format!("{}\n\n{}", lists.trim_end(), page.finish())
     })?;
-    note_cannot_enforce(session, &status.cannot_enforce);
     Ok(())
 }
 
@@ -48,14 +46,6 @@ pub(super) fn lists_table(style: &Style, lists: &[RevocationListInfo]) -> String
         ]
     };
     table(style, &["MEMBER", "SIGNED BY", "NUMBER", "REVOKED", "MADE", "NEXT DUE"], lists.iter().map(row).collect())
-}
-
-pub(super) fn note_cannot_enforce(session: &mut Session<'_>, partners: &[MemberId]) {
-    if let Some(names) = names(partners) {
-        session.output.note(&format!(
-            "warning: the nodes of {names} are too old to enforce revocations, or those in partitions, and accept a revoked node certificate until it expires"
-        ));
-    }
 }
 
 fn names(members: &[MemberId]) -> Option<String> {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{NodeStatus, RevocationStatus, Roster};
+use comity_client::answer::{NodeStatus, Roster};
 use comity_core::canonical::Hex32;
 use comity_core::{MemberId, sha256};
 use comity_identity::Authority;
@@ -29,7 +29,6 @@ use super::folder::FolderOptions;
 use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
-use super::revocations::note_cannot_enforce;
 use super::submit_crl::submit;
 use crate::client_errors::Explained as _;
 use crate::session::Session;
@@ -74,7 +73,6 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
     let mut roots = None;
     // Asked first, because the caller's own certificate may be on a list.
     if let Ok(node) = &node {
-        view.cannot_enforce = RevocationStatus::get(node).await.map(|status| status.cannot_enforce).unwrap_or_default();
         roots = roots_in_roster(node, member).await;
     }
     // One authority that fails does not stop the others.
@@ -194,7 +192,6 @@ fn show(session: &mut Session<'_>, view: &View) -> Result<(), Failure> {
         }
         page.finish()
     })?;
-    note_cannot_enforce(session, &view.cannot_enforce);
     Ok(())
 }
 
@@ -211,7 +208,7 @@ fn submit_command(file: &Path) -> String {
 struct View {
     revoked: Vec<Selected>,
     lists: Vec<ListView>,
-    /// The partners whose nodes are too old, as far as the node knows.
+    /// Always empty. Scripts for 0.8.0 read it.
     cannot_enforce: Vec<MemberId>,
 }
 

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{RevocationStatus, SubmittedRevocationList};
+use comity_client::answer::SubmittedRevocationList;
 use comity_core::FieldProblem;
 use comity_identity::key_file;
 use comity_identity::revocation::{CrlFile, folder};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use super::revocations::{asked, lists_table, note_cannot_enforce};
+use super::revocations::{asked, lists_table};
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -38,10 +38,6 @@ pub(super) async fn run(session: &mut Session<'_>, options: &SubmitCrlOptions) -
     let node = Box::pin(session.node()).await?;
     let submitted = submit(&node, file.to_pem().into_bytes(), options.allow_removals).await?;
     session.output.show(&submitted, |style| lists_table(style, &submitted.lists))?;
-    // This fails if the caller's own certificate is on the list.
-    if let Ok(status) = RevocationStatus::get(&node).await {
-        note_cannot_enforce(session, &status.cannot_enforce);
-    }
     session.output.note(match submitted.is_new {
         true => "in force at this node; the others fetch it from here\nnext:  comity pki revocations",
         false => "this node had the list already",

@@ -1,8 +1,8 @@
 //! `comity policy group`: this member's groups of partners, and the decision on states that join one.
 
 use clap::Subcommand;
+use comity_client::Node;
 use comity_client::answer::PartyGroups;
-use comity_client::{Node, StatusCode};
 use comity_core::MemberId;
 use comity_core::party_group::{GroupName, PartyGroup};
 use comity_offline::failure::Failure;
@@ -10,8 +10,7 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::client_errors::Explain as _;
-use crate::party_groups::{LIST_COMMAND, note_left_out, refused, unknown};
+use crate::party_groups::{LIST_COMMAND, note_left_out, unknown};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, wire};
@@ -63,13 +62,13 @@ pub(super) async fn run(command: GroupCommand, session: &mut Session<'_>) -> Res
         GroupCommand::List => list(session, &node).await,
         GroupCommand::Set { group, members } => set(session, &node, &group, &members).await,
         GroupCommand::Delete { group } => {
-            PartyGroups::delete(&node, &group).await.map_err(|error| refused(&asked(&group), error))?;
+            PartyGroups::delete(&node, &group).await.map_err(|error| asked(&group).refused(error))?;
             let view = DeletedView { deleted: group };
             session.output.show(&view, |_| format!("{}  deleted: its members keep their policies", view.deleted))
         }
         GroupCommand::Extend { group, party } => {
             let approval = PartyGroups::extend_policy(&node, &group, &party).await;
-            let approval = approval.map_err(|error| refused(&asked(&group), error))?;
+            let approval = approval.map_err(|error| asked(&group).refused(error))?;
             approve::deferred(session, &node, approval, |_| false).await
         }
         GroupCommand::Decline { group, party } => decline(session, &node, &group, party).await,
@@ -95,7 +94,7 @@ async fn list(session: &mut Session<'_>, node: &Node) -> Result<(), Failure> {
 
 async fn set(session: &mut Session<'_>, node: &Node, name: &GroupName, members: &[MemberId]) -> Result<(), Failure> {
     let before = all(node).await?.groups.into_iter().find(|group| group.name == *name);
-    let group = PartyGroups::set(node, name, members).await.map_err(|error| refused(&asked(name), error))?;
+    let group = PartyGroups::set(node, name, members).await.map_err(|error| asked(name).refused(error))?;
     session.output.show(&group, |_| match group.parties.as_slice() {
         [] => format!("{name}  stands for no active partner"),
         parties => format!("{name}  stands for {}", joined(parties, ", ")),
@@ -122,20 +121,15 @@ async fn decline(
         let group = all(node).await?.groups.into_iter().find(|group| group.name == *name);
         parties = group.ok_or_else(|| unknown(name))?.undecided;
     }
-    let group =
-        PartyGroups::decline_policy(node, name, &parties).await.map_err(|error| refused(&asked(name), error))?;
+    let group = PartyGroups::decline_policy(node, name, &parties).await.map_err(|error| asked(name).refused(error))?;
     session.output.show(&group, |_| format!("{name}  its policy is not applied to {}", joined(&parties, ", ")))?;
     note_undecided(session, &group);
     Ok(())
 }
 
-/// Names the states that wait for a decision on a group's policy. A released node has no groups.
+/// Names the states that wait for a decision on a group's policy.
 pub(super) async fn note_all_undecided(session: &mut Session<'_>, node: &Node) -> Result<(), Failure> {
-    match PartyGroups::get(node).await {
-        Ok(all) => all.groups.iter().for_each(|group| note_undecided(session, group)),
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {}
-        Err(error) => return Err(error.explain()),
-    }
+    all(node).await?.groups.iter().for_each(|group| note_undecided(session, group));
     Ok(())
 }
 
@@ -150,7 +144,7 @@ fn note_undecided(session: &mut Session<'_>, group: &PartyGroup) {
 }
 
 async fn all(node: &Node) -> Result<PartyGroups, Failure> {
-    PartyGroups::get(node).await.map_err(|error| refused(&Asked::about("groups", "comity node status"), error))
+    PartyGroups::get(node).await.map_err(|error| Asked::about("groups", "comity node status").refused(error))
 }
 
 fn asked(name: &GroupName) -> Asked {

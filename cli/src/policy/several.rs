@@ -16,7 +16,7 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, party_groups, policy_preview};
 
-/// The partner, if only one code is named. Released nodes have the calls for that case.
+/// The partner, if only one code is named.
 pub(super) fn only_party(named: &[PartyOrGroup]) -> Option<MemberId> {
     match named.first() {
         Some(first @ PartyOrGroup::Party(party)) if named.iter().all(|item| item == first) => Some(*party),
@@ -54,7 +54,7 @@ pub(super) async fn apply(session: &mut Session<'_>, parties: Vec<PartyOrGroup>,
     let request = PoliciesRequest { parties, text };
     let previews = preview(session, &request, file).await?;
     let node = session.node_for_long().await?;
-    let approval = request.send(&node).await.map_err(|error| party_groups::refused(&asked(&request, file), error))?;
+    let approval = request.send(&node).await.map_err(|error| asked(&request, file).refused(error))?;
     let shown = page(&Style { colour: false, is_terminal: false }, &previews);
     session.output.note(shown.trim_end());
     approve::deferred(session, &node, approval, |_| false).await
@@ -65,7 +65,7 @@ async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &st
     let parties = party_groups::expand(session, &request.parties).await?;
     let node = session.node_for_long().await?;
     session.output.working("checking what each partner would see");
-    let refused = |error| party_groups::refused(&asked(request, file), error);
+    let refused = |error| asked(request, file).refused(error);
     let (previews, cautions) = request.preview(&node).await.map_err(refused)?;
     let groups = PartyGroups::get(&node).await.map_err(refused)?.groups;
     let named = groups.iter().filter(|group| request.parties.contains(&PartyOrGroup::Group(group.name.clone())));

@@ -4,6 +4,7 @@
 use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall, ReportedTerms, WithheldShare};
 use comity_core::MemberId;
 use comity_core::holder::AfterRestore;
+use comity_core::warning::Warning;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 
@@ -162,8 +163,8 @@ fn joined(parties: &[MemberId]) -> String {
 async fn note_unknown_holdings(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let status = NodeStatus::get(&node).await.map_err(|error| about_lost().refused(error))?;
-    // Released nodes send the reason, and no code with arguments.
-    for warning in status.warnings.iter().filter(|warning| warning.reason == "HOLDINGS_UNKNOWN") {
+    for warning in status.warnings.iter().filter(|it| matches!(it.message.code, Some(Warning::HoldingsUnknown { .. })))
+    {
         session.output.note(&warning_note(warning));
     }
     Ok(())

@@ -1,8 +1,8 @@
 //! Printing the document of an own record, and replacing it.
 
 use clap::Args;
+use comity_client::Node;
 use comity_client::answer::{Record, RecordChange, Share};
-use comity_client::{Node, StatusCode};
 use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
@@ -131,10 +131,6 @@ async fn correct(
         Ok(RecordChange::Done(saved)) => show_saved(session, etag, &saved),
         // A correction makes no command for the list, so there is nothing to sign.
         Ok(RecordChange::Pending(approval)) => approve::deferred(session, node, *approval, |_| false).await,
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => Err(Failure::error(format!(
-            "{id}: this node is too old for --keep-shares, and nothing was stored: ask your administrator to upgrade it \
-             to 0.8.0 or later"
-        ))),
         Err(error) => Err(asked(id).refused(error)),
     }
 }

@@ -7,7 +7,6 @@ mod own;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use comity_client::StatusCode;
 use comity_client::answer::{Record, RecordChange};
 use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::document::{CustodyEvent, Document, Evidence, LinkTarget, SourcesBody};
@@ -230,7 +229,7 @@ fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
 }
 
 async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Failure> {
-    let (mut evidence, record) = own(session, custody.id).await?;
+    let (mut evidence, _) = own(session, custody.id).await?;
     if let Some(path) = &custody.check {
         let found = hashing::hash(session, path)?;
         ensure_same(custody.id, path, (evidence.sha256, evidence.bytes), &found)?;
@@ -254,10 +253,6 @@ async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Fa
         Ok(RecordChange::Done(changed)) => editing::show_changed(session, &changed),
         // Sharing makes no command for the list, so there is nothing to sign.
         Ok(RecordChange::Pending(approval)) => approve::deferred(session, &node, *approval, |_| false).await,
-        // Older nodes can only replace the document, which ends its shares.
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {
-            editing::replace(session, &node, record.etag, &record, &document, Shares::default()).await
-        }
         Err(error) => Err(asked(id).refused(error)),
     }
 }

@@ -43,7 +43,7 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("author", &view.author);
     page.field("created", when::local(view.create_time));
     page.field("changed", when::local(view.update_time));
-    page.fields("shared with", view.all_shares.iter().map(|share| shared(share, view)));
+    page.fields("shared with", view.all_shares.iter().map(shared));
     page.fields("held by", holders::lines(view));
     page.field("ballot", text_or_empty(status.and_then(ProposalStatus::ballot)));
     if view.document.is_some() {
@@ -59,7 +59,7 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
 }
 
 /// The party of a share and, if it gets nothing now, the reason.
-fn shared(share: &Share, record: &Record) -> String {
+fn shared(share: &Share) -> String {
     let until = when::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
     let onward = match share.grant {
@@ -68,7 +68,7 @@ fn shared(share: &Share, record: &Record) -> String {
         None => format!(", onward for “{}”", share.purpose),
     };
     let used = share.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
-    let why = match share.cause_in(record) {
+    let why = match share.cause {
         None => String::new(),
         Some(cause) if share.sees_nothing => format!(": sees nothing: {}", cause.in_words()),
         Some(cause) => format!(": gets nothing new: {}", cause.in_words()),

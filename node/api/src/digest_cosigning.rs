@@ -1,6 +1,5 @@
 //! Gathers cosignatures of the newest state and of the roster. Each node asks each voter once, and again only those that did not sign.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,22 +11,19 @@ use comity_core::checkpoint::SignedCheckpoint;
 use comity_proto::v1;
 use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
 use tokio::task::JoinSet;
-use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
+use tonic::Status;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 
 /// How long one member may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause before the first round, so that one round covers several changes. It doubles with each round.
 const PAUSE_MIN: Duration = Duration::from_millis(250);
 const PAUSE_MAX: Duration = Duration::from_secs(600);
-/// The interval for older nodes that lack this call. It is long because they record each one as refused.
-const OLDER_NODE_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Has each new state and roster cosigned, until shutdown.
 pub async fn cosign_digests_forever(node: Arc<Node>, shutdown: CancellationToken) {
-    let of = |kind| Gatherer { node: Arc::clone(&node), kind, older: BTreeMap::new() }.run();
+    let of = |kind| Gatherer { node: Arc::clone(&node), kind }.run();
     tokio::select! {
         () = of(DigestKind::State) => {}
         () = of(DigestKind::Roster) => {}
@@ -38,8 +34,6 @@ pub async fn cosign_digests_forever(node: Arc<Node>, shutdown: CancellationToken
 struct Gatherer {
     node: Arc<Node>,
     kind: DigestKind,
-    /// When nodes answered that they lack the call.
-    older: BTreeMap<MemberId, Instant>,
 }
 
 /// One digest, with the signatures so far.
@@ -51,7 +45,7 @@ struct Gathered {
 }
 
 impl Gatherer {
-    async fn run(mut self) {
+    async fn run(self) {
         let (list, kind) = (self.node.agreed_list.clone(), self.kind);
         loop {
             self.keep_cosigned_state().await;
@@ -80,7 +74,7 @@ impl Gatherer {
     }
 
     /// Returns when the digest of this size is cosigned, or cannot be.
-    async fn gather(&mut self, size: u64) {
+    async fn gather(&self, size: u64) {
         let (mut pause, mut gathered) = (PAUSE_MIN, None);
         loop {
             tokio::time::sleep(pause).await;
@@ -124,7 +118,7 @@ impl Gatherer {
     }
 
     /// Asks the voters that have not signed. Returns whether enough have now.
-    async fn round(&mut self, digest: &Digest, gathered: &mut Option<Gathered>) -> Result<bool, CosignError> {
+    async fn round(&self, digest: &Digest, gathered: &mut Option<Gathered>) -> Result<bool, CosignError> {
         // The member's new key may have been loaded since the last round, and its signature may be needed.
         let can_sign = self.node.agreed_list.cosigner().has_key_of(&digest.voters);
         let earlier = gathered.take().filter(|earlier| !can_sign || !earlier.request.note.is_empty());
@@ -133,9 +127,8 @@ impl Gatherer {
             None => gathered.insert(self.begin(digest).await?),
         };
         let list = &self.node.agreed_list;
-        self.older.retain(|_, asked| asked.elapsed() < OLDER_NODE_INTERVAL);
         let mut answers = JoinSet::new();
-        for member in missing.iter().copied().filter(|member| !self.older.contains_key(member)) {
+        for member in missing.iter().copied() {
             let Some(channel) = list.consensus().channel(member) else { continue };
             let request = request.clone();
             answers.spawn(async move { (member, ask(channel, request).await) });
@@ -150,9 +143,6 @@ impl Gatherer {
                     }
                 }
                 (Ok(_), _) => tracing::debug!(%member, "has no digest of this size"),
-                (Err(status), _) if status.code() == Code::Unimplemented => {
-                    self.older.insert(member, Instant::now());
-                }
                 (Err(status), _) => tracing::debug!(%member, code = ?status.code(), "did not cosign a digest"),
             }
         }

@@ -1,6 +1,5 @@
-//! Short calls that ask each partner's node for round-trip time, clock, consensus timing and revocation lists.
+//! Short calls that ask each partner's node for its version, round-trip time, clock, consensus timing and revocation lists.
 
-use std::collections::BTreeMap;
 use std::error::Error as _;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +14,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
-use tonic::{Code, Request, Status};
+use tonic::{Request, Status};
 
 use crate::convert;
 use crate::revocations::Revocations;
@@ -29,8 +28,9 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// For how long a call is repeated whose connection broke, and the pause before each repetition.
 const RETRY_FOR: Duration = Duration::from_secs(2);
 const RETRY_PAUSE: Duration = Duration::from_millis(400);
-/// The interval for older nodes that lack this call. It is long because they record each one as refused.
-const OLDER_NODE_INTERVAL: Duration = Duration::from_secs(3_600);
+/// The only supported version whose greeting does not name it.
+const UNNAMED_VERSION: &str = "0.8.0";
+const VERSION_MAX_BYTES: usize = 24;
 
 /// Calls each partner's node at intervals until shutdown. `after_round` is called when all have answered or failed.
 pub async fn greet_forever(
@@ -39,13 +39,9 @@ pub async fn greet_forever(
     mut after_round: impl FnMut(&Node),
     shutdown: CancellationToken,
 ) {
-    let mut older: BTreeMap<MemberId, Instant> = BTreeMap::new();
     loop {
-        let mut partners: Vec<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
+        let partners: Vec<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
         node.upkeep.retain_partners(&partners);
-        // After its upgrade a node is called again at once, because it may have a revocation list to pass on.
-        older.retain(|member, _| revocations.is_too_old(*member));
-        partners.retain(|member| older.get(member).is_none_or(|asked| asked.elapsed() > OLDER_NODE_INTERVAL));
         let request = v1::GreetRequest { stays_behind: node.upkeep.stays_behind(), ..revocations.greeting() };
         let mut answers = JoinSet::new();
         for member in partners {
@@ -60,10 +56,6 @@ pub async fn greet_forever(
                 node.upkeep.note_detour(member, node.agreed_list.consensus().detour(member));
                 match answer {
                     Ok(greeting) => node.upkeep.note_greeting(member, greeting),
-                    Err(NoGreeting::Older(greeting)) => {
-                        older.insert(member, Instant::now());
-                        node.upkeep.note_greeting(member, greeting);
-                    }
                     Err(NoGreeting::CertificateRefused) => {
                         node.upkeep.note_unanswered(member, Unanswered::Unreachable);
                         node.upkeep.note_certificate_refused(member);
@@ -92,8 +84,6 @@ pub async fn greet_forever(
 }
 
 enum NoGreeting {
-    /// An older node that lacks this call. Its refusal still gives round trip and clock.
-    Older(Greeting),
     /// It refused this node's certificate as expired or not yet valid.
     CertificateRefused,
     Unanswered(Unanswered),
@@ -132,7 +122,7 @@ async fn greet(
     match answer {
         Ok(Ok(answer)) => {
             let answer = answer.into_inner();
-            revocations.note_answer(member, answer.revocations.as_ref());
+            revocations.note_answer(member, &answer.revocations.unwrap_or_default());
             let clock = convert::from_time("clock", answer.clock).ok().flatten();
             let timing = answer.timing.map(|it| Timing {
                 heartbeat_ms: it.heartbeat_ms,
@@ -140,11 +130,8 @@ async fn greet(
                 election_max_ms: it.election_max_ms,
             });
             let certificate_ends = convert::from_time("certificate_ends", answer.certificate_ends).ok().flatten();
-            Ok(Greeting { round_trip, clock, timing, certificate_ends, stays_behind: answer.stays_behind })
-        }
-        Ok(Err(status)) if status.source().is_none() && status.code() == Code::Unimplemented => {
-            revocations.note_answer(member, None);
-            Err(NoGreeting::Older(of_refusal(&status, round_trip)))
+            let version = version_in(&answer.version);
+            Ok(Greeting { version, round_trip, clock, timing, certificate_ends, stays_behind: answer.stays_behind })
         }
         // A refusal is an answer, too.
         Ok(Err(status)) if status.source().is_none() && !comity_consensus::ran_out_of_time(&status) => {
@@ -158,10 +145,21 @@ async fn greet(
     }
 }
 
+/// The version that a greeting names. `None` for other text, which a partner must not get into an administrator's view.
+pub(crate) fn version_in(greeting: &str) -> Option<String> {
+    if greeting.is_empty() {
+        return Some(UNNAMED_VERSION.to_owned());
+    }
+    let is_version = greeting.len() <= VERSION_MAX_BYTES
+        && greeting.starts_with(|c: char| c.is_ascii_digit())
+        && greeting.chars().all(|c| c.is_ascii_alphanumeric() || ".+-".contains(c));
+    is_version.then(|| greeting.to_owned())
+}
+
 /// A refusal gives only round trip and clock.
 fn of_refusal(status: &Status, round_trip: Duration) -> Greeting {
     let clock = date_of(status.metadata());
-    Greeting { round_trip, clock, timing: None, certificate_ends: None, stays_behind: false }
+    Greeting { version: None, round_trip, clock, timing: None, certificate_ends: None, stays_behind: false }
 }
 
 /// A timeout does not show that the connection is broken.
@@ -179,6 +177,15 @@ fn date_of(metadata: &MetadataMap) -> Option<Timestamp> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_greeting_without_a_version_is_of_the_last_release_and_other_text_is_not_shown() {
+        assert_eq!(version_in("").as_deref(), Some("0.8.0"));
+        assert_eq!(version_in("0.10.0-rc.1").as_deref(), Some("0.10.0-rc.1"));
+        for text in ["0.9.0\u{1b}[2J", "0.9.0 call us", "visit.example", &"1".repeat(25)] {
+            assert_eq!(version_in(text), None, "{text}");
+        }
+    }
 
     #[test]
     fn the_date_of_an_answer_is_read() {

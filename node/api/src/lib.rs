@@ -44,7 +44,7 @@ pub use greeting::greet_forever;
 pub use health::StatusQueries;
 pub use in_process::InProcess;
 pub use layer::{Access, AccessLayer};
-pub use probe::{PartnerVersion, Probe, ProbeFailure, probe};
+pub use probe::{Probe, ProbeFailure, probe};
 pub use quota::Quota;
 pub use reading::{AGE_HEADER, READ_HEADER};
 pub use revocations::Revocations;

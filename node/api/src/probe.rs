@@ -8,34 +8,24 @@ use comity_core::reason::Reason;
 use comity_identity::{ConnectError, MemberConnector, causes, explain_tls_error, refused_certificate, with_causes};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
+use tonic::Status;
 use tonic::transport::Endpoint;
-use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use crate::convert;
+use crate::greeting::version_in;
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What a partner's node answered.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Probe {
-    /// Which version it runs.
-    pub version: PartnerVersion,
+    /// Which version it runs. `None` if its answer has other text there.
+    pub version: Option<String>,
     /// From the call to the answer, without the handshake.
     pub round_trip: Duration,
-    /// How far its clock is ahead of this machine's. Version 0.1.0 does not report it.
+    /// How far its clock is ahead of this machine's.
     pub clock_ahead_s: Option<i64>,
-}
-
-/// Nodes do not report their version, but their answers differ.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum PartnerVersion {
-    /// 0.1.0, which lacks the call.
-    WithoutGreeting,
-    /// 0.2.0.
-    WithoutRevocation,
-    /// 0.3.0 or newer.
-    Current,
 }
 
 /// The step at which it failed. Each text is for people.
@@ -73,12 +63,8 @@ pub async fn probe(connector: MemberConnector, endpoint: &str, federation: Hex32
         Ok(answer) => {
             let (answer, now) = (answer.into_inner(), comity_system::now());
             let clock = convert::from_time("clock", answer.clock).ok().flatten();
-            let version =
-                if answer.revocations.is_some() { PartnerVersion::Current } else { PartnerVersion::WithoutRevocation };
+            let version = version_in(&answer.version);
             Ok(Probe { version, round_trip, clock_ahead_s: clock.map(|clock| clock.as_seconds() - now.as_seconds()) })
-        }
-        Err(status) if status.source().is_none() && status.code() == Code::Unimplemented => {
-            Ok(Probe { version: PartnerVersion::WithoutGreeting, round_trip, clock_ahead_s: None })
         }
         Err(status) if is_other_federation(&status) => Err(ProbeFailure::OtherFederation),
         Err(status) => {

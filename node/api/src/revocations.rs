@@ -6,7 +6,7 @@
 mod catching_up;
 mod fetching;
 mod following;
-pub(crate) mod partners;
+mod partners;
 pub(crate) mod versions;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -17,7 +17,7 @@ use comity_identity::revocation::{Added, CrlFile, InvalidCrl, Removals, Revocati
 use comity_system::now;
 use tokio::time::Instant;
 
-use self::partners::{Enforcement, Partners};
+use self::partners::Partners;
 use self::versions::Versions;
 
 /// This node's revocation lists, and what it knows of its partners' lists. Clones share them.
@@ -65,12 +65,12 @@ impl Revocations {
         Ok(added)
     }
 
-    /// The partners whose nodes were last known to be in this state.
-    pub(crate) fn partners_with(&self, enforcement: Enforcement, own: &Versions) -> Vec<MemberId> {
-        let (mut members, digest) = (self.partner_ids(), own.digest());
+    /// The partners whose nodes have reported that they have all of these lists, and the others.
+    pub(crate) fn confirmed_and_unconfirmed(&self, own: &Versions) -> (Vec<MemberId>, Vec<MemberId>) {
+        let members = self.partner_ids();
+        let digest = own.digest();
         let partners = self.partners();
-        members.retain(|member| partners.enforcement(*member, own, &digest) == enforcement);
-        members
+        members.into_iter().partition(|member| partners.has_all(*member, own, &digest))
     }
 
     fn partner_ids(&self) -> Vec<MemberId> {

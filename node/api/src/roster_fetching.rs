@@ -14,8 +14,8 @@ use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
+use tonic::Status;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 
 use crate::reading::ROSTER_UNCONFIRMED;
 use crate::serve::MESSAGE_MAX_BYTES;
@@ -26,8 +26,6 @@ const INTERVAL: Duration = Duration::from_secs(2);
 const PROOF_TIMEOUT: Duration = Duration::from_secs(300);
 /// The pause for a node whose roster was not proven.
 const UNPROVEN_PAUSE: Duration = Duration::from_secs(600);
-/// The pause for older nodes that lack this call. It is long because they record each one as refused.
-const OLDER_NODE_PAUSE: Duration = Duration::from_secs(3_600);
 /// For how long a confirmation counts, beyond the time in which every member has its turn.
 const CONFIRMED_FOR: Duration = Duration::from_secs(3);
 /// How many members must confirm the roster after a start. One alone could be the member that was expelled.
@@ -114,7 +112,6 @@ fn take_up(consensus: &Consensus, member: MemberId, version: u64, answer: Result
             tracing::info!(from = %member, commands = roster.commands(), "a newer roster is in force");
             consensus.remember_roster(roster);
         }
-        Err(NoRoster::Call(status)) if status.code() == Code::Unimplemented => return OLDER_NODE_PAUSE,
         Err(NoRoster::Call(status)) => tracing::debug!(%member, code = ?status.code(), "sent no roster"),
         Err(NoRoster::Unproven(problem)) => {
             tracing::warn!(%member, %problem, "a newer roster is not proven, and is ignored");

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Ends, Node};
+use comity_app::Node;
 use comity_core::access::certificate::Port;
 use comity_identity::tls::{ServerConfig, TlsSetupError, operator_config, server_config};
 use comity_identity::{
@@ -27,7 +27,6 @@ use crate::revocations::Revocations;
 use crate::services;
 use crate::standard::with_reflection;
 use crate::strangers::{RefusedHandshakeQuota, record_refused};
-use crate::table::Listener;
 use crate::tally::{Tally, record_connections};
 
 /// The largest message either way, in bytes: a page, or a document and its envelope.
@@ -189,12 +188,9 @@ impl ListenerParts {
             tokio::spawn(record_connections(Arc::clone(&self.node), to_write, self.counts_interval)),
             tokio::spawn(record_refused(Arc::clone(&self.node), name, refused, self.strangers.clone())),
         ];
-        let (live, trust, node) = (self.live.clone(), self.trust.clone(), Arc::clone(&self.node));
+        let live = self.live.clone();
+        let trust = self.trust.clone();
         let incoming = incoming.map(move |(peer, remote, connection)| {
-            if name == Listener::Peer {
-                // Older nodes do not report the expiry in their greeting, so take it from the handshake.
-                node.upkeep.note_end(Ends::PartnerCertificate(peer.member), peer.not_after);
-            }
             let age_max = limits.connection_age_max;
             Ok::<_, std::io::Error>(ServedConnection::new(
                 connection,

@@ -28,7 +28,6 @@ mod order;
 pub(crate) mod plans;
 mod preconditions;
 pub(crate) mod proposals;
-mod raising;
 mod set_attention;
 mod set_comparison;
 mod set_corrections;

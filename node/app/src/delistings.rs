@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use comity_consensus::Consensus;
 use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
-use comity_core::document::{Document, DocumentVersion, ReadBody};
+use comity_core::document::Document;
 use comity_core::list::{BallotId, EntryId};
 use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
@@ -141,8 +141,7 @@ impl Delistings {
     /// approved.
     ///
     /// # Errors
-    /// The entry is not on the list, its proposer is no longer active, a field is invalid, or the same request is held
-    /// back.
+    /// The entry is not on the list, its proposer is no longer active, or a field is invalid.
     #[boxed]
     pub async fn register_delisting(
         &self,
@@ -162,11 +161,6 @@ impl Delistings {
                 format!("{proposer} proposed {entry} and is no longer a member: table the delisting yourself");
             return Err(AppError::Precondition { reason: Reason::ProposerLeft, problem });
         }
-        let is_same = |earlier: &ReadBody| match earlier {
-            ReadBody::DelistingRequest(it) => it.about == proposal && it.entry == entry && it.received == received,
-            _ => false,
-        };
-        self.ensure_not_held_back(author, proposer, is_same).await?;
         let request =
             DelistingRequest { marking: self.marking_for(proposer), about: proposal, entry, received, due, note };
         self.store_and_ask_share(author, Document::DelistingRequest(request), proposer, from).await
@@ -175,8 +169,7 @@ impl Delistings {
     /// Answers that an entry stays on the list.
     ///
     /// # Errors
-    /// There is no such request that this member has to answer, it was answered already, or a refusal of it is held
-    /// back.
+    /// There is no such request that this member has to answer, or it was answered already.
     #[boxed]
     pub async fn refuse_delisting(
         &self,
@@ -197,8 +190,6 @@ impl Delistings {
             });
         }
         let to = id.originator();
-        let is_same = |earlier: &ReadBody| matches!(earlier, ReadBody::DelistingRefusal(it) if it.request == id);
-        self.ensure_not_held_back(author, to, is_same).await?;
         let refusal = DelistingRefusal { marking: self.marking_for(to), about: request.proposal, request: id, reason };
         self.store_and_ask_share(author, Document::DelistingRefusal(refusal), to, String::new()).await
     }
@@ -208,7 +199,7 @@ impl Delistings {
         Marking { releasable_to, ..Marking::originator_only(Tier::Official) }
     }
 
-    /// Stores a request or refusal in a form that `to` reads, and asks to share it with `to`.
+    /// Stores a request or refusal, and asks to share it with `to`.
     async fn store_and_ask_share(
         &self,
         author: &SpiffeId,
@@ -220,12 +211,6 @@ impl Delistings {
         let mut violations = Violations::default();
         self.records.check_marking(author, document.marking(), &mut violations);
         violations.into_result()?;
-        let version = if is_own {
-            DocumentVersion::CURRENT
-        } else {
-            self.members.document_version_of(to).unwrap_or(DocumentVersion::FIRST)
-        };
-        let document = document.for_version(version);
         document.check()?;
         let new = self.records.new_record(author, document)?;
         if !from.is_empty() {

@@ -146,7 +146,7 @@ impl Members {
 
     /// A member or recipient as input for the release decision.
     pub(crate) fn party(&self, member: MemberId) -> Option<Party> {
-        let version = self.document_version_of(member).unwrap_or(DocumentVersion::FIRST);
+        let version = self.document_version_of(member).unwrap_or(DocumentVersion::OF_UNHEARD_PARTNER);
         self.roster(|roster| parties::party(roster, member, version))
     }
 

@@ -105,10 +105,10 @@ impl Upkeep {
 
     /// Notes what a partner's node answered to a short call.
     pub fn note_greeting(&self, member: MemberId, greeting: Greeting) {
-        self.greetings.answered(member, greeting, Instant::now());
         if let Some(end) = greeting.certificate_ends {
             self.note_end(Ends::PartnerCertificate(member), end);
         }
+        self.greetings.answered(member, greeting, Instant::now());
     }
 
     /// Notes that a partner's node has said in its own short call that it does not follow the list.

@@ -33,7 +33,6 @@ pub(crate) struct LocalStatus {
     pub(crate) warnings: Vec<Notice>,
     /// Why this node cannot reach others, by member.
     unreachable: Vec<Notice>,
-    /// A running node of an earlier version does not send it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     disks: Vec<DiskUsage>,
     /// Why smart cards were refused since their files were read.

@@ -12,7 +12,6 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
             "comity pki new-authority, then as an administrator:  comity member rotate-keys --root NEW --root OLD"
         }
         Warning::CertificateRevoked => "comity pki issue --role node --force, then  comity pki renew",
-        Warning::RevocationsNotEnforced { .. } => "comity pki revocations",
         Warning::ClockWrong { .. } => "timedatectl set-ntp true  on the node's machine",
         Warning::RosterOfGenesis { .. } | Warning::RosterMayBeOld { .. } => {
             "at another member:  comity list export --commands -O list.json"

@@ -2,11 +2,10 @@
 
 use std::time::Duration;
 
-use comity_core::action::{Action, RecordAction};
 use comity_core::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Evidence, IntendedUse};
-use comity_core::dossier::{Addressee, DossierChange, Omitted, Selection, WhyOmitted};
+use comity_core::dossier::{Addressee, DossierChange, Selection};
 use comity_core::export::ListExport;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
@@ -14,7 +13,6 @@ use comity_core::{RecordId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
-use tonic::Code;
 
 use crate::answer::{Approval, OmittedRecord};
 use crate::coded::Coded;
@@ -112,8 +110,6 @@ async fn export(
 }
 
 /// A page of what a dossier omits, and the token of the next one.
-///
-/// A node before 0.5.0 knows only what the request names.
 pub async fn omissions(
     node: &Node,
     approval: &Approval,
@@ -129,25 +125,8 @@ pub async fn omissions(
         let why = Coded::read(it.why, it.message);
         Ok(OmittedRecord { id: parse("id", &it.id)?, title: it.title, banner: it.banner, why, is_later: it.is_later })
     };
-    match full_page(size, token, page).await {
-        Ok((found, next)) => Ok((found.into_iter().map(read).collect::<Result<_, CallError>>()?, next)),
-        Err(error) if error.code() == Some(Code::Unimplemented) => {
-            Ok((approval.details.as_ref().map(left_out).unwrap_or_default(), String::new()))
-        }
-        Err(error) => Err(error),
-    }
-}
-
-fn left_out(details: &Details) -> Vec<OmittedRecord> {
-    let Action::Record(RecordAction::Dossier(selection)) = &details.action else { return Vec::new() };
-    let omitted = selection.left_out.iter().map(|Omitted { record, why }| {
-        let document = details.records.iter().find(|it| it.id == *record).and_then(|it| it.own_document());
-        let (title, banner) = document.map(|it| (it.title(), it.marking().to_string())).unwrap_or_default();
-        let why = WhyOmitted::from(why);
-        let why = Coded { english: why.to_string(), code: Some(why) };
-        OmittedRecord { id: *record, title, banner, why, is_later: false }
-    });
-    omitted.collect()
+    let (found, next) = full_page(size, token, page).await?;
+    Ok((found.into_iter().map(read).collect::<Result<_, CallError>>()?, next))
 }
 
 /// An approved dossier.

@@ -139,8 +139,7 @@ pub async fn cosigned_checkpoint(node: &Node) -> Result<Cosigned, NotProven> {
     if heads.cosigned.attested.member != node.member() {
         return Err(NotProven::Others);
     }
-    // Nothing is confirmed if the present checkpoint is older than the cosigned one. That is no error, because an older node reads the
-    // two one after the other.
+    // Nothing is confirmed if the present checkpoint is older than the cosigned one.
     let is_confirmed = heads.cosigned.is_confirmed && heads.begin_proof(Vec::new()).is_ok();
     Ok(Cosigned { is_confirmed, ..heads.cosigned })
 }

@@ -4,12 +4,9 @@
 //! heartbeats or another member's objection would wait.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_core::reason::Reason;
 use comity_proto::v1;
 use futures::future::BoxFuture;
 use futures::stream::{FuturesUnordered, StreamExt as _};
@@ -17,8 +14,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 
 use crate::bandwidth::SendWindow;
-use crate::pace::Pace;
-use crate::peers::{CallError, Peers};
+use crate::peers::Peers;
 use crate::proposer::{self, PROPOSE_TIMEOUT, Proposer};
 use crate::types::{Command, NodeId};
 use crate::wire::{self, BATCH_MAX_BYTES, SUBMIT_MAX_COMMANDS};
@@ -29,8 +25,6 @@ const CALL_TIMEOUT: Duration = PROPOSE_TIMEOUT.saturating_add(Duration::from_mil
 const APART: Duration = Duration::from_millis(20);
 /// Fewer than the smallest share of calls that a leader gives a member.
 const CALLS_MAX: usize = 12;
-/// A single command that takes longer has waited in a queue, however far away the leader is.
-const QUEUED_AFTER: Duration = Duration::from_millis(1_500);
 /// How much of a leader's words is kept.
 const PROBLEM_MAX_CHARS: usize = 300;
 
@@ -49,27 +43,14 @@ pub(crate) enum Attempt {
     Again(String),
 }
 
-/// The last leader that this node has heard, if that takes batches. Clones share it.
-#[derive(Clone, Default)]
-pub(crate) struct BatchLeader(Arc<AtomicU64>);
-
-impl BatchLeader {
-    pub(crate) fn note(&self, leader: NodeId, takes_batches: bool) {
-        self.0.store(if takes_batches { leader } else { 0 }, Ordering::Relaxed);
-    }
-}
-
 /// Where commands go.
 pub(crate) trait Leaders: Send + Sync + 'static {
-    fn takes_batches(&self, leader: NodeId) -> bool;
-
     fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, Failed>>;
 }
 
 /// A whole call has failed.
 pub(crate) struct Failed {
     problem: String,
-    is_busy: bool,
 }
 
 /// This node's own proposer, and the other nodes.
@@ -77,14 +58,9 @@ pub(crate) struct Nodes {
     pub(crate) member: MemberId,
     pub(crate) proposer: Proposer,
     pub(crate) peers: Peers,
-    pub(crate) batch_leader: BatchLeader,
 }
 
 impl Leaders for Nodes {
-    fn takes_batches(&self, leader: NodeId) -> bool {
-        leader == self.peers.own().node || leader == self.batch_leader.0.load(Ordering::Relaxed)
-    }
-
     fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, Failed>> {
         if leader == self.peers.own().node {
             Box::pin(self.propose(commands))
@@ -97,21 +73,16 @@ impl Leaders for Nodes {
 impl Nodes {
     async fn propose(&self, commands: Vec<Command>) -> Result<v1::SubmitResponse, Failed> {
         let results = self.proposer.propose(self.member, commands).await;
-        let results = results.map_err(|busy| Failed { problem: busy.to_string(), is_busy: true })?;
+        let results = results.map_err(|busy| Failed { problem: busy.to_string() })?;
         Ok(v1::SubmitResponse { results: results.into_iter().map(proposer::answer).collect(), ..Default::default() })
     }
 
     async fn call(&self, leader: NodeId, commands: Vec<Command>) -> Result<v1::SubmitResponse, Failed> {
         let timeout = CALL_TIMEOUT + commands.iter().map(Command::time_to_carry).sum::<Duration>();
-        let mut commands = Vec::from_iter(commands.iter().map(wire::from_command));
-        let command = if commands.len() == 1 { commands.pop() } else { None };
-        let message = v1::SubmitRequest { sender: Some(self.peers.own().into()), command, commands };
+        let commands = commands.iter().map(wire::from_command).collect();
+        let message = v1::SubmitRequest { sender: Some(self.peers.own().into()), command: None, commands };
         let call = self.peers.call(leader, timeout, message, |mut client, it| async move { client.submit(it).await });
-        call.await.map_err(|error| {
-            let busy = [Reason::TooBusy.as_str(), crate::rejection::BUSY];
-            let is_busy = matches!(&error, CallError::Refused { reason, .. } if busy.contains(&reason.as_str()));
-            Failed { problem: error.to_string(), is_busy }
-        })
+        call.await.map_err(|error| Failed { problem: error.to_string() })
     }
 }
 
@@ -176,7 +147,6 @@ struct Line<'a> {
     calls: FuturesUnordered<BoxFuture<'a, EndedCall>>,
     unanswered_bytes: usize,
     window: SendWindow,
-    pace: Pace,
     next_at: Instant,
 }
 
@@ -184,9 +154,8 @@ struct EndedCall {
     waiting: Vec<Waiting>,
     answer: Result<v1::SubmitResponse, Failed>,
     took: Duration,
-    /// When it began: the unanswered bytes with its own, and the slowdowns so far.
+    /// The unanswered bytes when it began, with its own.
     unanswered_bytes: usize,
-    slowdowns: u64,
 }
 
 impl<'a> Line<'a> {
@@ -199,43 +168,36 @@ impl<'a> Line<'a> {
             calls: FuturesUnordered::new(),
             unanswered_bytes: 0,
             window: SendWindow::default(),
-            pace: Pace::default(),
             next_at: Instant::now(),
         }
     }
 
     fn has_room(&self) -> bool {
-        if self.leaders.takes_batches(self.leader) {
-            self.calls.len() < CALLS_MAX && self.unanswered_bytes < self.window.bytes()
-        } else {
-            self.calls.len() < self.pace.underway()
-        }
+        self.calls.len() < CALLS_MAX && self.unanswered_bytes < self.window.bytes()
     }
 
     fn send_what_is_due(&mut self) {
         while self.has_room() && (self.calls.is_empty() || Instant::now() >= self.next_at) {
-            let takes_batches = self.leaders.takes_batches(self.leader);
-            let waiting = self.next_message(if takes_batches { SUBMIT_MAX_COMMANDS } else { 1 });
+            let waiting = self.next_message();
             if waiting.is_empty() {
                 return;
             }
             let began = Instant::now();
-            self.next_at = if takes_batches { began + APART } else { began };
+            self.next_at = began + APART;
             let unanswered_bytes = self.unanswered_bytes;
-            let slowdowns = self.pace.slowdowns();
             let call = self.leaders.submit(self.leader, waiting.iter().map(|it| it.command.clone()).collect());
             self.calls.push(Box::pin(async move {
                 let answer = call.await;
-                EndedCall { waiting, answer, took: began.elapsed(), unanswered_bytes, slowdowns }
+                EndedCall { waiting, answer, took: began.elapsed(), unanswered_bytes }
             }));
         }
     }
 
     /// Takes commands from the queue, and counts them as unanswered. The last one may exceed the window.
-    fn next_message(&mut self, commands_max: usize) -> Vec<Waiting> {
+    fn next_message(&mut self) -> Vec<Waiting> {
         let full_bytes = self.window.bytes().min(self.unanswered_bytes + BATCH_MAX_BYTES);
         let mut message = Vec::new();
-        while message.is_empty() || (message.len() < commands_max && self.unanswered_bytes < full_bytes) {
+        while message.is_empty() || (message.len() < SUBMIT_MAX_COMMANDS && self.unanswered_bytes < full_bytes) {
             let Some((_, waiting)) = self.queue.pop_first() else { break };
             if !waiting.answer.is_closed() {
                 self.unanswered_bytes += waiting.command.size_bytes();
@@ -246,12 +208,11 @@ impl<'a> Line<'a> {
     }
 
     fn note(&mut self, call: EndedCall) {
-        let EndedCall { waiting, answer, took, unanswered_bytes, slowdowns } = call;
-        self.pace.note(slowdowns, took > QUEUED_AFTER || answer.as_ref().is_err_and(|failed| failed.is_busy));
+        let EndedCall { waiting, answer, took, unanswered_bytes } = call;
         let mut is_committed = true;
         for (at, waiting) in waiting.into_iter().enumerate() {
             let attempt = match &answer {
-                Ok(answer) => attempt_of(answer.results.get(at).unwrap_or(answer)),
+                Ok(answer) => attempt_of(answer.results.get(at).unwrap_or(&v1::SubmitResponse::default())),
                 Err(failed) => Attempt::Again(failed.problem.clone()),
             };
             is_committed &= attempt == Attempt::Committed;

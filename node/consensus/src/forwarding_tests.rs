@@ -1,4 +1,4 @@
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use comity_core::list::Submission;
 use futures::future::join_all;
@@ -6,8 +6,7 @@ use futures::future::join_all;
 use super::*;
 use crate::proposer::Proposed;
 
-const TODAYS: NodeId = 1;
-const RELEASED: NodeId = 2;
+const FAST: NodeId = 1;
 const SLOW: NodeId = 3;
 const LOST: NodeId = 4;
 const REFUSED: u8 = 255;
@@ -17,10 +16,6 @@ const REFUSED: u8 = 255;
 struct Distant(Arc<Mutex<Vec<Vec<u8>>>>);
 
 impl Leaders for Distant {
-    fn takes_batches(&self, leader: NodeId) -> bool {
-        leader != RELEASED
-    }
-
     fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, Failed>> {
         let marks = Vec::from_iter(commands.iter().map(|command| command.submission().envelope[0]));
         self.0.lock().unwrap().push(marks.clone());
@@ -54,10 +49,9 @@ async fn calls_to(leader: NodeId) -> Vec<usize> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn calls_grow_with_what_the_line_carries_and_a_released_leader_gets_single_commands() {
-    assert_eq!(calls_to(TODAYS).await.len(), 3);
+async fn calls_grow_with_what_the_line_carries() {
+    assert_eq!(calls_to(FAST).await.len(), 3);
     assert!(calls_to(SLOW).await.iter().all(|commands| 500 * commands < 32_000));
-    assert_eq!(calls_to(RELEASED).await, [1; 400]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -65,7 +59,7 @@ async fn objections_overtake_a_batch_and_each_command_has_its_own_result() {
     let leaders = Distant::default();
     let forwarder = Forwarder::start(leaders.clone());
     let commands = [(1, Priority::InBatch), (REFUSED, Priority::InBatch), (3, Priority::UrgentInBatch)];
-    let attempts = join_all(commands.map(|(mark, priority)| forwarder.forward(TODAYS, command(mark), priority))).await;
+    let attempts = join_all(commands.map(|(mark, priority)| forwarder.forward(FAST, command(mark), priority))).await;
     assert_eq!(Vec::from_iter(attempts.iter().map(|it| *it == Attempt::Committed)), [true, false, true]);
     assert_eq!(*leaders.0.lock().unwrap(), [[3, 1, REFUSED]]);
 }
@@ -76,7 +70,7 @@ async fn nothing_waits_for_a_lost_leader_once_another_leads() {
     let stuck = join_all((0..100).map(|_| forwarder.forward(LOST, command(0), Priority::InBatch)));
     let later = async {
         tokio::time::sleep(Duration::from_secs(1)).await;
-        forwarder.forward(TODAYS, command(1), Priority::Single).await
+        forwarder.forward(FAST, command(1), Priority::Single).await
     };
     assert_eq!(tokio::join!(stuck, later), (vec![leader_changes(); 100], Attempt::Committed));
 }

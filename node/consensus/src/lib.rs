@@ -32,7 +32,6 @@ mod off_thread;
 mod old_roots;
 mod on_disk;
 mod own_commands;
-mod pace;
 mod packed_file;
 mod pages;
 mod peer_answer;

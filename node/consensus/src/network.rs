@@ -23,7 +23,7 @@ use crate::peers::{CallError, Peers};
 use crate::random::jitter;
 use crate::snapshot::{Snapshot, SnapshotData};
 use crate::types::{NodeId, TypeConfig, Vote};
-use crate::underway::{self, Follower, FollowerAnswer};
+use crate::underway::{self, Follower};
 use crate::wire::{
     self, AppendRequest, AppendResponse, InvalidMessage, SnapshotAnswer, SnapshotOffer, TransferRequest,
     TransferResponse, VoteRequest, VoteResponse,
@@ -140,7 +140,7 @@ impl Follower for PeerNetwork {
         mut rpc: AppendRequest,
         option: RPCOption,
         follows: bool,
-    ) -> Result<FollowerAnswer, RpcError> {
+    ) -> Result<AppendResponse, RpcError> {
         // After a restart, openraft sends no committed position until an entry of the new term is committed. This node knows it from its
         // log. Without it, followers would not accept commands whose text was erased.
         rpc.leader_commit = rpc.leader_commit.max(self.log.committed());
@@ -154,17 +154,14 @@ impl Follower for PeerNetwork {
                 if follows {
                     request.metadata_mut().insert(wire::FOLLOWS, MetadataValue::from_static("1"));
                 }
-                let answer = client.append_entries(request).await?;
-                let in_order = answer.metadata().contains_key(wire::IN_ORDER);
-                Ok(answer.map(|answer| (answer, in_order)))
+                client.append_entries(request).await
             })
             .await;
         if answer.is_err() && fault::is(Fault::CommitWithoutQuorum) {
-            return Ok(FollowerAnswer { answer: AppendResponse::Success, in_order: false });
+            return Ok(AppendResponse::Success);
         }
-        let (answer, in_order) = answer.map_err(|error| self.rpc_error(RPCTypes::AppendEntries, error))?;
-        let answer = wire::append_response(answer).map_err(|problem| self.nonsense(problem))?;
-        Ok(FollowerAnswer { answer, in_order })
+        let answer = answer.map_err(|error| self.rpc_error(RPCTypes::AppendEntries, error))?;
+        wire::append_response(answer).map_err(|problem| self.nonsense(problem))
     }
 
     fn check_answer(&self, asked: &SentEntries, answer: &AppendResponse) -> Result<(), RpcError> {

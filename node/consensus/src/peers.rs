@@ -37,8 +37,6 @@ const BACKOFF_MIN_MS: u64 = 50;
 const BACKOFF_MAX_MS: u64 = 1_000;
 /// How long the answer to a ping may take on a line on which other data arrives meanwhile.
 const BUSY_PING_TIMEOUT: Duration = Duration::from_secs(120);
-/// After this time a node is asked again to relay connections, although its version could not do that.
-const RELAY_RETRY: Duration = Duration::from_secs(600);
 /// The message of hyper for a call whose connection ended first.
 const CANCELLED: &str = "operation was canceled";
 /// Enough for a partner's pages during a round trip of 400 ms, at the rate at which a node processes them.
@@ -190,8 +188,6 @@ struct CallBackoff {
     ended: bool,
     /// Whether the last call was answered in time.
     answers: Option<Answers>,
-    /// When it answered that its version cannot relay connections.
-    could_not_relay: Option<Instant>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -271,13 +267,9 @@ impl Peers {
             let Some(peers) = peers.upgrade() else { return Vec::new() };
             let known = peers.read().unwrap_or_else(PoisonError::into_inner);
             let fits = |peer: &&Arc<Peer>| {
-                peer.member != member && peer.role == PeerRole::Voting && peer.backoff().may_relay()
+                peer.member != member && peer.role == PeerRole::Voting && peer.backoff().problem.is_none()
             };
-            let candidate = |peer: &Arc<Peer>| {
-                let (member, channel, peer) = (peer.member, peer.channel.clone(), Arc::clone(peer));
-                let does_not_relay = Box::new(move || peer.backoff().could_not_relay = Some(Instant::now()));
-                RelayCandidate { member, channel, does_not_relay }
-            };
+            let candidate = |peer: &Arc<Peer>| RelayCandidate { member: peer.member, channel: peer.channel.clone() };
             known.values().filter(fits).map(candidate).collect()
         })
     }
@@ -443,11 +435,6 @@ fn last_roots(row: &RosterMember) -> Result<TrustStore, String> {
 }
 
 impl CallBackoff {
-    /// Whether the node is reached and may be able to relay. A node that could not is asked again later, because it may have been upgraded.
-    fn may_relay(&self) -> bool {
-        self.problem.is_none() && self.could_not_relay.is_none_or(|said| said.elapsed() > RELAY_RETRY)
-    }
-
     fn admit(&self, member: MemberId) -> Result<(), CallError> {
         match self.no_calls_until {
             Some(until) if Instant::now() < until => {

@@ -25,7 +25,7 @@ use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};
 
 /// The places that are reserved for each other member's node.
 const MAX_OF_MEMBER: usize = 64;
-/// How many of its places a node fills with commands that are not urgent. Nodes before 0.6.0 make room for no command.
+/// How many of its places a node fills with commands that are not urgent. So an urgent one finds room at once.
 const MAX_NOT_URGENT: usize = 60;
 /// How many of its own commands a node keeps. Those beyond its places wait for one.
 const MAX_OWN: usize = 4_096;

@@ -20,7 +20,6 @@ use tokio::io::{AsyncRead, AsyncWrite, DuplexStream, ReadBuf};
 use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 
 use crate::relayed;
 use crate::watched_line::WatchedLine;
@@ -41,8 +40,6 @@ const BUFFER_BYTES: usize = 256 * 1024;
 pub(crate) struct RelayCandidate {
     pub(crate) member: MemberId,
     pub(crate) channel: Channel,
-    /// To be called if this node's version cannot relay.
-    pub(crate) does_not_relay: Box<dyn FnOnce() + Send>,
 }
 
 /// The nodes that could relay at this moment.
@@ -155,19 +152,13 @@ impl Route {
         candidate: RelayCandidate,
         address: &str,
     ) -> Result<Line, Box<dyn std::error::Error + Send + Sync>> {
-        let RelayCandidate { member, channel, does_not_relay } = candidate;
+        let RelayCandidate { member, channel } = candidate;
         let (near, far) = tokio::io::duplex(BUFFER_BYTES);
         let (reads, writes) = tokio::io::split(far);
         let wanted = v1::RelayRequest { member: self.member.to_string(), data: Vec::new() };
         let data = relayed::read_from(reads).map(|data| v1::RelayRequest { data, ..Default::default() });
         let answers = LineServiceClient::new(channel).relay(futures::stream::iter([wanted]).chain(data)).await;
-        let mut answers = answers
-            .inspect_err(|status: &Status| {
-                if status.code() == Code::Unimplemented {
-                    does_not_relay();
-                }
-            })?
-            .into_inner();
+        let mut answers = answers?.into_inner();
         // The first message says that the relay has reached the node.
         answers.message().await?.ok_or("the line ended at once")?;
         let (route, direct) = (self.clone(), address.to_owned());

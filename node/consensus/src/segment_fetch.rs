@@ -1,4 +1,4 @@
-//! Fetches old segments from other nodes, with a call that released nodes answer too.
+//! Fetches old segments from other nodes.
 //!
 //! INVARIANT: a fetched segment is used only if it has the root that this node's own list names for it.
 

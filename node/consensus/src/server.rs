@@ -16,7 +16,6 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::applied::Applied;
-use crate::forwarding::BatchLeader;
 use crate::guard::{Guard, commands_of};
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
@@ -42,7 +41,6 @@ pub(crate) struct Inner {
     pub(crate) raft: Raft,
     pub(crate) guard: Guard,
     pub(crate) proposer: Proposer,
-    pub(crate) batch_leader: BatchLeader,
     pub(crate) applied: Applied,
     pub(crate) pool: Pool,
     pub(crate) puller: Puller,
@@ -99,7 +97,6 @@ impl ConsensusService for PeerConsensus {
         let from = guard.raft_sender(request.extensions().get::<Peer>(), sender)?;
         let quorum_age_ms = request.get_ref().quorum_age_ms;
         let follows = request.metadata().contains_key(wire::FOLLOWS);
-        let takes_batches = request.metadata().contains_key(wire::TAKES_BATCHES);
         let message = wire::append_request(request.into_inner()).map_err(PeerRejection::from)?;
         let committed = message.leader_commit.as_ref().map_or(0, |id| id.index + 1);
         pool.reuse_checks(&message);
@@ -119,7 +116,6 @@ impl ConsensusService for PeerConsensus {
             }
         }
         if matches!(answer, AppendResponse::Success | AppendResponse::Conflict) {
-            self.0.batch_leader.note(from.node, takes_batches);
             // If entries are missing here, the list is not known to be current.
             let age = quorum_age_ms.filter(|_| matches!(answer, AppendResponse::Success));
             leader_contact.leader(age, committed, self.0.applied.position().borrow().applied);
@@ -172,6 +168,7 @@ impl ConsensusService for PeerConsensus {
         let from = guard.sender(request.extensions().get::<Peer>(), sender)?;
         let began = Instant::now();
         let v1::SubmitRequest { command, commands, .. } = request.into_inner();
+        // A node of 0.8.0 sends a lone command in a field of its own, and expects its result in the same way.
         let is_single = commands.is_empty();
         let commands = wire::submitted(if is_single { Vec::from_iter(command) } else { commands });
         let mut results = proposer.propose(from.member, commands.map_err(PeerRejection::from)?).await?;

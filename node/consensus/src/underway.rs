@@ -28,14 +28,6 @@ type RpcError = RPCError<TypeConfig>;
 type Answered = Result<AppendResult<TypeConfig>, RpcError>;
 type Call = Pin<Box<dyn Future<Output = Answer> + Send>>;
 
-/// The answer of a follower.
-pub(crate) struct FollowerAnswer {
-    pub(crate) answer: AppendResponse,
-    /// Whether the follower processes messages in the order of the log, even if they arrive in another order. Earlier versions do not, and
-    /// openraft could stop there.
-    pub(crate) in_order: bool,
-}
-
 /// A node that receives entries.
 pub(crate) trait Follower: Clone + Send + Sync + 'static {
     /// Sends entries, or a heartbeat without entries. `follows`: the message before it is not answered yet, and ends where this one begins.
@@ -44,7 +36,7 @@ pub(crate) trait Follower: Clone + Send + Sync + 'static {
         message: AppendRequest,
         option: RPCOption,
         follows: bool,
-    ) -> impl Future<Output = Result<FollowerAnswer, RpcError>> + Send;
+    ) -> impl Future<Output = Result<AppendResponse, RpcError>> + Send;
 
     /// Checks an answer before openraft gets it.
     fn check_answer(&self, asked: &SentEntries, answer: &AppendResponse) -> Result<(), RpcError>;
@@ -60,7 +52,7 @@ struct Answer {
     underway: usize,
     /// Whether an earlier message was still unanswered when it was sent.
     follows: bool,
-    said: Result<FollowerAnswer, RpcError>,
+    said: Result<AppendResponse, RpcError>,
     took: Duration,
 }
 
@@ -77,9 +69,8 @@ struct Underway<'w, F, S> {
     bytes: usize,
     next_at: Instant,
     /// The shortest time to an answer so far. Only as many messages are sent in advance as fit into this time. More would only wait at the
-    /// follower.
-    quickest: Duration,
-    in_order: bool,
+    /// follower. `None` before the first answer.
+    quickest: Option<Duration>,
 }
 
 /// Sends messages, and returns the answers in the same order. Ends with the first message that the follower does not accept.
@@ -93,10 +84,17 @@ where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
-    let (messages, calls, next_at) = (Some(messages), FuturesOrdered::new(), Instant::now());
-    let (bytes, quickest, in_order) = (0, Duration::MAX, false);
-    let underway =
-        Underway { follower, window, option, messages, rest: None, calls, bytes, next_at, quickest, in_order };
+    let underway = Underway {
+        follower,
+        window,
+        option,
+        messages: Some(messages),
+        rest: None,
+        calls: FuturesOrdered::new(),
+        bytes: 0,
+        next_at: Instant::now(),
+        quickest: None,
+    };
     futures::stream::unfold(Some(underway), |underway| async move {
         let mut underway = underway?;
         let answered = underway.next().await?;
@@ -133,12 +131,12 @@ where
     /// Whether another message can be sent before the first unanswered one can be answered.
     fn is_far(&self) -> bool {
         let leaving = u32::try_from(self.calls.len()).map_or(Duration::MAX, |count| APART.saturating_mul(count));
-        self.in_order && self.quickest > leaving
+        self.quickest.is_some_and(|quickest| quickest > leaving)
     }
 
     fn send(&mut self, mut message: AppendRequest) {
         // A message that is alone under way may fill the window.
-        let is_alone = !self.in_order || self.quickest <= APART;
+        let is_alone = self.quickest.is_none_or(|quickest| quickest <= APART);
         let full_bytes = if is_alone { self.window.bytes() } else { self.window.message_bytes() };
         self.rest = split_off_rest(&mut message, full_bytes);
         let (asked, prev) = (SentEntries::from(&message), message.prev_log_id);
@@ -160,10 +158,9 @@ where
     fn judge(&mut self, answer: Answer) -> Option<Answered> {
         let Answer { asked, prev, last, bytes, underway, follows, said, took } = answer;
         self.bytes = self.bytes.saturating_sub(bytes);
-        self.quickest = self.quickest.min(took);
+        self.quickest = Some(self.quickest.map_or(took, |quickest| quickest.min(took)));
         let answer = match said {
-            Ok(FollowerAnswer { answer, in_order }) => {
-                self.in_order = in_order;
+            Ok(answer) => {
                 self.window.answered(underway, took);
                 answer
             }

@@ -9,7 +9,6 @@ use crate::types::{Entry, RaftLeaderId, Vote};
 #[derive(Clone)]
 struct FakeFollower {
     round_trip: Duration,
-    in_order: bool,
     /// The message at which entries are missing.
     misses: Option<usize>,
     messages: Arc<Mutex<Messages>>,
@@ -24,12 +23,7 @@ struct Messages {
 
 impl FakeFollower {
     fn at(round_trip_ms: u64) -> Self {
-        Self {
-            round_trip: Duration::from_millis(round_trip_ms),
-            in_order: true,
-            misses: None,
-            messages: Arc::default(),
-        }
+        Self { round_trip: Duration::from_millis(round_trip_ms), misses: None, messages: Arc::default() }
     }
 
     fn most_underway(&self) -> usize {
@@ -38,7 +32,7 @@ impl FakeFollower {
 }
 
 impl Follower for FakeFollower {
-    async fn append(&self, _: AppendRequest, _: RPCOption, follows: bool) -> Result<FollowerAnswer, RpcError> {
+    async fn append(&self, _: AppendRequest, _: RPCOption, follows: bool) -> Result<AppendResponse, RpcError> {
         let at = {
             let mut messages = self.messages.lock().unwrap();
             assert_eq!(follows, messages.underway > 0);
@@ -50,7 +44,7 @@ impl Follower for FakeFollower {
         tokio::time::sleep(self.round_trip).await;
         self.messages.lock().unwrap().underway -= 1;
         let answer = if self.misses == Some(at) { AppendResponse::Conflict } else { AppendResponse::Success };
-        Ok(FollowerAnswer { answer, in_order: self.in_order })
+        Ok(answer)
     }
 
     fn check_answer(&self, _: &SentEntries, _: &AppendResponse) -> Result<(), RpcError> {
@@ -89,11 +83,10 @@ async fn a_command_does_not_wait_for_a_far_nodes_answer_to_the_message_before_it
 }
 
 #[tokio::test(start_paused = true)]
-async fn near_or_older_nodes_get_one_message_at_a_time() {
-    for follower in [FakeFollower::at(3), FakeFollower { in_order: false, ..FakeFollower::at(300) }] {
-        assert_eq!(taken(&follower).await.len(), 100);
-        assert_eq!(follower.most_underway(), 1);
-    }
+async fn near_nodes_get_one_message_at_a_time() {
+    let near = FakeFollower::at(3);
+    assert_eq!(taken(&near).await.len(), 100);
+    assert_eq!(near.most_underway(), 1);
 }
 
 #[tokio::test(start_paused = true)]

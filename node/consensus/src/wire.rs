@@ -43,10 +43,9 @@ pub(crate) const MAX_NUMBER: u64 = 1 << 53;
 
 /// Metadata of a request to append entries: the message before it is not answered yet, and ends where this one begins.
 pub(crate) const FOLLOWS: &str = "comity-follows";
-/// Metadata of the answer: this node processes such messages in the order of the log. Nodes that do not set it get no
-/// such messages.
+/// Metadata of the answer, without which a leader of 0.8.0 sends no such messages.
 pub(crate) const IN_ORDER: &str = "comity-in-order";
-/// Metadata of a request to append entries: this leader takes many commands in one `Submit`.
+/// Metadata of a request to append entries, without which a follower of 0.8.0 submits each command in its own call.
 pub(crate) const TAKES_BATCHES: &str = "comity-takes-batches";
 
 /// A follower's answer to entries or to a heartbeat. Unlike openraft's, it repeats no position of the request, and

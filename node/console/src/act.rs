@@ -172,7 +172,7 @@ fn record_of(approval: &Approval) -> Option<RecordId> {
     }
 }
 
-/// If an older node does not give the parts of an approval, this is the summary of the node, in English.
+/// If this version cannot read the parts of an approval, this is the summary of the node, in English.
 fn with_titles(language: Language, approval: &Approval, titles: &Titles) -> String {
     let Some(act) = &approval.act else { return language.in_english(&approval.summary) };
     // The sentence is shown under the approval's marking, and the record's may have been raised since.
@@ -196,7 +196,7 @@ fn name(language: Language, act: &Act, resource: &str, other: Option<String>) ->
             fill(text, &[&other.unwrap_or_else(|| id.to_string())])
         }
         Some(Title::ReleaseRequest { to, .. }) if let Some(other) = other => language.release_request(&other, *to),
-        // The English title that a released node makes for an opinion names a stance, even if it is a refusal to delist.
+        // The English title of an opinion names a stance, even if it is a refusal to delist.
         Some(Title::Text { .. }) | None => match resource.parse::<RecordId>().map(|id| id.kind()) {
             Ok(RecordKind::Opinion) => fill(words.some_opinion, &[resource]),
             Ok(RecordKind::Request) => fill(words.some_request, &[resource]),

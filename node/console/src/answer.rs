@@ -59,7 +59,7 @@ async fn send_and_show(
         Err(problem) => return frame.problem(&problem, asked.form.as_ref()),
     };
     let mut visit = visit(shared, asked, session, person, node, ids);
-    // A released node has none.
+    // The page is of use without them, too.
     visit.display_names = Box::pin(DisplayNames::get(visit.node())).await.unwrap_or_default();
     if is_sent {
         let sent = match page.send {

@@ -16,7 +16,6 @@ texts! { struct Words {
     expires: "expires on {}", "expire le {}";
     expired: "expired on {}", "a expiré le {}";
     revoked: "The certificate of your ministry’s node is revoked. Partners refuse the node until it has a new one.", "Le certificat du nœud de votre ministère est révoqué. Les partenaires refusent le nœud tant qu’il n’en a pas un nouveau.";
-    revocations_not_enforced: "The nodes of these partners are too old to refuse revoked certificates: {}.", "Les nœuds de ces partenaires sont trop anciens pour refuser les certificats révoqués : {}.";
     file_refused: "A changed file ({}) was refused. Its previous contents stay in force.", "Un fichier modifié ({}) a été refusé. Son contenu précédent reste en vigueur.";
     clock: "The clock of your ministry’s node is wrong.", "L’horloge du nœud de votre ministère n’est pas à l’heure.";
     either_clock: "{}: the clocks of its node and of your ministry’s node differ. One of them is wrong.", "{} : l’horloge de son nœud diffère de celle du nœud de votre ministère. L’une des deux n’est pas à l’heure.";
@@ -126,9 +125,6 @@ fn in_words(language: Language, warning: &Warning) -> String {
             (words.partner_authority, vec![name(partner), expiry(at, *left_s)])
         }
         Warning::CertificateRevoked => (words.revoked, vec![]),
-        Warning::RevocationsNotEnforced { partners } => {
-            (words.revocations_not_enforced, vec![partners.iter().map(name).collect::<Vec<_>>().join(", ")])
-        }
         Warning::AddressMissing { address, .. } => (words.address_missing, vec![address.clone()]),
         Warning::FileRefused { setting, .. } => (words.file_refused, vec![setting.clone()]),
         Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, .. } } => {

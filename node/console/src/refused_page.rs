@@ -13,6 +13,6 @@ pub(crate) async fn record(visit: &Visit, page: &str, problem: &Problem) {
         Problem::OldForm => PageRefusal::FormNotOwn,
         _ => return,
     };
-    // The page is refused in any case, also by a released node, which does not know this call.
+    // The page is refused in any case, also if the node cannot be told.
     let _ = Box::pin(refusal.report(visit.node(), page, visit.ids.values().cloned().collect())).await;
 }

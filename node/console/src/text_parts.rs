@@ -18,13 +18,13 @@ impl Language {
         self.and_list(texts.iter().map(|text| self.value_of("", text)).collect())
     }
 
-    /// `names (“Ali” and “Doranek”); nationalities (Syria)`. Nodes before 0.7.0 send no `fields`.
-    pub(crate) fn parts(self, texts: &[String], fields: Option<&[String]>) -> String {
+    /// `names (“Ali” and “Doranek”); nationalities (Syria)`.
+    pub(crate) fn parts(self, texts: &[String], fields: &[String]) -> String {
         let words = Words::of(self);
         if texts.is_empty() {
             return words.nothing.to_owned();
         }
-        let fields = fields.unwrap_or_default().iter().map(String::as_str).chain(std::iter::repeat(""));
+        let fields = fields.iter().map(String::as_str).chain(std::iter::repeat(""));
         let parts: Vec<(&str, &String)> = fields.zip(texts).collect();
         let by_field = parts.chunk_by(|one, other| one.0 == other.0).map(|run| {
             let values = self.and_list(run.iter().map(|(field, text)| self.value_of(field, text)).collect());

@@ -163,19 +163,6 @@ impl Document {
         }
     }
 
-    /// The document in a form that `version` has, if there is one. Otherwise it is unchanged.
-    #[must_use]
-    pub fn for_version(self, version: DocumentVersion) -> Self {
-        if self.version() <= version {
-            return self;
-        }
-        match self {
-            Self::DelistingRequest(request) => Self::Opinion(compatibility::request_as_opinion(request)),
-            Self::DelistingRefusal(refusal) => Self::Opinion(compatibility::refusal_as_opinion(refusal)),
-            other => other,
-        }
-    }
-
     /// The document in its newest form, to be shown or interpreted: an opinion can be a request for delisting, or a refusal.
     #[must_use]
     pub fn upgraded(self) -> Self {

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub struct DocumentVersion(NonZeroU32);
 
 impl DocumentVersion {
-    /// What a node reads that names no version: comity 0.1.0 and 0.2.0.
+    /// What a caller reads that opens an exchange without naming a version.
     pub const FIRST: Self = Self(NonZeroU32::MIN);
     /// Adds requests for delisting and their refusals.
     pub const SECOND: Self = Self(Self::FIRST.0.saturating_add(1));
@@ -22,6 +22,8 @@ impl DocumentVersion {
     pub const THIRD: Self = Self(Self::SECOND.0.saturating_add(1));
     /// Adds the dates of links, roles in attacks and who attributed them, events, and translations.
     pub const FOURTH: Self = Self(Self::THIRD.0.saturating_add(1));
+    /// What a partner that has never connected is taken to read: that of 0.8.0, the oldest node in a federation.
+    pub const OF_UNHEARD_PARTNER: Self = Self::FOURTH;
     /// The newest version that this software reads and writes.
     pub const CURRENT: Self = Self::FOURTH;
 

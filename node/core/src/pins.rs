@@ -81,7 +81,7 @@ pub struct Pins {
     /// The names that may only import official lists, whether or not the keys are enforced.
     #[serde(default)]
     pub imports_only: BTreeSet<String>,
-    /// Those that may only read. This and the next field are left out while empty, because 0.5.0 refuses them.
+    /// Those that may only read. This and the next field are left out while empty.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub read_only: BTreeSet<String>,
     /// Those that may only read, and write drafts.

@@ -20,11 +20,10 @@ pub struct Reached {
     /// Why it sees nothing, in English.
     #[serde(default)]
     pub missing: Vec<String>,
-    /// The same reasons as codes of [`Obstacle`], in the same order. They are sent beside the JSON, and not by released
-    /// nodes.
+    /// The same reasons as codes of [`Obstacle`], in the same order. They are sent beside the JSON.
     #[serde(skip)]
     pub missing_codes: Vec<RawCode>,
-    /// Whether a new policy would show the partner more than it sees now. It is sent beside the JSON, from 0.5.0 on.
+    /// Whether a new policy would show the partner more than it sees now. It is sent beside the JSON.
     #[serde(skip)]
     pub widens: Option<bool>,
 }

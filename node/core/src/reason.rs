@@ -53,7 +53,6 @@ crate::words! {
         FieldInvalid = "FIELD_INVALID",
         /// Check the file and its date. `--force` imports it all the same.
         HardlyFollows = "HARDLY_FOLLOWS",
-        HeldBack = "HELD_BACK",
         HoldSpent = "HOLD_SPENT",
         IdTaken = "ID_TAKEN",
         /// Use the certificate of a person.
@@ -107,7 +106,7 @@ crate::words! {
         NotAVoter = "NOT_A_VOTER",
         /// Ask a colleague who has it, or your [policy officer](people.md).
         NotCleared = "NOT_CLEARED",
-        /// An old client cannot show conditions either.
+        /// `comity approve show` shows them, if you are cleared for them.
         ConditionsUnseen = "CONDITIONS_UNSEEN",
         /// `comity personal-data erase --dry-run` says the same.
         NotErasable = "NOT_ERASABLE",

@@ -133,7 +133,7 @@ crate::code::codes! {
         #[error(
             "a delisting request{} has not reached {to}: {}",
             if *is_refusal { "'s refusal" } else { "" },
-            cause.unwrap_or(NoAccess::Policy).in_words()
+            cause.in_words()
         )]
         DelistingNotSent = "DELISTING_NOT_SENT" {
             request: RecordId,
@@ -141,8 +141,7 @@ crate::code::codes! {
             to: MemberId,
             is_refusal: bool,
             is_held_back: bool,
-            /// Nodes before 0.6.0 send none.
-            cause: Option<NoAccess>,
+            cause: NoAccess,
         },
         #[error(
             "answer a request for assistance from {}{}",

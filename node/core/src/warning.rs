@@ -26,8 +26,6 @@ crate::code::codes! {
         PartnerAuthorityExpires = "PARTNER_AUTHORITY_ENDS" { partner: MemberId, at: Timestamp, left_s: i64 },
         /// This node's own certificate.
         CertificateRevoked = "CERTIFICATE_REVOKED",
-        /// Certificates are revoked, and these partners' nodes are too old to refuse them.
-        RevocationsNotEnforced = "REVOCATIONS_NOT_ENFORCED" { partners: Vec<MemberId> },
         /// The renewal command gave no usable certificate.
         RenewalFailed = "RENEWAL_FAILED" { cause: String },
         /// The machine does not have the address at which a port is to listen.

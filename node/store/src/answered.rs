@@ -10,10 +10,9 @@ use tokio::sync::Notify;
 
 use crate::boxed::boxed;
 use crate::columns;
-use crate::database::{Connection, Database};
+use crate::database::Database;
 use crate::error::StoreError;
-use crate::records::rows::first_of_request;
-use crate::request_id::{self, ANSWER, DIGEST, RequestId, RequestKind};
+use crate::request_id::{self, ANSWER, DIGEST, RequestKind};
 use crate::seal::Sealer;
 use crate::sql::query;
 
@@ -93,7 +92,7 @@ impl AnsweredCalls {
             .bind(id.as_str())
             .fetch_optional(&mut connection)
             .await?;
-        let Some(row) = row else { return released(&mut connection, &self.sealer, author, kind, request_id).await };
+        let Some(row) = row else { return Ok(None) };
         let key = self.sealer.key(&id, &columns::bytes(&row, "seal_key")?)?;
         let digest = columns::bytes(&row, DIGEST)?;
         // Version 0.2.0 stored the digest unencrypted. An encrypted one is longer.
@@ -132,43 +131,14 @@ impl AnsweredCalls {
     }
 }
 
-/// Looks where versions up to 0.2.0 stored the request ids of approvals and records. Nothing is added there.
-async fn released(
-    connection: &mut Connection,
-    sealer: &Sealer,
-    author: &SpiffeId,
-    kind: RequestKind,
-    request_id: &str,
-) -> Result<Option<AnsweredCall>, StoreError> {
-    match kind {
-        RequestKind::Approval => {
-            let row = query("SELECT digest, approval FROM approval_request WHERE author = $1 AND request_id = $2")
-                .bind(author.to_string())
-                .bind(request_id)
-                .fetch_optional(connection)
-                .await?;
-            let Some(row) = row else { return Ok(None) };
-            let answer = columns::text(&row, "approval")?.into_bytes();
-            Ok(Some(AnsweredCall { digest: columns::digest(&row, DIGEST)?, answer }))
-        }
-        RequestKind::Record => {
-            let found = first_of_request(connection, sealer, author, request_id).await?;
-            Ok(found.map(|(id, document)| AnsweredCall {
-                digest: RequestId::of_document(request_id.to_owned(), &document).digest,
-                answer: id.to_string().into_bytes(),
-            }))
-        }
-        RequestKind::Other => Ok(None),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
     use super::*;
     use crate::records::NewRecord;
-    use crate::test_store::{TestStore, at, draft, person, revision};
+    use crate::request_id::RequestId;
+    use crate::test_store::{TestStore, at, draft, person};
 
     fn call(answer: &str) -> AnsweredCall {
         AnsweredCall { digest: Hex32([7; 32]), answer: answer.as_bytes().to_vec() }
@@ -222,33 +192,6 @@ mod tests {
         });
         unencrypted.await.unwrap();
         assert_eq!(calls.find(&desk, RequestKind::Other, "one").await.unwrap(), Some(call("done")));
-    }
-
-    #[tokio::test]
-    async fn request_ids_that_a_released_version_stored_are_found() {
-        let test = TestStore::new().await;
-        let (calls, new) = (test.store.answered_calls(), draft(1));
-        let first = test.store.records().create(draft(1)).await.unwrap();
-        test.store.records().revise(first.id, first.version, revision(9, "Later")).await.unwrap();
-        let written = calls.database.write(|connection| {
-            Box::pin(async move {
-                query("UPDATE record SET request_id = 'one'").execute(&mut *connection).await?;
-                let approval = "INSERT INTO approval (id, position, kind, state, author, seal_key, payload, summary, resource, created_at, expires_at)
-                    SELECT 'A-00000001', 1, 'share', 'pending', author, seal_key, seal_key, seal_key, id, 0, 1 FROM record";
-                query(approval).execute(&mut *connection).await?;
-                query("INSERT INTO approval_request (author, request_id, digest, approval) SELECT author, 'one', $1, id FROM approval")
-                    .bind(vec![7_u8; 32])
-                    .execute(connection)
-                    .await?;
-                Ok::<_, StoreError>(())
-            })
-        });
-        written.await.unwrap();
-        assert_eq!(calls.find(&new.author, RequestKind::Approval, "one").await.unwrap(), Some(call("A-00000001")));
-        let digest = RequestId::of_document("one".to_owned(), &new.document).digest;
-        let expected = AnsweredCall { digest, ..call(&first.id.to_string()) };
-        assert_eq!(calls.find(&new.author, RequestKind::Record, "one").await.unwrap(), Some(expected));
-        assert_eq!(calls.find(&new.author, RequestKind::Other, "one").await.unwrap(), None);
     }
 
     #[tokio::test]

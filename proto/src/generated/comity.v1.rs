@@ -199,7 +199,7 @@ pub struct SetDecision {
 pub struct ApprovalObstacles {
     #[prost(message, repeated, tag = "1")]
     pub codes: ::prost::alloc::vec::Vec<Code>,
-    /// For a policy: whether the partner would see more of the record than now. Not set by nodes before 0.5.0.
+    /// For a policy: whether the partner would see more of the record than now.
     #[prost(bool, optional, tag = "2")]
     pub widens: ::core::option::Option<bool>,
 }
@@ -241,7 +241,6 @@ pub struct Caution {
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
     /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
-    /// For a raise of the rules: RECIPIENTS_BEHIND (parties) and READERS_MUST_UPGRADE (program).
     /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
     /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
@@ -1099,7 +1098,7 @@ pub struct Record {
     /// Filters should do so again.
     #[prost(bool, tag = "25")]
     pub was_left_out: bool,
-    /// Own records: who has it, as far as the caller is cleared for that version. Since 0.6.0.
+    /// Own records: who has it, as far as the caller is cleared for that version.
     #[prost(message, repeated, tag = "26")]
     pub holders: ::prost::alloc::vec::Vec<Holder>,
     /// The node's store has lost something, so there may be further holders. False in lists.
@@ -1109,7 +1108,6 @@ pub struct Record {
     #[prost(message, repeated, tag = "28")]
     pub grants: ::prost::alloc::vec::Vec<Caution>,
     /// Own records: whether any party has ever received a version, so that it can be recalled. Only from GetRecord.
-    /// Since 0.8.0.
     #[prost(bool, tag = "29")]
     pub was_released: bool,
 }
@@ -1206,7 +1204,6 @@ pub struct Share {
     #[prost(string, tag = "8")]
     pub cause: ::prost::alloc::string::String,
     /// A restore has lost the share. These are the terms that the party has reported, and a grant has no id. Not in a list.
-    /// Since 0.8.0.
     #[prost(bool, tag = "9")]
     pub is_lost: bool,
 }
@@ -1227,7 +1224,7 @@ pub struct Holder {
     /// has answered the recall that a copy remains).
     #[prost(string, tag = "5")]
     pub state: ::prost::alloc::string::String,
-    /// The node's store has lost this version, and knows neither its text nor its marking. Since 0.7.0.
+    /// The node's store has lost this version, and knows neither its text nor its marking.
     #[prost(bool, tag = "6")]
     pub is_lost_version: bool,
 }
@@ -1363,7 +1360,7 @@ pub struct ListRecordsRequest {
     #[prost(enumeration = "RecordKind", tag = "3")]
     pub kind: i32,
     /// Only records that answer this one, and evidence that is relevant to it. Empty for all.
-    /// From 0.4.0 on it can be an entry: evidence on it, its proposals and entries that were merged into it.
+    /// It can be an entry: evidence on it, its proposals and entries that were merged into it.
     /// With the kind INCIDENT: the incidents that such evidence links to.
     #[prost(string, tag = "4")]
     pub about: ::prost::alloc::string::String,
@@ -1406,7 +1403,7 @@ pub struct ListDraftsResponse {
     pub drafts: ::prost::alloc::vec::Vec<Record>,
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
-    /// ListDrafts: these are the drafts of `export`. False if the node does not know that export, or is older than 0.4.0.
+    /// ListDrafts: these are the drafts of `export`. False if the node does not know that export.
     #[prost(bool, tag = "3")]
     pub is_of_export: bool,
 }
@@ -1447,10 +1444,10 @@ pub struct DraftWrite {
     /// Required for a new one, at most 64 characters. A person gets one draft for each key, and another only after withdrawing it.
     #[prost(string, tag = "4")]
     pub key: ::prost::alloc::string::String,
-    /// The document replaces the assessment and the sources, too. Since 0.4.0.
+    /// The document replaces the assessment and the sources, too.
     #[prost(bool, tag = "5")]
     pub is_whole: bool,
-    /// In place of `key`, for a new draft of an amendment. Nodes before 0.5.0 miss the key, and refuse the request.
+    /// In place of `key`, for a new draft of an amendment.
     #[prost(message, optional, tag = "6")]
     pub amendment: ::core::option::Option<NewAmendment>,
 }
@@ -1518,7 +1515,7 @@ pub struct PreviewShareResponse {
     /// For each party and record.
     #[prost(message, repeated, tag = "1")]
     pub reached: ::prost::alloc::vec::Vec<Reached>,
-    /// REPLACES_TERMS, except for an earlier version with a higher marking; LOST_VERSION; LAST_COPY. Since 0.7.0.
+    /// REPLACES_TERMS, except for an earlier version with a higher marking; LOST_VERSION; LAST_COPY.
     #[prost(message, repeated, tag = "2")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
@@ -1842,7 +1839,7 @@ pub mod record_service_client {
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// As UpdateRecord, for a proposal, incident or evidence reference with the same marking, but the shares stay. If it is
-        /// shared, this waits for another person. Each partner then gets the new version on the terms that it has. Since 0.8.0.
+        /// shared, this waits for another person. Each partner then gets the new version on the terms that it has.
         pub async fn correct_record(
             &mut self,
             request: impl tonic::IntoRequest<super::CorrectRecordRequest>,
@@ -1966,7 +1963,7 @@ pub mod record_service_client {
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The changes to the records that the caller may see, own and partners', since a cursor. The first answer comes at
-        /// once. START_AGAIN means: delete everything from this feed, and call without a cursor. Since 0.6.0.
+        /// once. START_AGAIN means: delete everything from this feed, and call without a cursor.
         pub async fn watch_records(
             &mut self,
             request: impl tonic::IntoRequest<super::WatchRecordsRequest>,
@@ -2260,7 +2257,7 @@ pub mod record_service_server {
             request: tonic::Request<super::UpdateRecordRequest>,
         ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
         /// As UpdateRecord, for a proposal, incident or evidence reference with the same marking, but the shares stay. If it is
-        /// shared, this waits for another person. Each partner then gets the new version on the terms that it has. Since 0.8.0.
+        /// shared, this waits for another person. Each partner then gets the new version on the terms that it has.
         async fn correct_record(
             &self,
             request: tonic::Request<super::CorrectRecordRequest>,
@@ -2305,7 +2302,7 @@ pub mod record_service_server {
             + std::marker::Send
             + 'static;
         /// The changes to the records that the caller may see, own and partners', since a cursor. The first answer comes at
-        /// once. START_AGAIN means: delete everything from this feed, and call without a cursor. Since 0.6.0.
+        /// once. START_AGAIN means: delete everything from this feed, and call without a cursor.
         async fn watch_records(
             &self,
             request: tonic::Request<super::WatchRecordsRequest>,
@@ -4964,10 +4961,10 @@ pub struct Ballot {
     /// Its entry was annulled since.
     #[prost(bool, tag = "32")]
     pub annulled: bool,
-    /// The ground of a delisting, for example death. Since 0.5.0.
+    /// The ground of a delisting, for example death.
     #[prost(string, tag = "33")]
     pub ground: ::prost::alloc::string::String,
-    /// It is open, and about an entry that has left the list already. Since 0.6.0.
+    /// It is open, and about an entry that has left the list already.
     #[prost(bool, tag = "34")]
     pub former: bool,
 }
@@ -5078,13 +5075,13 @@ pub struct ListBallotsRequest {
     /// Only ballots that were adopted by silence while this member was absent.
     #[prost(bool, tag = "6")]
     pub missed_only: bool,
-    /// Only ballots on one of these proposals, at most 200. Empty for all. Older nodes ignore it.
+    /// Only ballots on one of these proposals, at most 200. Empty for all.
     #[prost(string, repeated, tag = "7")]
     pub proposals: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Also `public_part`, `motion_json` and `tabled`, as GetBallot has them. A page then ends at about 2 MiB. Older nodes ignore it.
+    /// Also `public_part`, `motion_json` and `tabled`, as GetBallot has them. A page then ends at about 2 MiB.
     #[prost(bool, tag = "8")]
     pub with_texts: bool,
-    /// Also `if_unanswered`, and the votes and the acknowledgement among `answers`. Not together with `with_texts`. Older nodes ignore it.
+    /// Also `if_unanswered`, and the votes and the acknowledgement among `answers`. Not together with `with_texts`.
     #[prost(bool, tag = "9")]
     pub with_consequences: bool,
 }
@@ -5126,7 +5123,7 @@ pub struct TableMotionRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
-    /// A raise of the rules to version 4 is refused unless this names each active recipient whose node is too old.
+    /// Has no effect.
     #[prost(string, repeated, tag = "4")]
     pub leave_behind: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -6352,13 +6349,13 @@ pub struct ListEntriesRequest {
     /// listed, delisted or merged. Empty for all.
     #[prost(string, tag = "5")]
     pub status: ::prost::alloc::string::String,
-    /// Only entries on which this member has a measure that has not ended. Released nodes ignore it.
+    /// Only entries on which this member has a measure that has not ended.
     #[prost(bool, tag = "6")]
     pub with_own_measure: bool,
-    /// Only these entries, at most 1,000. Empty for all. Released nodes ignore it.
+    /// Only these entries, at most 1,000. Empty for all.
     #[prost(string, repeated, tag = "7")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Only entries that this member proposed, and that still name the subject of an annulled one. Released nodes ignore it.
+    /// Only entries that this member proposed, and that still name the subject of an annulled one.
     #[prost(bool, tag = "8")]
     pub to_amend: bool,
 }
@@ -6959,7 +6956,7 @@ pub mod list_service_client {
                 .insert(GrpcMethod::new("comity.v1.ListService", "ReviewEntry"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Why this member's reviews have kept an entry, within the caller's clearance. Since 0.8.0.
+        /// Why this member's reviews have kept an entry, within the caller's clearance.
         pub async fn list_review_reasons(
             &mut self,
             request: impl tonic::IntoRequest<super::ListReviewReasonsRequest>,
@@ -7068,7 +7065,7 @@ pub mod list_service_server {
             &self,
             request: tonic::Request<super::ReviewEntryRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Why this member's reviews have kept an entry, within the caller's clearance. Since 0.8.0.
+        /// Why this member's reviews have kept an entry, within the caller's clearance.
         async fn list_review_reasons(
             &self,
             request: tonic::Request<super::ListReviewReasonsRequest>,
@@ -7707,7 +7704,7 @@ pub struct Case {
     #[prost(message, repeated, tag = "2")]
     pub ballots: ::prost::alloc::vec::Vec<Ballot>,
     /// Those of the ballots' proposals that belong to the case. A failed amendment that was then adopted for another entry
-    /// does not. Empty from nodes before 0.7.0.
+    /// does not.
     #[prost(string, repeated, tag = "3")]
     pub proposals: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -8864,9 +8861,10 @@ pub struct TransferLogBehind {
 pub struct SubmitRequest {
     #[prost(message, optional, tag = "1")]
     pub sender: ::core::option::Option<ConsensusSender>,
+    /// A lone command, as a node of 0.8.0 sends it.
     #[prost(message, optional, tag = "2")]
     pub command: ::core::option::Option<RaftCommand>,
-    /// Instead of `command`: up to 512, for a leader whose AppendEntries has the metadata comity-takes-batches.
+    /// Instead of `command`: up to 512.
     #[prost(message, repeated, tag = "3")]
     pub commands: ::prost::alloc::vec::Vec<RaftCommand>,
 }
@@ -10166,7 +10164,6 @@ pub mod delisting_service_client {
             self
         }
         /// Registers a request. If another member proposed the entry, the request waits for another person and is then sent to that member.
-        /// Fails with HELD_BACK while a request for the same entry, received on the same day, is held back from that member.
         pub async fn register_delisting_request(
             &mut self,
             request: impl tonic::IntoRequest<super::RegisterDelistingRequestRequest>,
@@ -10197,7 +10194,7 @@ pub mod delisting_service_client {
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Answers that the entry stays on the list. (To agree instead, table the delisting.) If another member registered the request, the answer
-        /// waits for another person and is then sent to that member. Fails with HELD_BACK while an earlier refusal is held back from it.
+        /// waits for another person and is then sent to that member.
         pub async fn refuse_delisting_request(
             &mut self,
             request: impl tonic::IntoRequest<super::RefuseDelistingRequestRequest>,
@@ -10273,13 +10270,12 @@ pub mod delisting_service_server {
     #[async_trait]
     pub trait DelistingService: std::marker::Send + std::marker::Sync + 'static {
         /// Registers a request. If another member proposed the entry, the request waits for another person and is then sent to that member.
-        /// Fails with HELD_BACK while a request for the same entry, received on the same day, is held back from that member.
         async fn register_delisting_request(
             &self,
             request: tonic::Request<super::RegisterDelistingRequestRequest>,
         ) -> std::result::Result<tonic::Response<super::DelistingAnswer>, tonic::Status>;
         /// Answers that the entry stays on the list. (To agree instead, table the delisting.) If another member registered the request, the answer
-        /// waits for another person and is then sent to that member. Fails with HELD_BACK while an earlier refusal is held back from it.
+        /// waits for another person and is then sent to that member.
         async fn refuse_delisting_request(
             &self,
             request: tonic::Request<super::RefuseDelistingRequestRequest>,
@@ -11428,8 +11424,7 @@ pub struct DraftGapsRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
-    /// Requests one approval for all measures, instead of one for each. Leave `marking` empty then: nodes up to 0.2.0 do not know this field,
-    /// and refuse the empty marking.
+    /// Requests one approval for all measures, instead of one for each. Leave `marking` empty then.
     #[prost(message, optional, tag = "4")]
     pub together: ::core::option::Option<DraftTogether>,
     /// In place of `together`, and without any marking: corrects this member's measures that differ from its list and from these parts.
@@ -11538,7 +11533,7 @@ pub struct DismissGapRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
-    /// Up to 999 more gaps that get the same decision: all of them, or none. Nodes before 0.5.0 ignore them.
+    /// Up to 999 more gaps that get the same decision: all of them, or none.
     #[prost(string, repeated, tag = "5")]
     pub more_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -11591,16 +11586,16 @@ pub struct GetScopeRequest {
     /// 0 for the version in force.
     #[prost(uint64, tag = "1")]
     pub version: u64,
-    /// Also count the subjects that a scope brings in. Nothing is changed. Nodes up to 0.2.0 answer without `preview`.
+    /// Also count the subjects that a scope brings in. Nothing is changed.
     #[prost(bool, tag = "2")]
     pub preview: bool,
     /// With `preview`: the scope to count, JSON. Empty for the one in force.
     #[prost(bytes = "vec", tag = "3")]
     pub candidate: ::prost::alloc::vec::Vec<u8>,
-    /// Also return `effective_document`. Nodes up to 0.2.0 do not.
+    /// Also return `effective_document`.
     #[prost(bool, tag = "4")]
     pub effective: bool,
-    /// Also return `programmes`. Nodes before 0.5.0 do not.
+    /// Also return `programmes`.
     #[prost(bool, tag = "5")]
     pub programmes: bool,
 }
@@ -12714,7 +12709,7 @@ pub struct DiffSnapshotsRequest {
     pub from: u64,
     #[prost(uint64, tag = "3")]
     pub to: u64,
-    /// Only the records of subjects that are on the agreed list. Nodes before 0.5.0 ignore it, and send no `entry`.
+    /// Only the records of subjects that are on the agreed list.
     #[prost(bool, tag = "4")]
     pub only_listed: bool,
 }
@@ -13973,7 +13968,7 @@ pub struct RevocationStatus {
     /// The partners whose nodes have not reported that yet.
     #[prost(string, repeated, tag = "3")]
     pub unconfirmed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The partners whose nodes are too old to enforce revocations, or those in partitions.
+    /// Always empty.
     #[prost(string, repeated, tag = "4")]
     pub cannot_enforce: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -14494,7 +14489,7 @@ pub struct GreetRequest {
     /// The digest of the caller's revocation lists. Empty if it does not want to hear of others.
     #[prost(bytes = "vec", tag = "2")]
     pub revocations_digest: ::prost::alloc::vec::Vec<u8>,
-    /// Whether the caller keeps the partitions of a list apart. Otherwise it is offered none.
+    /// Always true. Otherwise a node of 0.8.0 offers the caller no partitions of a list.
     #[prost(bool, tag = "3")]
     pub keeps_partitions: bool,
     /// As in the answer, of the caller. If the line towards it is congested, no greeting reaches it in time.
@@ -14512,12 +14507,14 @@ pub struct GreetResponse {
     /// When the node's present certificate ends.
     #[prost(message, optional, tag = "3")]
     pub certificate_ends: ::core::option::Option<::prost_types::Timestamp>,
-    /// Unset if the node's version does not enforce revocations.
     #[prost(message, optional, tag = "4")]
     pub revocations: ::core::option::Option<RevocationSummary>,
     /// The node has lacked committed entries for some time, or has stopped following the list.
     #[prost(bool, tag = "5")]
     pub stays_behind: bool,
+    /// The version of its program, such as 0.9.0. Empty from 0.8.0.
+    #[prost(string, tag = "6")]
+    pub version: ::prost::alloc::string::String,
 }
 /// The revocation lists that a node passes on.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -14527,7 +14524,7 @@ pub struct RevocationSummary {
     /// Only if the request has another digest.
     #[prost(message, repeated, tag = "2")]
     pub lists: ::prost::alloc::vec::Vec<RevocationListVersion>,
-    /// Whether the node keeps the partitions of a list apart. Otherwise it names a partition as if it were complete.
+    /// Always true. Otherwise a node of 0.8.0 warns that this one does not enforce the partitions of a list.
     #[prost(bool, tag = "3")]
     pub keeps_partitions: bool,
 }
@@ -15347,7 +15344,6 @@ pub struct ScreeningHit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum CandidateSupport {
-    /// From nodes before 0.4.0.
     Unspecified = 0,
     /// A number or a date of birth agrees. For subjects other than people, one name with a country or a programme is enough.
     Supported = 1,
@@ -17300,6 +17296,9 @@ pub struct PeerStatus {
     /// The newest document version that its node reads, as it named it when it last opened an exchange. Unset before the first exchange.
     #[prost(uint32, optional, tag = "14")]
     pub document_version: ::core::option::Option<u32>,
+    /// The version of its node's program, as last heard since this node started. Empty if it is not known.
+    #[prost(string, tag = "15")]
+    pub version: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod node_service_client {
@@ -18087,7 +18086,7 @@ pub struct ExchangeNotice {
     #[prost(bool, tag = "2")]
     pub recalls: bool,
     /// The sender's store was restored from a copy. The caller now answers which copies it has with numbers up to this one.
-    /// Since 0.7.0 it gets only withdrawals until then, and this comes without `up_to_date`. If absent, it is not asked.
+    /// It gets only withdrawals until then, and this comes without `up_to_date`. If absent, it is not asked.
     #[prost(uint64, tag = "3")]
     pub held_up_to: u64,
     /// How many of the sender's records only the caller still has, because the sender's store lost them, and that are not recalled.
@@ -18601,7 +18600,7 @@ pub struct SearchPersonRequest {
     pub page_size: i32,
     #[prost(string, tag = "3")]
     pub page_token: ::prost::alloc::string::String,
-    /// Only the titles and subjects' names of proposals, incidents, evidence and open ballots. Since 0.6.0.
+    /// Only the titles and subjects' names of proposals, incidents, evidence and open ballots.
     #[prost(bool, tag = "4")]
     pub names_only: bool,
 }
@@ -18619,7 +18618,7 @@ pub struct SearchPersonResponse {
     #[prost(message, repeated, tag = "4")]
     pub searched: ::prost::alloc::vec::Vec<Caution>,
     /// ABOVE_CLEARANCE, UNDER_ERASED_ENTRIES, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS, FILES, ADMINISTRATION, LOGS and BOOKKEEPING; and DAMAGED if the caller may know of something corrupt.
-    /// Since 0.8.0 also RETAINED_COPIES (count) if the caller may know of recalled copies that are retained.
+    /// Also RETAINED_COPIES (count) if the caller may know of recalled copies that are retained.
     #[prost(message, repeated, tag = "5")]
     pub not_searched: ::prost::alloc::vec::Vec<Caution>,
 }
@@ -18657,7 +18656,7 @@ pub struct Holding {
 pub struct PreviewErasureRequest {
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
-    /// Further records, for a preview of EraseRecords. An older node ignores them, and answers without `records`.
+    /// Further records, for a preview of EraseRecords.
     #[prost(string, repeated, tag = "2")]
     pub more_records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -18964,7 +18963,7 @@ pub mod personal_data_service_client {
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to erase up to 100 of this member's records. Waits for another person. Those that have left are then recalled,
-        /// and each is erased once every partner has destroyed it and every authority was told. Since 0.8.0.
+        /// and each is erased once every partner has destroyed it and every authority was told.
         pub async fn erase_records(
             &mut self,
             request: impl tonic::IntoRequest<super::EraseRecordsRequest>,
@@ -18988,7 +18987,7 @@ pub mod personal_data_service_client {
                 );
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Asks to erase the reasons of a review. Waits for another person. Since 0.8.0.
+        /// Asks to erase the reasons of a review. Waits for another person.
         pub async fn erase_review_reasons(
             &mut self,
             request: impl tonic::IntoRequest<super::EraseReviewReasonsRequest>,
@@ -19015,7 +19014,7 @@ pub mod personal_data_service_client {
                 );
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance. Since 0.8.0.
+        /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance.
         pub async fn export_record(
             &mut self,
             request: impl tonic::IntoRequest<super::ExportRecordRequest>,
@@ -19080,17 +19079,17 @@ pub mod personal_data_service_server {
             request: tonic::Request<super::EraseRecordRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
         /// Asks to erase up to 100 of this member's records. Waits for another person. Those that have left are then recalled,
-        /// and each is erased once every partner has destroyed it and every authority was told. Since 0.8.0.
+        /// and each is erased once every partner has destroyed it and every authority was told.
         async fn erase_records(
             &self,
             request: tonic::Request<super::EraseRecordsRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Asks to erase the reasons of a review. Waits for another person. Since 0.8.0.
+        /// Asks to erase the reasons of a review. Waits for another person.
         async fn erase_review_reasons(
             &self,
             request: tonic::Request<super::EraseReviewReasonsRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance. Since 0.8.0.
+        /// The kept versions of one of this member's records, and who was sent each, within the caller's clearance.
         async fn export_record(
             &self,
             request: tonic::Request<super::ExportRecordRequest>,
@@ -19680,7 +19679,7 @@ pub struct SimulatePolicyResponse {
     pub unnamed: u64,
     /// TAKES_EFFECT_LATER, for each time at which a rule ends and for a readmission. Those changes are counted and listed
     /// above, except the losses of a suspended or expelled party, which keeps what it has. LAST_COPY, for each copy of a
-    /// version that this node's store has lost, if the policy ends it. Since 0.7.0.
+    /// version that this node's store has lost, if the policy ends it.
     #[prost(message, repeated, tag = "7")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
@@ -19724,7 +19723,7 @@ pub struct PreviewPoliciesRequest {
 pub struct PreviewPoliciesResponse {
     #[prost(message, repeated, tag = "1")]
     pub previews: ::prost::alloc::vec::Vec<PolicyPreview>,
-    /// As in SimulatePolicyResponse, for all partners together. Since 0.7.0.
+    /// As in SimulatePolicyResponse, for all partners together.
     #[prost(message, repeated, tag = "2")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
@@ -19854,10 +19853,10 @@ pub struct ListPoliciesRequest {
     /// The token from the page before. Empty for the first page.
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
-    /// Also the text of each policy. Released nodes ignore it.
+    /// Also the text of each policy.
     #[prost(bool, tag = "3")]
     pub with_texts: bool,
-    /// Also `blocked`. Released nodes ignore it.
+    /// Also `blocked`.
     #[prost(bool, tag = "4")]
     pub with_blocked: bool,
 }
@@ -22099,7 +22098,6 @@ pub struct WithheldShare {
     /// The parties of all its situations. They get nothing new of it.
     #[prost(string, repeated, tag = "2")]
     pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Since 0.7.0.
     #[prost(message, repeated, tag = "3")]
     pub situations: ::prost::alloc::vec::Vec<SituationAfterRestore>,
 }
@@ -22108,8 +22106,8 @@ pub struct SituationAfterRestore {
     /// withdrawn or replaced: that happened after the backup, and the parties, if any, have lost their shares.
     /// lost_version: the parties have a version that the store has lost.
     /// held_otherwise or not_held: the share is paused, and the parties have something else or have shown nothing.
-    /// lost_share: the parties have the present version by a share that the store has lost. Since 0.8.0.
-    /// ended_by_policy: they had it, and the policy has taken it from them. Since 0.8.0.
+    /// lost_share: the parties have the present version by a share that the store has lost.
+    /// ended_by_policy: they had it, and the policy has taken it from them.
     #[prost(string, tag = "1")]
     pub situation: ::prost::alloc::string::String,
     #[prost(string, repeated, tag = "2")]
@@ -23677,7 +23675,7 @@ pub struct CastVotesRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "5")]
     pub request_id: ::prost::alloc::string::String,
-    /// The ballots are delistings, and not listings and amendments. Annulments are left out. Nodes before 0.5.0 ignore it.
+    /// The ballots are delistings, and not listings and amendments. Annulments are left out.
     #[prost(bool, tag = "6")]
     pub delistings: bool,
 }
@@ -23704,7 +23702,7 @@ pub struct AcknowledgeBallotsRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
-    /// The ballots are delistings, and not listings and amendments. Annulments are left out. Nodes before 0.5.0 ignore it.
+    /// The ballots are delistings, and not listings and amendments. Annulments are left out.
     #[prost(bool, tag = "3")]
     pub delistings: bool,
 }
@@ -23813,7 +23811,7 @@ pub struct ItemAttention {
     /// LISTED_ALREADY (entry, name), TABLED_ALREADY (ballot, name), SAME_SUBJECT (item, name), SECRET_WORDS (words),
     /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
     /// STRUCK (if the caller may not see that approval),
-    /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
+    /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED.
     /// For tablings: LEFT_OUT_BEFORE.
     /// The codes of a `Caution` can be here, too.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
@@ -23831,7 +23829,7 @@ pub struct WithdrawBallotsRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
-    /// The ballots are delistings, and not listings and amendments. Annulments are left out. Nodes before 0.5.0 ignore it.
+    /// The ballots are delistings, and not listings and amendments. Annulments are left out.
     #[prost(bool, tag = "3")]
     pub delistings: bool,
 }
@@ -23853,7 +23851,7 @@ pub struct MeasureToEnd {
     /// Its id.
     #[prost(string, tag = "2")]
     pub measure: ::prost::alloc::string::String,
-    /// If it did not end on the request's day. Nodes before 0.5.0 ignore it.
+    /// If it did not end on the request's day.
     #[prost(string, tag = "3")]
     pub ended: ::prost::alloc::string::String,
 }
@@ -24915,7 +24913,7 @@ pub struct ListTasksRequest {
     #[prost(bool, tag = "6")]
     pub ticked: bool,
     /// The id of an entry, a proposal or a ballot. Only the tasks that concern its case, and those of `about`, each item
-    /// as a task of its own. Nodes before 0.8.0 ignore it, and send no `colleagues`.
+    /// as a task of its own.
     #[prost(string, tag = "7")]
     pub case: ::prost::alloc::string::String,
 }

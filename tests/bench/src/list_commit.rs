@@ -141,11 +141,7 @@ impl TestBed {
     /// As [`Self::start`], with this round trip between nodes and clients, and with the node of an earlier version.
     async fn start_over(people: bool, round_trip: Option<Duration>, released: Option<&Path>) -> Result<Self, Problem> {
         let folder = tempfile::tempdir()?;
-        let mut plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(2/3)")? };
-        if released.is_some() {
-            // The released version knows no other rules.
-            plan.rules_version = 1;
-        }
+        let plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(2/3)")? };
         let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
         if let Some(program) = released {
             for host in 0..MEMBERS.len() {

@@ -56,11 +56,7 @@ pub(super) async fn run(GrowOptions { options, fixture, released }: &GrowOptions
     for entries in cases {
         let folder = tempfile::tempdir()?;
         // With default settings, as ministries would run it.
-        let mut plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(1/2)")? };
-        if released.is_some() {
-            // The released version knows no other rules.
-            plan.rules_version = 1;
-        }
+        let plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(1/2)")? };
         let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
         if let Some(program) = released {
             for host in early() {

@@ -11,6 +11,6 @@ mod wait;
 
 pub use data::test_data;
 pub use generated::assert_generated;
-pub use need::{Need, need};
+pub use need::{LAST_RELEASE, Need, need};
 pub use seed::{SEED_VARIABLE, seed};
 pub use wait::{Condition, PATIENCE, try_wait_until_blocking, wait_until, wait_until_blocking, wait_up_to};

@@ -6,6 +6,9 @@ use std::sync::LazyLock;
 
 use crate::data;
 
+/// The commit of the last release, as its folder in `tests/released` is named. Tests run the programs of no other.
+pub const LAST_RELEASE: &str = "154fb063";
+
 /// Something that not every machine has. Each variant says what [`need`] returns for it.
 #[derive(Clone, Copy, Debug)]
 pub enum Need<'a> {
@@ -13,13 +16,8 @@ pub enum Need<'a> {
     Program(&'a str),
     /// The path of a file or folder in `COMITY_TEST_DATA`, such as `data/lists`.
     Data(&'a str),
-    /// The path of a released program in `COMITY_TEST_DATA`, compressed with xz.
-    Released {
-        /// The release's commit, as its folder in `tests/released` is named.
-        commit: &'a str,
-        /// `comity` or `comity-node`.
-        program: &'a str,
-    },
+    /// The path of `comity` or `comity-node` of the [`LAST_RELEASE`] in `COMITY_TEST_DATA`, compressed with xz.
+    Released(&'a str),
     /// The URL of a PostgreSQL database, from `COMITY_TEST_POSTGRES`.
     Postgres,
     /// The URL of a database behind PgBouncer, from `COMITY_TEST_PGBOUNCER`.
@@ -61,7 +59,7 @@ impl Need<'_> {
                 .find(|path| path.metadata().is_ok_and(|file| file.is_file() && file.mode() & 0o111 != 0))
                 .map(|path| path.display().to_string()),
             Self::Data(name) => data::test_data(name).ok().map(|path| path.display().to_string()),
-            Self::Released { commit, program } => Need::Data(&released_file(commit, program)).find(),
+            Self::Released(program) => Need::Data(&released_file(program)).find(),
             Self::Postgres => variable("COMITY_TEST_POSTGRES"),
             Self::PgBouncer => variable("COMITY_TEST_PGBOUNCER"),
             Self::Python => variable("COMITY_TEST_PYTHON"),
@@ -78,7 +76,7 @@ impl Need<'_> {
         let text = match self {
             Self::Program(name) => return format!("the program {name} ({})", how_to_install(name)),
             Self::Data(name) => return data::describe(name),
-            Self::Released { commit, program } => return how_to_build(commit, program),
+            Self::Released(program) => return how_to_build(program),
             Self::Postgres => {
                 "PostgreSQL (apt-get install postgresql, and set COMITY_TEST_POSTGRES to the postgres:// URL of an empty database)"
             }
@@ -103,12 +101,13 @@ impl Need<'_> {
     }
 }
 
-fn released_file(commit: &str, program: &str) -> String {
-    format!("released/{commit}/bin/{program}.xz")
+fn released_file(program: &str) -> String {
+    format!("released/{LAST_RELEASE}/bin/{program}.xz")
 }
 
-fn how_to_build(commit: &str, program: &str) -> String {
-    let file = released_file(commit, program);
+fn how_to_build(program: &str) -> String {
+    let commit = LAST_RELEASE;
+    let file = released_file(program);
     format!(
         "{}. To build it, in a clone with the history:\n  \
          git worktree add --detach /tmp/comity-{commit} {commit}\n  \
@@ -214,11 +213,11 @@ mod tests {
     #[test]
     fn a_missing_released_program_is_named_with_the_command_that_builds_it() {
         if variable(CHILD).is_some() {
-            need(Need::Released { commit: "afb6d8a6", program: "comity-node" });
+            need(Need::Released("comity-node"));
             return;
         }
-        let build = "(cd /tmp/comity-afb6d8a6 && cargo build --release --locked --workspace --bin comity-node)";
-        assert_fails(run_again(AS_IGNORED, &[]), build);
+        let build = format!("/comity-{LAST_RELEASE} && cargo build --release --locked --workspace --bin comity-node)");
+        assert_fails(run_again(AS_IGNORED, &[]), &build);
     }
 
     #[test]

@@ -86,7 +86,7 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_held_back_after_a_downgrade_is_written_again_only_once_it_is_withdrawn() {
+async fn a_request_and_a_refusal_that_a_partner_cannot_read_are_held_back_until_it_can() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(1/3)").await;
     let of_fr = setup.listed("FR", &["FR"], "QASRELI, Bahur").await;
     let of_de = setup.listed("DE", &["DE"], "ROE, Rita").await;
@@ -105,24 +105,17 @@ async fn what_is_held_back_after_a_downgrade_is_written_again_only_once_it_is_wi
     let received = record_of(setup.approved("DE", Operator, &register(of_fr.as_str(), "2026-01-12")).await);
     until(&setup, "FR", &received, "waiting").await;
     let refuse = ["delisting", "refuse", &received, "--reason", "The reasons hold."];
-    let refusal = record_of(setup.approved("FR", Operator, &refuse).await);
+    setup.approved("FR", Operator, &refuse).await;
 
-    // The test acts as DE's downgraded node, which names no version.
+    // The test acts as a node of DE that names no version.
     let host = setup.host_of("DE");
     setup.federation.kill(host);
     Partner::of(&setup.federation, "DE").await.open(&[]).await.unwrap();
     until(&setup, "FR", &request, "not_sent").await;
     until(&setup, "FR", &received, "waiting").await;
 
-    // A request of another day is another request.
-    setup.ok("FR", Operator, &register(of_de.as_str(), "2026-01-13")).await;
-    let register = register(of_de.as_str(), "2026-01-12");
-    for (again, earlier) in [(register.as_slice(), request.as_str()), (refuse.as_slice(), refusal.as_str())] {
-        setup.refused(Exit::Conflict, "FR", Operator, again, &["HELD_BACK", earlier, "comity opinion withdraw"]).await;
-        setup.ok("FR", Operator, &["opinion", "withdraw", earlier, "--yes"]).await;
-        let written = record_of(setup.approved("FR", Operator, again).await);
-        assert_eq!(setup.ok("FR", Operator, &["opinion", "show", &written]).await["kind"], "opinion");
-    }
+    setup.federation.spawn(host).unwrap();
+    until(&setup, "FR", &request, "waiting").await;
     until(&setup, "FR", &received, "refused").await;
 }
 

@@ -269,7 +269,7 @@ async fn faults_of_partners_and_databases_are_named() {
         wanted.into_iter().try_for_each(|begin| find_in(&output, begin, "").map(drop)).map(|()| output)
     })
     .await;
-    find_in(&healthy, "ok partner DE", "0.3.0 or newer").unwrap();
+    find_in(&healthy, "ok partner DE", concat!("version ", env!("CARGO_PKG_VERSION"))).unwrap();
     fs::write(de.0.join("node-node-1.key"), "not a key").unwrap();
     wait_until("the node's own warning", async || de.find("warning node FILE_REFUSED", "")).await;
 

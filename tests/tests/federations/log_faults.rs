@@ -110,6 +110,7 @@ fn store_of(setup: &Setup) -> PathBuf {
 
 /// Checks that every call is refused during the fault, and that the node recovers by itself afterwards.
 async fn refused_while<T>(setup: &Setup, what: &str, why: &str, trouble: T) {
+    let since = comity_system::now().to_string();
     let list = ["proposal", "list"];
     // The first call makes the node notice the fault.
     wait_until(&format!("a refusal because {what}"), async || {
@@ -131,6 +132,13 @@ async fn refused_while<T>(setup: &Setup, what: &str, why: &str, trouble: T) {
     let found = setup.ok("FR", Role::Operator, &list).await;
     assert!(found.to_string().contains("FR-P-"), "{what}: {found}");
     setup.draft("FR", &[]).await;
+    // Another leaf can succeed first. A fault that began before this one is written would count as the same outage.
+    wait_until(&format!("the leaf that ends the outage: {what}"), async || {
+        let log =
+            setup.ok("FR", Role::Auditor, &["audit", "log", "--action", LOG_WRITTEN_AGAIN, "--since", &since]).await;
+        if log["records"].as_array().unwrap().is_empty() { Err(log) } else { Ok(()) }
+    })
+    .await;
     setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 

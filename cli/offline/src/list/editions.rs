@@ -7,7 +7,7 @@
 use std::path::Path;
 use std::{fs, io};
 
-use comity_publish::{Edition, VerifiedFolder};
+use comity_publish::VerifiedFolder;
 use comity_system::file::write_whole;
 
 use super::proven::verify_proof_alone;
@@ -30,8 +30,6 @@ pub(super) fn check_and_remember(
     });
     match newer {
         Ok(None) => Ok(()),
-        // Members publish such a folder beside the newest edition, and all of it is proven.
-        Ok(Some(_)) if folder.pages == 0 && found.edition >= Edition::OLDEST_PUBLISHED.number() => Ok(()),
         Ok(Some(newer)) => {
             let message = format!(
                 "{}: NOT PROVEN: it is of edition {} at position {}, and this machine has verified edition {} of this list at position {}. Fetch the folder from a member that publishes the newer edition, or verify only the entries",

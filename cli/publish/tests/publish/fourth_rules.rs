@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 
 use comity_core::list::{Ground, Motion};
 use comity_core::testing::{Federation, History, member};
-use comity_publish::{Edition, PublishError, publish};
 use serde_json::json;
 
 use crate::independent::assert_accepted;
-use crate::support::{Coalition, FILES_ALONE, apply, contents, full, person, replayed, text};
+use crate::support::{Coalition, apply, contents, full, person, replayed, text};
 
 pub(crate) fn coalition() -> Coalition {
     Coalition { history: History::new(Federation::with(3, |document| document.rules_version = 4)) }
@@ -34,8 +33,6 @@ fn every_file_with_a_link_has_its_dates_and_edition_seven_is_refused() {
         assert!(text(&files, file).contains(dates), "{file}: {dates}");
     }
     assert_accepted(&coalition, &dir);
-    let older = publish(&home.path().join("older"), &coalition.proven().with_edition(Edition::Seventh), FILES_ALONE);
-    assert!(matches!(older, Err(PublishError::EditionTooOld(7))));
 }
 
 #[test]

@@ -17,7 +17,6 @@ mod hostile;
 mod independent;
 mod network;
 mod overview;
-mod released;
 mod replay;
 mod served;
 mod site;

@@ -12,7 +12,7 @@ use comity_offline::failure::Failure;
 use comity_offline::known_voters;
 use comity_offline::list::proven::proven;
 use comity_offline::page::Page;
-use comity_publish::{Edition, EditionChoice, FollowedFolder, FollowedList, How, Index, Pages, PublishError};
+use comity_publish::{FollowedFolder, FollowedList, How, Index, Pages, PublishError};
 use comity_system::list_file;
 use serde::Serialize;
 
@@ -71,8 +71,6 @@ pub(super) async fn once(
         (_, true) => Pages::Without,
         _ => Pages::AsBefore,
     };
-    let choice = EditionChoice::of(&options.dir, pages, options.edition);
-    list.set_edition(choice.edition);
     let before = list.checked().cloned();
     let proven = proven(&source, genesis, list.prove(bytes))?;
     match options.from {
@@ -82,13 +80,6 @@ pub(super) async fn once(
             known_voters::remember(session, genesis, proven.list());
         }
         None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),
-    }
-    if let [first, ..] = proven.lacking_merged().as_slice() {
-        session.output.note(&format!(
-            "warning: the files of this edition lack names or numbers of merged entries, or do not mark them as weak or \
-             forged, as in {first}. Banks that load them screen wrongly. Publish with --edition {}",
-            Edition::NEWEST.number()
-        ));
     }
     let how = How { pages, replaces_edited: options.replace_edited };
     let dir = &options.dir;
@@ -117,9 +108,6 @@ pub(super) async fn once(
         page.field(
             "site",
             match view.pages {
-                0 if choice.edition < Edition::NEWEST => {
-                    format!("no pages: the files have edition {}, for older readers", choice.edition.number())
-                }
                 0 => "no pages: comity list publish DIR --site adds them".to_owned(),
                 pages => format!("{pages} files: open {}", dir.join("index.html").display()),
             },
@@ -130,25 +118,12 @@ pub(super) async fn once(
         }
         page.finish()
     })?;
-    if choice.is_raised_for_site {
-        session.output.note(&format!(
-            "warning: the folder now has edition {}, because it has a site. comity 0.5.0 to 0.7.0 screen against it, \
-             but cannot verify it, and older versions refuse it. For those who verify it, publish a second folder:  {}",
-            choice.edition.number(),
-            for_older_readers(options.edition.unwrap_or(Edition::PREVIOUS).number())
-        ));
-    }
     // Update the cache last, so that it does not delay the publication.
     let known = known.as_ref().or_else(|| followed.and_then(|folder| folder.known()));
     if let (Some(path), Some(known)) = (kept, known) {
         checked::write(&path, known);
     }
     Ok(view.index.size)
-}
-
-/// The command that publishes a folder for readers who have not upgraded.
-fn for_older_readers(edition: u32) -> String {
-    format!("comity list publish ANOTHER-DIR --files-only --edition {edition}")
 }
 
 fn refused(dir: &Path, error: &PublishError) -> NotPublished {
@@ -171,10 +146,6 @@ fn refused(dir: &Path, error: &PublishError) -> NotPublished {
         PublishError::Edited(_) | PublishError::Pages { .. } => {
             (Exit::Conflict, format!("comity list publish {} --replace-edited", dir.display()))
         }
-        PublishError::EditionTooOld(_) => {
-            (Exit::Usage, format!("repeat the command with --edition {}", Edition::PREVIOUS.number()))
-        }
-        PublishError::SiteInOlderEdition(edition) => (Exit::Usage, for_older_readers(*edition)),
         PublishError::NoIndex(_) => (Exit::Conflict, "comity list publish ANOTHER-DIR".to_owned()),
         _ => (Exit::Conflict, format!("comity list publish {}/list", dir.display())),
     };

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use comity_offline::failure::Failure;
 use comity_offline::known_voters::ComparedOption;
 use comity_publish::Edition;
 
@@ -26,9 +27,8 @@ pub(crate) struct PublishOptions {
     /// Publish the data files without the pages of the site
     #[arg(long, conflicts_with = "site")]
     pub(super) files_only: bool,
-    /// The version of the published format: 11, or with --files-only 10 for comity 0.7.0, 9 for 0.6.0, 8 for 0.5.0 and
-    /// 7 for 0.4.0 [default: 11, but a folder without the site keeps its edition]
-    #[arg(long, value_name = "N", value_parser = edition)]
+    /// Has no effect: every folder is published in the newest edition
+    #[arg(long, value_name = "N", value_parser = edition, hide = true)]
     pub(super) edition: Option<Edition>,
     /// Replace files that somebody changed since they were published
     #[arg(long)]
@@ -38,8 +38,18 @@ pub(crate) struct PublishOptions {
     pub(super) watch: bool,
 }
 
+impl PublishOptions {
+    /// Data files alone were how readers of an older edition were served. They would not learn why they cannot read it.
+    pub(super) fn check_edition(&self) -> Result<(), Failure> {
+        let Some(older) = self.edition.filter(|edition| self.files_only && *edition < Edition::NEWEST) else {
+            return Ok(());
+        };
+        let message = format!("edition {} is not published any more; nothing was published", older.number());
+        Err(Failure::usage(message).next("have the readers of this folder upgrade comity, and leave out --edition"))
+    }
+}
+
 fn edition(typed: &str) -> Result<Edition, String> {
-    let [oldest, newest] = [Edition::OLDEST_PUBLISHED, Edition::NEWEST].map(Edition::number);
-    let number = typed.parse().ok().filter(|number| *number >= oldest);
-    number.and_then(Edition::of).ok_or_else(|| format!("expected an edition from {oldest} to {newest}"))
+    let newest = Edition::NEWEST.number();
+    typed.parse().ok().and_then(Edition::of).ok_or_else(|| format!("expected {newest}, or leave the option out"))
 }

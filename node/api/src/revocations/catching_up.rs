@@ -1,13 +1,11 @@
 //! A node that has just started, or was cut off, may have missed a revocation. So it asks its partners before it gives anything away.
 
-use std::error::Error as _;
 use std::time::Duration;
 
 use comity_core::MemberId;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
-use tonic::Code;
 
 use super::Revocations;
 
@@ -57,12 +55,8 @@ impl Revocations {
     async fn ask(self, partner: MemberId) {
         let Some(channel) = self.0.node.agreed_list.consensus().channel(partner) else { return };
         let mut client = LineServiceClient::new(channel);
-        let summary = match timeout(GREETING_TIMEOUT, client.greet(self.greeting())).await {
-            Ok(Ok(answer)) => answer.into_inner().revocations,
-            Ok(Err(status)) if status.source().is_none() && status.code() == Code::Unimplemented => None,
-            Ok(Err(_)) | Err(_) => return,
-        };
-        let wanted = self.compare(partner, summary.as_ref());
+        let Ok(Ok(answer)) = timeout(GREETING_TIMEOUT, client.greet(self.greeting())).await else { return };
+        let wanted = self.compare(partner, &answer.into_inner().revocations.unwrap_or_default());
         if !wanted.is_empty() {
             self.fetch(partner, wanted).await;
         }

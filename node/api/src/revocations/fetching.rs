@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_identity::revocation::{InvalidCrl, ListId, Removals, RevocationList};
+use comity_identity::revocation::{ListId, Removals};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::time::{Instant, timeout};
@@ -28,22 +28,8 @@ impl Revocations {
         }
     }
 
-    /// For the answer to a partner's greeting.
-    pub(crate) fn answer_greeting(&self, partner: MemberId, greeting: &v1::GreetRequest) -> v1::RevocationSummary {
-        let digest = &greeting.revocations_digest;
-        if !digest.is_empty() {
-            self.partners().note_digest_from(partner);
-        }
-        self.versions().for_partner(greeting.keeps_partitions).summary_for(digest)
-    }
-
-    /// Whether a partner's node was last known to have a version without revocation lists.
-    pub(crate) fn is_too_old(&self, partner: MemberId) -> bool {
-        self.partners().is_too_old(partner)
-    }
-
     /// Notes a partner's answer to a greeting, and fetches its newer lists in the background.
-    pub(crate) fn note_answer(&self, partner: MemberId, summary: Option<&v1::RevocationSummary>) {
+    pub(crate) fn note_answer(&self, partner: MemberId, summary: &v1::RevocationSummary) {
         let wanted = self.compare(partner, summary);
         if !wanted.is_empty() && self.partners().begin_fetch(partner, Instant::now()) {
             let revocations = self.clone();
@@ -52,7 +38,7 @@ impl Revocations {
     }
 
     /// Notes a partner's answer to a greeting, and returns its lists that this node lacks.
-    pub(super) fn compare(&self, partner: MemberId, summary: Option<&v1::RevocationSummary>) -> Vec<Offered> {
+    pub(super) fn compare(&self, partner: MemberId, summary: &v1::RevocationSummary) -> Vec<Offered> {
         let offered = self.partners().note_answer(partner, summary);
         let wanted = self.lacking(offered);
         if wanted.is_empty() {
@@ -91,15 +77,7 @@ impl Revocations {
     /// The first node that accepted a list has asked whether it may leave out certificates.
     fn add_fetched(&self, partner: MemberId, lists: Vec<v1::RevocationListFile>) {
         let add = |list: &v1::RevocationListFile| {
-            let (pem, member) = (list.pem.as_bytes(), list.member.parse().ok()?);
-            let problem = self.add(pem, Some(member), Removals::Allowed).err();
-            // A node of 0.3.0 offers a partition as the complete list.
-            if matches!(problem, None | Some(InvalidCrl::NotNewer { .. }))
-                && let Ok(part @ RevocationList { scope: Some(_), .. }) = RevocationList::with_own_root(pem, member)
-            {
-                self.partners().note_misnamed(partner, ListId { scope: None, ..part.id() }, part.number);
-            }
-            problem
+            self.add(list.pem.as_bytes(), Some(list.member.parse().ok()?), Removals::Allowed).err()
         };
         if let Some(problem) = lists.iter().filter_map(add).reduce(|first, _| first) {
             tracing::warn!(%partner, %problem, "a revocation list that it passed on was refused");

@@ -6,7 +6,6 @@ use comity_core::warning::Warning;
 use comity_identity::{ChainError, RefusedCertificate, SharedCredentials, SharedTrust};
 use tokio_util::sync::CancellationToken;
 
-use super::partners::Enforcement;
 use super::{Revocations, now};
 use crate::connection::LiveConnections;
 
@@ -60,16 +59,12 @@ impl Revocations {
     fn warn(&self, own: &SharedCredentials, trust: &SharedTrust) {
         let (node, versions) = (&self.0.node, self.versions());
         let member = node.members.member();
-        let revoking = || versions.0.iter().filter(|list| !list.serials.is_empty());
-        let is_revoked = revoking().any(|list| list.member == member)
+        let is_revoked = versions.0.iter().any(|list| list.member == member && !list.serials.is_empty())
             && matches!(
                 own.load().verify(trust, member, now()),
                 Err(ChainError::Refused(RefusedCertificate::Revoked(_)))
             );
         node.upkeep.note_setting("revoked", is_revoked.then_some(Warning::CertificateRevoked));
         node.upkeep.note_setting("overdue revocations", self.0.store.overdue_warning(member, now()));
-        let partners = revoking().next().map(|_| self.partners_with(Enforcement::Impossible, &versions));
-        let partners = partners.filter(|partners| !partners.is_empty());
-        node.upkeep.note_setting("revocations", partners.map(|partners| Warning::RevocationsNotEnforced { partners }));
     }
 }

@@ -27,12 +27,6 @@ impl Versions {
         let lists = self.0.iter().filter(|_| differs).map(|list| version_of(list)).collect();
         v1::RevocationSummary { digest, lists, keeps_partitions: true }
     }
-
-    /// INVARIANT: a node that would let one partition replace another is offered none.
-    pub(crate) fn for_partner(mut self, keeps_partitions: bool) -> Self {
-        self.0.retain(|list| keeps_partitions || list.scope.is_none());
-        self
-    }
 }
 
 pub(crate) fn version_of(list: &RevocationList) -> v1::RevocationListVersion {

@@ -144,12 +144,8 @@ impl v1::ballot_service_server::BallotService for Ballots {
     async fn table_motion(&self, request: Request<v1::TableMotionRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let v1::TableMotionRequest { motion_json, statement, leave_behind, .. } = request.into_inner();
-        let named = leave_behind.iter().map(|it| convert::parse("leave_behind", it)).collect::<Result<Vec<_>, _>>()?;
-        let ask = async {
-            let asked = self.node.ballots.ask_motion(&caller.peer.id, &motion_json, statement).await?;
-            self.node.ballots.ensure_leaves_only(&asked, &named).map(|()| asked)
-        };
+        let v1::TableMotionRequest { motion_json, statement, .. } = request.into_inner();
+        let ask = self.node.ballots.ask_motion(&caller.peer.id, &motion_json, statement);
         let view = call.ask_once(ask).await.map_err(status::of)?;
         Ok(asked(view, &scope))
     }

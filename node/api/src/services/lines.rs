@@ -90,7 +90,7 @@ impl v1::line_service_server::LineService for Lines {
         if request.stays_behind {
             self.node.upkeep.note_behind(caller.peer.member);
         }
-        let revocations = Some(self.revocations.answer_greeting(caller.peer.member, &request));
+        let revocations = Some(self.revocations.versions().summary_for(&request.revocations_digest));
         let timing = self.node.agreed_list.consensus().timing().map(|timing| v1::RaftTiming {
             heartbeat_ms: timing.heartbeat_ms,
             election_min_ms: timing.election_min_ms,
@@ -99,7 +99,8 @@ impl v1::line_service_server::LineService for Lines {
         let clock = convert::time(comity_system::now());
         let certificate_ends = convert::time(self.credentials.load().valid_until(&self.trust));
         let stays_behind = self.node.upkeep.stays_behind();
-        Ok(Response::new(v1::GreetResponse { clock, timing, certificate_ends, revocations, stays_behind }))
+        let version = env!("CARGO_PKG_VERSION").to_owned();
+        Ok(Response::new(v1::GreetResponse { clock, timing, certificate_ends, revocations, stays_behind, version }))
     }
 
     async fn fetch_revocation_lists(

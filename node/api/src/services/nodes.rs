@@ -72,6 +72,7 @@ impl v1::node_service_server::NodeService for Nodes {
                 },
                 clock_ahead_seconds: connection.clock_ahead_s,
                 document_version: self.node.members.document_version_of(partner.member).map(DocumentVersion::get),
+                version: connection.version.unwrap_or_default(),
             });
         }
         let seconds = |at: Option<Timestamp>| at.map_or(-1, |at| (now - at.as_seconds()).max(0));

@@ -13,7 +13,6 @@ use crate::caller::context;
 use crate::convert;
 use crate::repeated::Repeatable;
 use crate::revocations::Revocations;
-use crate::revocations::partners::Enforcement;
 use crate::revocations::versions::version_of;
 use crate::status;
 
@@ -82,12 +81,12 @@ impl v1::revocation_service_server::RevocationService for RevocationLists {
     ) -> Result<Response<v1::RevocationStatus>, Status> {
         context(&request)?;
         let own = self.revocations.versions();
-        let with = |state| self.revocations.partners_with(state, &own).iter().map(ToString::to_string).collect();
+        let (confirmed, unconfirmed) = self.revocations.confirmed_and_unconfirmed(&own);
         Ok(Response::new(v1::RevocationStatus {
             lists: own.0.iter().map(|list| info(list)).collect(),
-            confirmed: with(Enforcement::Confirmed),
-            unconfirmed: with(Enforcement::Unconfirmed),
-            cannot_enforce: with(Enforcement::Impossible),
+            confirmed: confirmed.iter().map(ToString::to_string).collect(),
+            unconfirmed: unconfirmed.iter().map(ToString::to_string).collect(),
+            cannot_enforce: Vec::new(),
         }))
     }
 }

@@ -18,7 +18,6 @@ const PIECE_BYTES: usize = 256 * 1024;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Encoding {
-    /// Released commands read only this.
     Plain,
     Gzip,
 }

@@ -105,7 +105,7 @@ impl AgreedList {
                 number,
                 ballot,
                 lost,
-                fields: Some(fields),
+                fields,
             }));
         }
         Ok(found)

@@ -65,9 +65,9 @@ struct State {
 }
 
 impl AgreedList {
-    /// The list for a new node, with all decisions so far, because one of them admits that node. Released versions read only agreed
-    /// commands, so it has later ones only if the members do not agree on them in time. With `from_state`, a cosigned state replaces
-    /// the commands before it.
+    /// The list for a new node, with all decisions so far, because one of them admits that node. It has commands that
+    /// are not agreed only if the members do not agree on them in time. With `from_state`, a cosigned state replaces the
+    /// commands before it.
     ///
     /// # Errors
     /// Too few nodes have cosigned an annulment, old commands are missing, or too many exports are running. A read error ends the

@@ -20,7 +20,8 @@ impl ApprovalView {
     /// # Errors
     /// It has some.
     pub fn ensure_no_conditions(&self) -> Result<(), AppError> {
-        let unseen = |record| unseen(record, "this client cannot show it: use one of 0.5.0 or later");
+        let unseen =
+            |record| unseen(record, "this client does not say that it shows it: use the console or the command");
         self.with_conditions().next().map_or(Ok(()), unseen)
     }
 

@@ -230,7 +230,7 @@ fn pages(action: &Action) -> Vec<Vec<RecordId>> {
         Action::Set(_) | Action::Recall(RecallAction::CannotComply { .. } | RecallAction::RecallLost { .. }) => {
             vec![Vec::new()]
         }
-        // No policy stands between this approval and the reader, so older clients, too, must show every exhibit.
+        // No policy stands between this approval and the reader, so even a client that reads only the first page must show every exhibit.
         Action::Record(RecordAction::Dossier(_)) => vec![records],
         _ if records.is_empty() => vec![records],
         _ => records.chunks(PAGE_RECORDS).map(<[_]>::to_vec).collect(),

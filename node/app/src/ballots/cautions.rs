@@ -67,7 +67,7 @@ impl Ballots {
 
     /// The cautions of a raise of the rules, an admission, an annulment, a merger, or an erasure of texts.
     async fn cautions_of_motion(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
-        let mut found = [self.cautions_of_raise(motion), self.agreed_list.cautions_of_erasure(motion).await?].concat();
+        let mut found = self.agreed_list.cautions_of_erasure(motion).await?;
         if let Motion::EraseTexts { entry, count } = motion
             && *count as usize > self.consensus.read(|list| list.entry_texts(entry).superseded())
         {
@@ -265,11 +265,7 @@ impl Ballots {
         found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
         found.extend(after.outdated_translations(std::slice::from_ref(before.voted())));
         let Parts { texts: removed, fields } = before.lost_in(after, &network);
-        found.extend((!removed.is_empty()).then(|| Attention::Removes {
-            entry: entry.clone(),
-            removed,
-            fields: Some(fields),
-        }));
+        found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed, fields }));
         found.extend(self.cautions_for_merged(entry, amendment).await?);
         Ok(found)
     }

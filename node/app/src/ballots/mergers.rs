@@ -63,18 +63,15 @@ impl Ballots {
         let Some((goes, stays)) = goes.zip(self.agreed_list.whole_text(into).await?) else { return Ok(Vec::new()) };
         let network = self.agreed_list.network().await?;
         let Parts { texts: lost, fields } = goes.lost_by_merger(&stays, &network);
-        let mut found = Vec::from_iter((!lost.is_empty()).then(|| Attention::MergerLoses {
-            into: into.clone(),
-            lost,
-            fields: Some(fields),
-        }));
+        let mut found =
+            Vec::from_iter((!lost.is_empty()).then(|| Attention::MergerLoses { into: into.clone(), lost, fields }));
 
         let after = stays.merged_with(entry, &goes);
         let removed_before = self.agreed_list.removed_from(into, &stays, &network).await?;
         let restored = removed_before.restored_by(&after, &stays, &network);
         found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: into.clone(), restored }));
         found.extend(screening_goes_on(into, &after.only_from_mergers() - &stays.only_from_mergers()));
-        // An older node refuses no clash, and two members can table at the same moment.
+        // Two members can table at the same moment.
         let clash = self.clash_of_merger(entry, into).await?;
         found.extend(clash.and_then(|clash| screening_ends(&clash.amended, clash.cleared)));
         Ok(found)

@@ -199,7 +199,7 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     assert_eq!(late.unwrap_err().reason(), Reason::AmendedSince);
 
     node.ballots.confirm_base(&author, old, None, None).await.unwrap();
-    let removes = [Attention::Removes { entry, removed: vec!["DORANEK".into()], fields: Some(vec!["names".into()]) }];
+    let removes = [Attention::Removes { entry, removed: vec!["DORANEK".into()], fields: vec!["names".into()] }];
     let (approval, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, removes);
     node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();

@@ -6,7 +6,6 @@ use comity_core::delisting::DelistingRequest;
 use comity_core::document::ReadBody;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Motion};
 use comity_core::no_access::NoAccess;
-use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::boxed::boxed;
@@ -34,23 +33,6 @@ impl Delistings {
         }
         views.sort_by_key(|view| (view.due, view.id));
         Ok(views)
-    }
-
-    /// Refuses to write again what is held back from `to`, which would get both records after its upgrade.
-    pub(super) async fn ensure_not_held_back(
-        &self,
-        author: &SpiffeId,
-        to: MemberId,
-        is_same: impl Fn(&ReadBody) -> bool,
-    ) -> Result<(), AppError> {
-        for earlier in self.messages(author).await? {
-            if earlier.blind.get(&to) == Some(&NoAccess::HeldBack) && is_same(&earlier.content) {
-                let problem =
-                    format!("this was approved already as {}, which {to} gets once its node is upgraded", earlier.id);
-                return Err(AppError::Conflict { reason: Reason::HeldBack, problem });
-            }
-        }
-        Ok(())
     }
 
     /// This member's and partners', unless they were withdrawn or recalled, as far as a person may see them.

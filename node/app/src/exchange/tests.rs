@@ -183,6 +183,7 @@ async fn a_waiting_refusal_to_delist_is_not_sent_once_the_entry_has_left_the_lis
 async fn what_a_partner_cannot_read_gets_no_number_until_its_upgrade() {
     let (node, de) = (TestNode::new().await, member("DE"));
     allow(&node, "DE", &["discover"]).await;
+    node.exchange.note_document_version(de, DocumentVersion::FIRST).await.unwrap();
     let (newer, readable) = (shared_refusal(&node).await, shared(&node).await);
     let preview = node.records.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap().reached;
     let (needed, supported) = (DocumentVersion::SECOND, DocumentVersion::FIRST);

@@ -90,8 +90,8 @@ impl Records {
             entry,
             added: added.texts,
             removed: removed.texts,
-            added_fields: Some(added.fields),
-            removed_fields: Some(removed.fields),
+            added_fields: added.fields,
+            removed_fields: removed.fields,
         }))
     }
 

@@ -218,7 +218,7 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
     let kind = match (&view.state, view.undelivered) {
         (_, Some(Undelivered { to, is_refusal, cause })) => {
             let is_held_back = cause == NoAccess::HeldBack;
-            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back, cause: Some(cause) }
+            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back, cause }
         }
         (DelistingState::Waiting, None) if view.proposer == of.own => {
             TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }

@@ -17,8 +17,10 @@ pub(super) const CLOCKS_APART_MAX: Duration = Duration::from_secs(30);
 const ROUND_TRIPS_KEPT: usize = 3;
 
 /// What a partner's node answered.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Greeting {
+    /// The version of its program; `None` if the call was refused.
+    pub version: Option<String>,
     /// The time from the call to the answer.
     pub round_trip: Duration,
     /// The partner's time, half a round trip ago; `None` if it does not report it.
@@ -41,8 +43,10 @@ pub enum Unanswered {
 }
 
 /// The status of the connection to a partner's node.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PartnerConnection {
+    /// The version that its node named last.
+    pub version: Option<String>,
     /// The shortest of the last round trips.
     pub round_trip: Option<Duration>,
     /// How the last call went; `None` if none was made.
@@ -74,6 +78,7 @@ pub(super) struct Greetings {
 
 #[derive(Debug, Default)]
 pub(super) struct Known {
+    version: Option<String>,
     round_trips: VecDeque<Duration>,
     last: Option<Result<(), Unanswered>>,
     /// The partner's time, and this node's monotonic time at that moment.
@@ -136,6 +141,7 @@ impl Greetings {
         if let Some(clock) = greeting.clock {
             partner.clock = Some((clock, now.checked_sub(greeting.round_trip / 2).unwrap_or(now)));
         }
+        partner.version = greeting.version.or(partner.version.take());
         partner.timing = greeting.timing;
         partner.stays_behind = greeting.stays_behind;
     }
@@ -143,6 +149,7 @@ impl Greetings {
     pub(super) fn connection(&self, member: MemberId, now: Moment) -> PartnerConnection {
         let known = self.known();
         known.get(&member).map_or_else(PartnerConnection::default, |partner| PartnerConnection {
+            version: partner.version.clone(),
             round_trip: partner.round_trips.iter().min().copied(),
             last: partner.last,
             clock_ahead_s: partner.clock_ahead_s(now),
@@ -284,7 +291,14 @@ mod tests {
             let round_trip = Duration::from_millis(*round_trip_ms);
             greetings.answered(
                 member(code),
-                Greeting { round_trip, clock: Some(clock), timing, certificate_ends: None, stays_behind: false },
+                Greeting {
+                    version: None,
+                    round_trip,
+                    clock: Some(clock),
+                    timing,
+                    certificate_ends: None,
+                    stays_behind: false,
+                },
                 now().instant,
             );
         }
@@ -335,6 +349,7 @@ mod tests {
         assert_eq!(reasons(&other, Timing::default()), ["CLOCK_WRONG"]);
         for code in ["DE", "CA"] {
             let greeting = Greeting {
+                version: None,
                 round_trip: Duration::ZERO,
                 clock: None,
                 timing: None,

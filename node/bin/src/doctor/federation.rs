@@ -61,7 +61,7 @@ pub(super) fn quorum(partners: &[Partner], status: Option<&LocalStatus>) -> Find
 
 #[cfg(test)]
 mod tests {
-    use comity_api::{PartnerVersion, Probe};
+    use comity_api::Probe;
 
     use super::*;
     use crate::doctor::finding::Verdict;
@@ -70,11 +70,7 @@ mod tests {
     /// Voting partners whose clocks are so far ahead. `None` does not answer.
     fn partners(clocks: &[Option<i64>]) -> Vec<Partner> {
         let partner = |clock_ahead_s: &Option<i64>| {
-            let probe = Probe {
-                version: PartnerVersion::Current,
-                round_trip: Default::default(),
-                clock_ahead_s: *clock_ahead_s,
-            };
+            let probe = Probe { version: None, round_trip: Default::default(), clock_ahead_s: *clock_ahead_s };
             let outcome = clock_ahead_s.map_or(Outcome::UnknownName, |_| Outcome::Answered(probe));
             Partner { member: "DE".parse().unwrap(), voting: true, endpoint: String::new(), outcome }
         };

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_api::{PartnerVersion, Probe, ProbeFailure, probe};
+use comity_api::{Probe, ProbeFailure, probe};
 use comity_core::MemberId;
 use comity_core::roster::MemberStatus;
 use comity_identity::{ConnectorLimits, Expectation, MemberConnector};
@@ -71,16 +71,10 @@ impl Partner {
         let endpoint = &self.endpoint;
         let ask = |what: &str| format!("{what}   # on the machine of {}: ask its administrator", self.member);
         let (message, fix) = match &self.outcome {
-            Outcome::Answered(Probe { version: PartnerVersion::Current, round_trip, .. }) => {
-                let message = format!("{endpoint} answers in {} ms, version 0.3.0 or newer", round_trip.as_millis());
+            Outcome::Answered(Probe { version, round_trip, .. }) => {
+                let version = version.as_deref().unwrap_or("not known");
+                let message = format!("{endpoint} answers in {} ms, version {version}", round_trip.as_millis());
                 return Finding::ok(CHECK, message).about(self.member);
-            }
-            Outcome::Answered(Probe { version, .. }) => {
-                let version = if *version == PartnerVersion::WithoutGreeting { "0.1.0" } else { "0.2.0" };
-                (
-                    format!("version: {endpoint} runs {version}, which accepts revoked certificates"),
-                    ask("apt install ./comity_*.deb"),
-                )
             }
             Outcome::UnknownName => {
                 let host = endpoint.rsplit_once(':').map_or(endpoint.as_str(), |(host, _)| host);

@@ -10,11 +10,10 @@ use crate::local_status::{LocalStatus, Standing};
 const CHECK: &str = "node";
 const SHOW_ADDRESSES: &str = "ip address   # and bring the interface up, or correct the setting";
 /// Warnings of the node that other checks find by themselves.
-const FOUND_ELSEWHERE: [&str; 15] = [
+const FOUND_ELSEWHERE: [&str; 14] = [
     "CERTIFICATE_ENDS",
     "AUTHORITY_ENDS",
     "CERTIFICATE_REVOKED",
-    "REVOCATIONS_NOT_ENFORCED",
     "REVOCATION_LIST_OVERDUE",
     "CONSOLE_CERTIFICATE_ENDS",
     "CONSOLE_CERTIFICATE_REFUSED",

@@ -16,7 +16,7 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that say nothing of any one record, approval, person or queue.
-const WARNINGS: [&str; 28] = [
+const WARNINGS: [&str; 27] = [
     "ADDRESS_MISSING",
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
@@ -38,7 +38,6 @@ const WARNINGS: [&str; 28] = [
     "RECORDS_REFUSED",
     "RENEWAL_FAILED",
     "RETENTION_FAILED",
-    "REVOCATIONS_NOT_ENFORCED",
     "REVOCATION_LIST_OVERDUE",
     "ROSTER_UNCONFIRMED",
     "STORE_DAMAGED",

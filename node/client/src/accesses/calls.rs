@@ -85,8 +85,8 @@ impl AccessWatch {
             WatchRange::FollowNew => (0, true, true),
         };
         let request = v1::WatchAccessRecordsRequest { filter: Some(filter.to_proto()), from, follow, only_new };
-        // A node before 0.6.0 does not name the incarnation.
-        let log = follow.then(|| format!("{}/access-log", node.row().trust_domain));
+        // The first message names the log.
+        let log = follow.then(String::new);
         Ok(Self { answers: node.audit().watch_access_records(request).await?.into_inner(), log })
     }
 

@@ -15,14 +15,12 @@ use crate::refusal::CallError;
 pub struct Watched {
     /// Its id, and then those of its ballots, or for an entry those of its whole case. Search the log for each.
     pub ids: Vec<String>,
-    /// The node is too old to name the ballots: for a proposal older than 0.6.0, and for an entry than 0.7.0.
-    pub lacks_ballots: bool,
 }
 
 impl Watched {
     /// Something without ballots.
     pub fn alone(id: &str) -> Self {
-        Self { ids: vec![id.to_owned()], lacks_ballots: false }
+        Self { ids: vec![id.to_owned()] }
     }
 
     /// A ballot's id, or its first digits, stands for its proposal.
@@ -40,15 +38,9 @@ impl Watched {
                 let first = if is_entry { id.to_owned() } else { found.proposal };
                 let others = found.case_ids.into_iter().filter(|other| other != id).chain(found.ballots);
                 let ids = [first].into_iter().filter(|id| !id.is_empty()).chain(others).collect();
-                Ok(Self { ids, lacks_ballots: false })
+                Ok(Self { ids })
             }
             Err(error) if is_whole && error.reason() == Some(Reason::NotFound) => Ok(Self::alone(id)),
-            Err(error) if is_entry && error.reason() == Some(Reason::FieldInvalid) => {
-                Ok(Self { lacks_ballots: true, ..Self::alone(id) })
-            }
-            Err(error) if is_whole && error.reason() == Some(Reason::MethodUnknown) => {
-                Ok(Self { lacks_ballots: true, ..Self::alone(id) })
-            }
             Err(error) => Err(error),
         }
     }

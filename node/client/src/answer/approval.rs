@@ -8,7 +8,6 @@ use comity_core::approval::Attention;
 use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
-use comity_core::document::Title;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
 use comity_core::network::are_numbered;
 use comity_core::outcome::Outcome;
@@ -97,13 +96,13 @@ pub struct Approval {
     /// Only for a set. Its texts and commands are those of its items.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub set: Option<ApprovalSet>,
-    /// The content of `summary` in separate fields. `None` from older nodes, and if this client cannot read all of them.
+    /// The content of `summary` in separate fields. `None` if this client cannot read all of them.
     #[serde(skip)]
     pub act: Option<Act>,
     /// The marking of the records that it is about, in one line. Empty if it is about none.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub banner: String,
-    /// The version of what an approver sees. Empty from older nodes.
+    /// The version of what an approver sees.
     #[serde(skip)]
     pub etag: String,
     /// Only after [`Self::with_review_reasons`].
@@ -112,7 +111,7 @@ pub struct Approval {
     /// Entries and open ballots that seem to be about the same subject.
     #[serde(skip)]
     pub listed_already: Vec<ListedAlready>,
-    /// How many pages its records fill. 0 in lists, and from older nodes.
+    /// How many pages its records fill. 0 in lists.
     #[serde(skip)]
     pub pages: u32,
     /// What author and approver should know. Not in lists.
@@ -134,7 +133,7 @@ pub struct Approval {
 }
 
 impl Approval {
-    /// By when it must be decided, for a reader in this time zone. Nodes before 0.8.0 know no requests' deadlines.
+    /// By when it must be decided, for a reader in this time zone.
     pub fn deadline(&self, zone: &TimeZone) -> Option<Timestamp> {
         let due = end_of(self.due_day, zone).or(self.due_time);
         [due, self.ballot_due_time, self.expire_time].into_iter().flatten().min()
@@ -296,7 +295,7 @@ impl TryFrom<v1::Approval> for Approval {
             signed_by: approval.signed_by,
             set: approval.set.map(Into::into),
             banner: approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default(),
-            act: approval.act.and_then(read_act).map(|act| with_title(act, details.as_ref())),
+            act: approval.act.and_then(read_act),
             details,
             etag: approval.etag,
             pages: approval.pages,
@@ -335,15 +334,6 @@ fn read_act(act: v1::ApprovalAct) -> Option<Act> {
         title: Coded::read(act.title_code, String::new()).code,
         subject: act.subject,
     })
-}
-
-/// Released nodes send no code for the title of a record. Their details have the record.
-fn with_title(act: Act, details: Option<&Details>) -> Act {
-    let from_details = || {
-        let [record] = details?.records.as_slice() else { return None };
-        Some(record.own_document()?.title_code()).filter(|title| !matches!(title, Title::Text { .. }))
-    };
-    Act { title: act.title.or_else(from_details), ..act }
 }
 
 pub(super) fn read_cautions(wire: impl IntoIterator<Item = v1::Caution>) -> Vec<Coded<Attention>> {

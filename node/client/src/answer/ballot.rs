@@ -3,7 +3,6 @@
 mod calls;
 pub(super) mod next;
 mod next_field;
-mod outcome;
 #[cfg(test)]
 mod tests;
 
@@ -29,7 +28,7 @@ pub struct Ballot {
     /// SHA-256 of what was tabled.
     pub id: BallotId,
     pub kind: BallotKind,
-    /// The ground of a delisting. `None` from nodes before 0.5.0.
+    /// The ground of a delisting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ground: Option<Ground>,
     /// A description of the motion, in English.
@@ -48,7 +47,7 @@ pub struct Ballot {
     pub entry: Option<EntryId>,
     /// Such as `quorum(2/3)`.
     pub rule: String,
-    /// The version of the rules that decides it: the one in force when it was tabled. 0 from older nodes.
+    /// The version of the rules that decides it: the one in force when it was tabled.
     pub rules_version: u32,
     /// How many votes of yes adopt it. 0 if silence decides.
     pub needed: i32,
@@ -88,7 +87,7 @@ pub struct Ballot {
     /// The text. Not in lists, and missing if it was erased.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_part: Option<Value>,
-    /// What happens if no member does anything more. Empty for a closed ballot, in most lists, and from older nodes.
+    /// What happens if no member does anything more. Empty for a closed ballot, and in most lists.
     #[serde(skip_serializing_if = "Consequences::is_empty")]
     pub if_unanswered: Consequences,
     /// The answers that the rules accept from this member now. They come with `if_unanswered`.
@@ -211,7 +210,7 @@ pub struct BallotFilter {
     pub state: Option<BallotState>,
     /// Only those that silence adopted while this member was absent.
     pub missed_only: bool,
-    /// Only those about one of these proposals, at most 200. Empty for all. Nodes of 0.1.0 and 0.2.0 ignore it.
+    /// Only those about one of these proposals, at most 200. Empty for all.
     pub proposals: Vec<RecordId>,
 }
 
@@ -244,7 +243,6 @@ impl Ballot {
 
     pub(crate) fn read(wire: v1::Ballot) -> Result<Self, CallError> {
         let state = BallotState::from(wire.state());
-        let has_code = wire.outcome_code.is_some();
         let mut ballot = Self {
             id: parse("id", &wire.id)?,
             kind: BallotKind::from_word(&wire.kind),
@@ -282,10 +280,6 @@ impl Ballot {
             tabled: wire.tabled,
         };
         ballot.next = ballot.next_in_english();
-        if !has_code {
-            let code = ballot.derived_outcome();
-            ballot.outcome = ballot.outcome.map(|outcome| Coded { code, ..outcome });
-        }
         Ok(ballot)
     }
 

@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 
 use crate::coded::Coded;
 
-/// The steps in order. Empty from nodes before 0.4.0.
+/// The steps in order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Consequences(pub Vec<Coded<Consequence>>);
 

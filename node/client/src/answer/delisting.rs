@@ -36,7 +36,7 @@ pub struct DelistingRequest {
     /// The writer of the request. Only the member that registered it has this.
     pub from: String,
     pub state: DelistingState,
-    /// By its ballot or in another way. False from nodes before 0.4.0.
+    /// By its ballot or in another way.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_left_list: bool,
     /// The ballot on the delisting.

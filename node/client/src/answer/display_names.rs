@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use comity_proto::v1;
-use tonic::Code;
 
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -12,12 +11,8 @@ use crate::refusal::CallError;
 pub struct DisplayNames(BTreeMap<String, String>);
 
 impl DisplayNames {
-    /// A released node has none.
     pub async fn get(node: &Node) -> Result<Self, CallError> {
-        let names = match node.policies().get_display_names(v1::GetDisplayNamesRequest {}).await {
-            Err(status) if status.code() == Code::Unimplemented => Vec::new(),
-            answer => answer?.into_inner().names,
-        };
+        let names = node.policies().get_display_names(v1::GetDisplayNamesRequest {}).await?.into_inner().names;
         Ok(Self(names.into_iter().map(|row| (row.name, row.display_name)).collect()))
     }
 

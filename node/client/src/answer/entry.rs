@@ -148,14 +148,12 @@ impl Entry {
         let mut found = Vec::new();
         for some in ids.chunks(IDS_MAX) {
             let ids = some.iter().map(ToString::to_string).collect();
-            let entries = all_of(node, v1::ListEntriesRequest { all: true, ids, ..Default::default() }).await?;
-            // A released node sends all entries.
-            found.extend(entries.into_iter().filter(|entry| some.contains(&entry.id)));
+            found.extend(all_of(node, v1::ListEntriesRequest { all: true, ids, ..Default::default() }).await?);
         }
         Ok(found)
     }
 
-    /// The entries on which this member has a measure that is not over. A released node sends more.
+    /// The entries on which this member has a measure that is not over.
     pub async fn with_own_measure(node: &Node) -> Result<Vec<Self>, CallError> {
         all_of(node, v1::ListEntriesRequest { all: true, with_own_measure: true, ..Default::default() }).await
     }
@@ -163,19 +161,12 @@ impl Entry {
     /// The delisted entries on which this member has a measure that is not over. They are read from the node's own copy.
     pub async fn delisted_with_own_measure(node: &Node) -> Result<Vec<Self>, CallError> {
         let status = EntryStatus::Delisted.as_str().to_owned();
-        let request = v1::ListEntriesRequest { status, with_own_measure: true, ..Default::default() };
-        let mut entries = all_of(node, request).await?;
-        // A released node sends more.
-        entries.retain(|it| it.status == EntryStatus::Delisted && it.measures_of(node.member()).next().is_some());
-        Ok(entries)
+        all_of(node, v1::ListEntriesRequest { status, with_own_measure: true, ..Default::default() }).await
     }
 
     /// The entries that this member proposed, and that still name the subject of an annulled one.
     pub async fn to_amend(node: &Node) -> Result<Vec<Self>, CallError> {
-        let mut entries = all_of(node, v1::ListEntriesRequest { to_amend: true, ..Default::default() }).await?;
-        // A released node sends all entries.
-        entries.retain(|entry| !entry.names_annulled.is_empty());
-        Ok(entries)
+        all_of(node, v1::ListEntriesRequest { to_amend: true, ..Default::default() }).await
     }
 
     /// The measures of a member that it can still end.
@@ -185,7 +176,7 @@ impl Entry {
 
     /// Requests approval for recording that this member has reviewed an entry and keeps it.
     pub async fn review(node: &Node, id: &EntryId, reasons: Option<NewReviewReasons>) -> Result<Approval, CallError> {
-        let reasons = NewReviewReasons::for_request(node, reasons).await?;
+        let reasons = reasons.map(NewReviewReasons::into_wire);
         let request = v1::ReviewEntryRequest { entry: id.to_string(), reasons, request_id: node.request_id() };
         Approval::try_from(node.list().review_entry(request).await?.into_inner())
     }

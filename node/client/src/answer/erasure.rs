@@ -64,7 +64,6 @@ impl ErasurePreview {
 #[derive(Debug, Clone, Serialize)]
 pub struct ErasuresPreview {
     pub banner: String,
-    /// Empty if the node is older than 0.8.0.
     pub records: Vec<PlannedErasure>,
     pub remains: Vec<Coded<Remainder>>,
 }

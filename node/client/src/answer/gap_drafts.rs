@@ -57,7 +57,6 @@ pub enum NewDraft {
 #[derive(Debug, Clone)]
 pub struct DraftedMeasure {
     pub approval: ApprovalId,
-    /// Nodes up to 0.2.0 send neither the act nor the date.
     pub legal_act: String,
     pub from: Option<PartialDate>,
     pub is_from_typed: bool,
@@ -82,15 +81,15 @@ impl GapDrafts {
         Self::send(node, filter, canonical::to_vec(marking), None, false).await
     }
 
-    /// Like [`Self::create`], with one approval for all measures. Without a marking, only they are drafted. `None` if the node is too old
-    /// for that: it has drafted nothing then. With `replaces`, the measures that exist are corrected instead.
+    /// Like [`Self::create`], with one approval for all measures. Without a marking, only they are drafted.
+    /// With `replaces`, the measures that exist are corrected instead.
     pub async fn create_together(
         node: &Node,
         filter: &GapFilter,
         marking: Option<&Marking>,
         given: &GivenParts,
         replaces: bool,
-    ) -> Result<Option<Self>, CallError> {
+    ) -> Result<Self, CallError> {
         let together = v1::DraftTogether {
             marking: marking.map(canonical::to_vec).unwrap_or_default(),
             legal_act: given.legal_act.clone().unwrap_or_default(),
@@ -98,14 +97,7 @@ impl GapDrafts {
             imposes: given.imposes.iter().map(ToString::to_string).collect(),
             overwrite: given.overwrite,
         };
-        // INVARIANT: the request's own marking is empty, so a node that ignores `together` refuses it.
-        let is_too_old = |error: &CallError| {
-            error.refusal().is_some_and(|refusal| refusal.fields.iter().any(|it| it.field.starts_with("marking")))
-        };
-        match Self::send(node, filter, Vec::new(), Some(together), replaces).await {
-            Err(error) if is_too_old(&error) => Ok(None),
-            made => made.map(Some),
-        }
+        Self::send(node, filter, Vec::new(), Some(together), replaces).await
     }
 
     /// Adds the result of the call that was made for `more`.

@@ -190,10 +190,12 @@ impl GapJudgement {
         Self::read(Self::send(node, (gap, &[]), reason, true).await?)
     }
 
-    /// Dismisses up to 1,000 gaps with one reason. Returns how many: nodes before 0.5.0 take only the first.
-    pub async fn dismiss_all(node: &Node, gaps: &[GapId], reason: &str) -> Result<usize, CallError> {
-        let Some((first, more)) = gaps.split_first() else { return Ok(0) };
-        Ok(Self::send(node, (*first, more), reason, false).await?.more.saturating_add(1) as usize)
+    /// Dismisses up to 1,000 gaps with one reason: all of them, or none.
+    pub async fn dismiss_all(node: &Node, gaps: &[GapId], reason: &str) -> Result<(), CallError> {
+        if let Some((first, more)) = gaps.split_first() {
+            Self::send(node, (*first, more), reason, false).await?;
+        }
+        Ok(())
     }
 
     /// All dismissed gaps, newest first.
@@ -251,37 +253,27 @@ impl ScopeVersion {
         Self::read(node.gaps().get_scope(v1::GetScopeRequest { version, ..Default::default() }).await?.into_inner())
     }
 
-    /// The rules in force, without those about a record id that now names another subject, and the version of the scope. `None` if the
-    /// node is too old for that.
-    pub async fn effective(node: &Node) -> Result<Option<(Scope, u64)>, CallError> {
-        let request = v1::GetScopeRequest { effective: true, ..Default::default() };
-        let v1::ScopeVersion { version, effective_document, .. } = node.gaps().get_scope(request).await?.into_inner();
-        if effective_document.is_empty() {
-            return Ok((version == 0).then(|| (Scope::default(), 0)));
-        }
-        let invalid = |_| CallError::InvalidAnswer { field: "effective_document" };
-        Ok(Some((canonical::from_slice(&effective_document).map_err(invalid)?, version)))
-    }
-
     /// The rules from which a change starts, and their version. A rule about a reused id is left out, because in a new
     /// version it would apply to the wrong subject.
     pub async fn to_change(node: &Node) -> Result<(Scope, u64), CallError> {
-        if let Some(effective) = Self::effective(node).await? {
-            return Ok(effective);
+        let request = v1::GetScopeRequest { effective: true, ..Default::default() };
+        let v1::ScopeVersion { version, effective_document, .. } = node.gaps().get_scope(request).await?.into_inner();
+        if version == 0 {
+            return Ok((Scope::default(), 0));
         }
-        let found = Self::get(node, 0).await?;
-        Ok((found.scope().map_err(|_| CallError::InvalidAnswer { field: "document" })?, found.version))
+        let invalid = |_| CallError::InvalidAnswer { field: "effective_document" };
+        Ok((canonical::from_slice(&effective_document).map_err(invalid)?, version))
     }
 
-    /// Each programme that a record or a rule names, with the number of its subjects. Nodes before 0.5.0 give none.
+    /// Each programme that a record or a rule names, with the number of its subjects.
     pub async fn programmes(node: &Node) -> Result<Vec<(Programme, u64)>, CallError> {
         let found = node.gaps().get_scope(v1::GetScopeRequest { programmes: true, ..Default::default() }).await?;
         let read = |v1::ScopeProgramme { authority, code, subjects }| (Programme { authority, code }, subjects);
         Ok(found.into_inner().programmes.into_iter().map(read).collect())
     }
 
-    /// Counts what a scope would bring in, or else the one in force. `None` if the node is too old for that.
-    pub async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Option<Preview>, CallError> {
+    /// Counts what a scope would bring in, or else the one in force.
+    pub async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Preview, CallError> {
         let candidate = scope.map(canonical::to_vec).unwrap_or_default();
         let answer =
             node.gaps().get_scope(v1::GetScopeRequest { preview: true, candidate, ..Default::default() }).await?;
@@ -292,13 +284,9 @@ impl ScopeVersion {
             examples,
             is_too_broad,
         };
-        Ok(answer.into_inner().preview.map(|v1::ScopePreview { rules, in_scope, excluded, added, removed }| Preview {
-            rules: rules.into_iter().map(rule).collect(),
-            in_scope,
-            excluded,
-            added,
-            removed,
-        }))
+        let v1::ScopePreview { rules, in_scope, excluded, added, removed } =
+            answer.into_inner().preview.ok_or(CallError::InvalidAnswer { field: "preview" })?;
+        Ok(Preview { rules: rules.into_iter().map(rule).collect(), in_scope, excluded, added, removed })
     }
 
     /// Replaces the scope. The node refuses if `replaces` is not the version in force.

@@ -58,10 +58,7 @@ impl Holdings {
 
     /// Finds only records and open ballots, by their titles and their subjects' names.
     pub async fn find_work(node: &Node, name: &str, limit: usize) -> Result<Self, CallError> {
-        let mut found = Self::search(node, name, limit, true).await?;
-        // A node before 0.6.0 searches everything.
-        found.holdings.retain(|holding| matches!(holding.place, Place::OwnRecord | Place::PartnerCopy | Place::Ballot));
-        Ok(found)
+        Self::search(node, name, limit, true).await
     }
 
     async fn search(node: &Node, name: &str, limit: usize, names_only: bool) -> Result<Self, CallError> {

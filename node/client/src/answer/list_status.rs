@@ -20,7 +20,7 @@ pub struct ListStatus {
     pub commands: u64,
     pub publications: u64,
     pub agreed_publications: u64,
-    /// What others compare a list with. `None` if nothing is agreed, or the node is older than 0.4.0.
+    /// What others compare a list with. `None` if nothing is agreed.
     pub agreed_digest: Option<ListDigest>,
     pub agreed_commands: u64,
     pub cosigners: Vec<MemberId>,

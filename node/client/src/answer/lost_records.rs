@@ -65,7 +65,6 @@ pub struct WithheldShare {
     pub record: RecordId,
     /// The parties in any of the record's situations. They get nothing new of it.
     pub parties: Vec<MemberId>,
-    /// Nodes before 0.7.0 name none, and then it has the situation `unknown`.
     pub situations: Vec<SituationAfterRestore>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<Coded<Title>>,
@@ -113,10 +112,6 @@ impl WithheldShare {
             let parties = parse_all("situations.parties", parties)?;
             let terms = terms.iter().map(ReportedTerms::read).collect::<Result<_, _>>()?;
             situations.push(SituationAfterRestore { situation, parties, terms });
-        }
-        if situations.is_empty() {
-            let situation = AfterRestore::Unknown;
-            situations.push(SituationAfterRestore { situation, parties: parties.clone(), terms: Vec::new() });
         }
         Ok(Self { record: parse("record", &share.record)?, parties, situations, title: None, banner: None })
     }

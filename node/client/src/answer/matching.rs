@@ -120,7 +120,7 @@ pub struct Candidate {
     /// For and against the match.
     #[serde(rename = "because")]
     pub reasons: Vec<String>,
-    /// All records of the subject of `a`, and of `b`. Empty if the node is too old to send them.
+    /// All records of the subject of `a`, and of `b`.
     #[serde(skip)]
     pub records: [Vec<SourceRecord>; 2],
     pub support: CandidateSupport,

@@ -92,8 +92,7 @@ pub struct Member {
     /// Bodies whose sanctions bind it, such as `EU`. Their measures count as its own.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub implements: Vec<MemberId>,
-    /// The newest version of the rules that its node supports, according to its last attestation. 0 if there is none, or if the answering
-    /// node is older.
+    /// The newest version of the rules that its node supports, according to its last attestation. 0 if there is none.
     pub supports_rules: u32,
     /// How the public can contact it.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -4,7 +4,6 @@ use comity_core::document::LinkTarget;
 use comity_core::subject::SourceRecord;
 use comity_proto::v1;
 use serde::Serialize;
-use tonic::Code;
 
 use crate::connection::Node;
 use crate::pages::collect;
@@ -21,14 +20,11 @@ pub struct MixedText {
 }
 
 impl MixedText {
-    /// All, or those with a record of one subject. Nodes before 0.4.0 know none.
+    /// All, or those with a record of one subject.
     pub async fn list(node: &Node, about: Option<&SourceRecord>) -> Result<Vec<Self>, CallError> {
         let pages = collect(usize::MAX, |page_size, page_token| async move {
             let request = v1::ListMixedTextsRequest { page_size, page_token, about: text_or_empty(about) };
-            let page = match node.matches().list_mixed_texts(request).await {
-                Err(status) if status.code() == Code::Unimplemented => v1::ListMixedTextsResponse::default(),
-                page => page?.into_inner(),
-            };
+            let page = node.matches().list_mixed_texts(request).await?.into_inner();
             Ok((page.texts, page.next_page_token))
         });
         let read = |v1::MixedText { id, name, records }| Ok(Self { id: parse("id", &id)?, name, records });

@@ -6,7 +6,6 @@ use comity_core::news::NewsKind;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;
-use tonic::Code;
 
 use super::ballot::BallotKind;
 use crate::coded::Coded;
@@ -40,21 +39,18 @@ pub struct NewsLine {
 }
 
 impl News {
-    /// With a `kind`, each event has a line of its own. `None` from nodes before 0.4.0.
+    /// With a `kind`, each event has a line of its own.
     pub async fn get(
         node: &Node,
         kind: Option<NewsKind>,
         member: Option<MemberId>,
         limit: u16,
-    ) -> Result<Option<Self>, CallError> {
+    ) -> Result<Self, CallError> {
         let kind = text_or_empty(kind.map(|kind| kind.code()));
         let request = v1::GetNewsRequest { limit: limit.into(), kind, member: text_or_empty(member) };
-        let answer = match node.cases().get_news(request).await {
-            Err(status) if status.code() == Code::Unimplemented => return Ok(None),
-            answer => answer?.into_inner(),
-        };
+        let answer = node.cases().get_news(request).await?.into_inner();
         let lines = answer.lines.into_iter().filter_map(|line| NewsLine::read(line).transpose());
-        Ok(Some(Self { lines: lines.collect::<Result<_, _>>()?, is_incomplete: answer.incomplete }))
+        Ok(Self { lines: lines.collect::<Result<_, _>>()?, is_incomplete: answer.incomplete })
     }
 }
 

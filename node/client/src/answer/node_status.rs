@@ -263,6 +263,8 @@ pub struct Partner {
     pub clock_ahead_seconds: Option<i64>,
     /// The newest version of documents that its node can read. `None` if it is not known.
     pub document_version: Option<u32>,
+    /// The version of its node's program. `None` if it is not known.
+    pub version: Option<String>,
 }
 
 states! {
@@ -286,6 +288,7 @@ impl Partner {
             connection: (!peer.line.is_empty()).then(|| ConnectionState::from_word(&peer.line)),
             clock_ahead_seconds: peer.clock_ahead_seconds,
             document_version: peer.document_version,
+            version: (!peer.version.is_empty()).then_some(peer.version),
         })
     }
 }

@@ -35,7 +35,7 @@ pub struct Snapshot {
     pub removed: u64,
     pub author: SpiffeId,
     pub time: Option<Timestamp>,
-    /// Only for the newest snapshot, and not from nodes before 0.5.0.
+    /// Only for the newest snapshot.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<OfficialListStatus>,
 }
@@ -185,7 +185,6 @@ impl ListChanges {
         let mut changes = Self::default();
         while let Some(answer) = answers.message().await? {
             for change in answer.changes {
-                // An older node sends all changes, without entries.
                 let entry = only_listed.then(|| wire::parse("entry", &change.entry)).transpose()?;
                 changes.add(change, entry);
             }

@@ -25,7 +25,6 @@ pub struct BlockedAnswer {
 }
 
 impl BlockedAnswer {
-    /// A released node reports none.
     pub async fn all(node: &Node) -> Result<Vec<Self>, CallError> {
         let request = v1::ListPoliciesRequest { page_size: 1, with_blocked: true, ..Default::default() };
         let blocked = node.policies().list_policies(request).await?.into_inner().blocked;
@@ -86,12 +85,7 @@ impl Policy {
 
     /// As [`Self::in_force`], with their texts.
     pub async fn in_force_with_texts(node: &Node) -> Result<Vec<Self>, CallError> {
-        let mut policies = Self::list(node, true).await?;
-        // A released node sends no texts in a list.
-        for policy in policies.iter_mut().filter(|policy| policy.text.is_empty()) {
-            *policy = Self::get(node, policy.party, 0).await?;
-        }
-        Ok(policies)
+        Self::list(node, true).await
     }
 
     async fn list(node: &Node, with_texts: bool) -> Result<Vec<Self>, CallError> {

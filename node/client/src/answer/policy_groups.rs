@@ -16,7 +16,7 @@ use crate::pages::collect;
 use crate::refusal::CallError;
 use crate::wire::{parse, parse_all};
 
-/// `@all`, and this member's named groups. Released nodes answer all these calls with `Unimplemented`.
+/// `@all`, and this member's named groups.
 #[derive(Debug, Clone, Serialize)]
 pub struct PartyGroups {
     pub groups: Vec<PartyGroup>,

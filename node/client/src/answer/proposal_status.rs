@@ -158,7 +158,7 @@ impl BallotSearch {
         Some(v1::ListBallotsRequest { page_size: PAGE_MAX.into(), page_token, proposals, ..Default::default() })
     }
 
-    /// A released node ignores the filter and sends all ballots.
+    /// A page has the ballots of other proposals, too, if too many are wanted for a filter.
     fn add(&mut self, page: v1::ListBallotsResponse) -> Result<(), CallError> {
         for ballot in page.ballots {
             let proposal = ballot.proposal.parse().ok();

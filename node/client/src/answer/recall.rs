@@ -31,7 +31,7 @@ pub struct Recall {
     pub parties: Vec<RecallParty>,
     /// Those for whom it was approved in a dossier.
     pub dossiers: Vec<Addressee>,
-    /// A marking that covers the recall and those dossiers. Empty from a node before 0.6.0.
+    /// A marking that covers the recall and those dossiers.
     pub banner: String,
     /// The consents and onward grants of the record. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -110,7 +110,6 @@ pub struct RetainedCopy {
 }
 
 impl RetainedCopy {
-    /// Nodes before 0.6.0 list none.
     pub async fn all(node: &Node) -> Result<Vec<Self>, CallError> {
         let read = |copy: v1::RetainedCopy| {
             Ok(Self {

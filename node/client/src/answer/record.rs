@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use comity_core::approval::ApprovalId;
 use comity_core::approval::Attention;
-use comity_core::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Stance, Title};
+use comity_core::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Title};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::no_access::NoAccess;
 use comity_core::proposal::Proposal;
@@ -69,13 +69,13 @@ pub struct Record {
     pub update_time: Option<Timestamp>,
     /// The parties that it is shared with, and that get something of it or still have that.
     pub shared_with: Vec<MemberId>,
-    /// Who has an own record, whether or not it is still shared with them. Nodes before 0.6.0 name nobody.
+    /// Who has an own record, whether or not it is still shared with them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub held_by: Vec<Holder>,
     /// The node's store has lost something, so there may be further holders. Not in lists.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub held_by_may_be_incomplete: bool,
-    /// Whether any party has ever received an own record. False in lists, and from nodes before 0.8.0.
+    /// Whether any party has ever received an own record. False in lists.
     #[serde(skip)]
     pub was_released: bool,
     /// Its consents and onward grants. Only from [`Self::get_with_grants`].
@@ -206,7 +206,7 @@ impl Record {
         }
     }
 
-    /// The marking of an own record, or of a partner's. In lists only that of an own one, from a node of 0.4.0 or later.
+    /// The marking of an own record, or of a partner's. In lists only that of an own one.
     pub fn marking(&self) -> Option<Marking> {
         match self.view(ViewName::Discover) {
             Some(view) => canonical::from_slice::<DiscoverView>(view).ok().map(|view| view.marking),
@@ -287,22 +287,7 @@ impl Share {
         matches!(self.cause, Some(NoAccess::Suspended | NoAccess::Expelled))
     }
 
-    /// Why the party gets nothing now. For a node before 0.6.0, as far as that can be told.
-    pub fn cause_in(&self, record: &Record) -> Option<NoAccess> {
-        if self.cause.is_some() || !self.sees_nothing {
-            self.cause
-        } else if record.is_withdrawn_or_recalled() {
-            Some(NoAccess::Withdrawn)
-        } else if self.until.is_some_and(|until| until <= Timestamp::now()) {
-            Some(NoAccess::Expired)
-        } else {
-            Some(NoAccess::Policy)
-        }
-    }
-
     fn read(share: &v1::Share) -> Result<Self, CallError> {
-        let flagged = [(share.annulled, NoAccess::Annulled), (share.held_back, NoAccess::HeldBack)];
-        let flagged = flagged.into_iter().find(|(is_set, _)| *is_set).map(|(_, cause)| cause);
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&share.purpose);
         Ok(Self {
             party: parse("shares.party", &share.party)?,
@@ -312,7 +297,7 @@ impl Share {
             intended_use,
             sees_nothing: share.sees_nothing,
             is_held_back: share.held_back,
-            cause: share.cause.parse().ok().or(flagged),
+            cause: share.cause.parse().ok(),
             is_lost: share.is_lost,
         })
     }
@@ -329,7 +314,7 @@ impl Record {
         let view =
             |v: v1::ViewDocument| ViewDocument { view: v.view, document: embedded(&v.document), bytes: v.document };
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&record.purpose);
-        let mut record = Self {
+        Ok(Self {
             id,
             kind: RecordKind::ALL.into_iter().find(|kind| wire_kind(*kind) == record.kind).unwrap_or(id.kind()),
             originator: id.originator(),
@@ -363,19 +348,7 @@ impl Record {
             author: record.author,
             purpose,
             intended_use,
-        };
-        record.title.code = record.title.code.take().or_else(|| record.derived_title());
-        Ok(record)
-    }
-
-    /// The title's code for a node that sends none: from the content or, in a list, the opinion that has this title.
-    fn derived_title(&self) -> Option<Title> {
-        if let Some(body) = self.body() {
-            return Some(body.title_code());
-        }
-        let proposal = self.about.filter(|_| self.kind == RecordKind::Opinion)?;
-        let mut titles = Stance::ALL.into_iter().map(|stance| Title::Opinion { stance, proposal });
-        titles.find(|title| title.to_string() == self.title.english)
+        })
     }
 }
 
@@ -403,23 +376,6 @@ pub(super) mod tests {
         assert_eq!(json["shared_with"], serde_json::json!(["DE"]));
         assert_eq!(json["shares"], serde_json::json!([{ "party": "CA", "sees_nothing": true }]));
         assert_eq!((json["ballot"].as_str(), json.get("about")), (Some(""), None));
-    }
-
-    #[test]
-    fn a_released_nodes_opinion_gets_the_code_of_its_title() {
-        let proposal: RecordId = PROPOSAL.parse().unwrap();
-        let listed = v1::Record {
-            id: "DE-O-8K3M9QXT2V4N6R7W".to_owned(),
-            about: PROPOSAL.to_owned(),
-            title: format!("question on {PROPOSAL}"),
-            ..self::proposal()
-        };
-        let title = |record: v1::Record| Record::read(record).unwrap().title.code;
-        assert_eq!(title(listed.clone()), Some(Title::Opinion { stance: Stance::Question, proposal }));
-        let text = "Request for delisting CW-2026-0001, received on 2026-12-01, to be answered by 2027-03-01.";
-        let document = serde_json::json!({ "marking": { "tier": "official" }, "about": PROPOSAL, "stance": "question", "text": text });
-        let request = v1::Record { document: document.to_string().into_bytes(), ..listed };
-        assert_eq!(title(request), Some(Title::DelistingRequest { entry: "CW-2026-0001".parse().unwrap() }));
     }
 
     #[test]

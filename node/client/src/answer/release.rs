@@ -65,7 +65,7 @@ pub struct ReleaseTerms {
 impl OnwardRelease {
     /// Whether no answer will come, because the record is gone. An earlier answer may be gone with it.
     pub fn has_lapsed(&self, titles: &Titles) -> bool {
-        self.state == ReleaseState::Open && !titles.is_unsupported && titles.of(self.record).is_none()
+        self.state == ReleaseState::Open && titles.of(self.record).is_none()
     }
 
     /// The requests that this member made and received, and the releases that it granted without a request.
@@ -127,8 +127,7 @@ impl OnwardRelease {
             requested_by: parse("requested_by", &release.requested_by)?,
             to: parse("to", &release.to)?,
             purpose,
-            // An older node sends only the text.
-            intended_use: release.intended_use.parse().ok().or(intended_use),
+            intended_use,
             until: instant(release.until.as_ref()),
             state: release.state().into(),
         })

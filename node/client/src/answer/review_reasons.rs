@@ -7,7 +7,6 @@ use comity_core::{RecordId, SpiffeId, Tier};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
-use tonic::Code;
 
 use crate::connection::Node;
 use crate::pages::collect;
@@ -44,18 +43,9 @@ pub struct ExaminedEntry {
 }
 
 impl NewReviewReasons {
-    /// Converts the reasons into the field of a request.
-    ///
-    /// # Errors
-    /// `Unimplemented` from a node before 0.8.0, which would record the review and drop its reasons.
-    pub(super) async fn for_request(
-        node: &Node,
-        given: Option<Self>,
-    ) -> Result<Option<v1::NewReviewReasons>, CallError> {
-        let Some(Self { text, tier, compartments }) = given else { return Ok(None) };
-        node.list().list_review_reasons(v1::ListReviewReasonsRequest::default()).await?;
-        let compartments = compartments.iter().map(|name| name.as_str().to_owned()).collect();
-        Ok(Some(v1::NewReviewReasons { text, tier: tier.as_str().to_owned(), compartments }))
+    pub(super) fn into_wire(self) -> v1::NewReviewReasons {
+        let compartments = self.compartments.iter().map(|name| name.as_str().to_owned()).collect();
+        v1::NewReviewReasons { text: self.text, tier: self.tier.as_str().to_owned(), compartments }
     }
 }
 
@@ -72,18 +62,12 @@ impl ReviewReasons {
         Ok(Self::list(node, request).await?.pop())
     }
 
-    /// Asks the node for reasons. A node before 0.8.0 lacks the call, and so has none.
     async fn list(node: &Node, request: v1::ListReviewReasonsRequest) -> Result<Vec<Self>, CallError> {
         let page = |page_size, page_token| {
             let request = v1::ListReviewReasonsRequest { page_size, page_token, ..request.clone() };
             async move {
-                match node.list().list_review_reasons(request).await {
-                    Err(status) if status.code() == Code::Unimplemented => Ok(Default::default()),
-                    answer => {
-                        let answer = answer?.into_inner();
-                        Ok((answer.reviews, answer.next_page_token))
-                    }
-                }
+                let answer = node.list().list_review_reasons(request).await?.into_inner();
+                Ok((answer.reviews, answer.next_page_token))
             }
         };
         let (reviews, _) = collect(usize::MAX, page).await?;

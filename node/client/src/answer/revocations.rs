@@ -17,7 +17,7 @@ pub struct RevocationStatus {
     /// Their nodes have reported that they have all of these lists.
     pub confirmed: Vec<MemberId>,
     pub unconfirmed: Vec<MemberId>,
-    /// Their nodes are too old.
+    /// Always empty. Scripts for 0.8.0 read it.
     pub cannot_enforce: Vec<MemberId>,
 }
 

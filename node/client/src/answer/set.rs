@@ -14,7 +14,6 @@ use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{choice_to_proto, text_or_empty};
 
-/// A released node refuses each of these requests as unimplemented.
 #[derive(Debug, Clone, Serialize)]
 pub struct RequestedSet {
     /// `None` if everything was left out.
@@ -90,7 +89,7 @@ impl RequestedSet {
         entries: &[EntryId],
         reasons: Option<NewReviewReasons>,
     ) -> Result<Self, CallError> {
-        let reasons = NewReviewReasons::for_request(node, reasons).await?;
+        let reasons = reasons.map(NewReviewReasons::into_wire);
         let entries = entries.iter().map(ToString::to_string).collect();
         let request = v1::ReviewEntriesRequest { entries, reasons, request_id: node.request_id() };
         Self::read(node.sets().review_entries(request).await?.into_inner())

@@ -36,7 +36,7 @@ pub struct SetItem {
     pub name: String,
     /// Of the proposal, ballot or entry.
     pub id: String,
-    /// Of the draft that it tables. This and the next two are empty for other items, and from a node of 0.3.0.
+    /// Of the draft that it tables. This and the next two are empty for other items.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// The marking, in one line.

@@ -8,7 +8,6 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde::Serialize;
-use tonic::Code;
 
 use super::approval::Approval;
 use crate::coded::Coded;
@@ -24,8 +23,8 @@ const PAGE_MAX: usize = 200;
 #[derive(Debug, Clone, Default)]
 pub struct Tasks {
     pub tasks: Vec<Task>,
-    /// For a case, what else is open on it. `None` from nodes before 0.8.0, which know no cases of tasks.
-    pub of_colleagues: Option<Vec<Task>>,
+    /// For a case, what else is open on it.
+    pub of_colleagues: Vec<Task>,
     /// Why some may be missing. Nothing waits only if this is empty, too.
     pub incomplete: Vec<Coded<Incomplete>>,
     /// Where the tasks beyond the limit begin. Empty if there are none.
@@ -76,8 +75,8 @@ pub struct TaskFilter {
 }
 
 impl Tasks {
-    /// Up to `limit` tasks, from the place of a token on. `None` from nodes before 0.5.0.
-    pub async fn list(node: &Node, filter: &TaskFilter, limit: usize, token: &str) -> Result<Option<Self>, CallError> {
+    /// Up to `limit` tasks, from the place of a token on.
+    pub async fn list(node: &Node, filter: &TaskFilter, limit: usize, token: &str) -> Result<Self, CallError> {
         let mut found = Self { next_page_token: token.to_owned(), ..Self::default() };
         loop {
             let TaskFilter { kind, about, case, ticked, wait } = filter.clone();
@@ -85,10 +84,7 @@ impl Tasks {
             let page_size = limit.saturating_sub(found.tasks.len()).clamp(1, PAGE_MAX) as i32;
             let request =
                 v1::ListTasksRequest { page_size, page_token: found.next_page_token, kind, about, case, ticked, wait };
-            let page = match node.tasks().list_tasks(request).await {
-                Err(status) if status.code() == Code::Unimplemented => return Ok(None),
-                page => page?.into_inner(),
-            };
+            let page = node.tasks().list_tasks(request).await?.into_inner();
             let is_last = page.next_page_token.is_empty() || page.tasks.is_empty();
             found.next_page_token = page.next_page_token;
             for reason in page.incomplete.into_iter().map(|it| Coded::read(it.code, it.message)) {
@@ -101,23 +97,23 @@ impl Tasks {
             }
             if let Some(colleagues) = page.colleagues {
                 let tasks = colleagues.tasks.into_iter().map(Task::read).collect::<Result<Vec<_>, _>>()?;
-                found.of_colleagues.get_or_insert_default().extend(tasks);
+                found.of_colleagues.extend(tasks);
             }
             if is_last || found.tasks.len() >= limit {
-                return Ok(Some(found));
+                return Ok(found);
             }
         }
     }
 
-    /// The entries whose review is a task of this member. `None` from nodes before 0.5.0.
-    pub async fn reviews(node: &Node) -> Result<Option<Vec<EntryId>>, CallError> {
+    /// The entries whose review is a task of this member.
+    pub async fn reviews(node: &Node) -> Result<Vec<EntryId>, CallError> {
         let filter = TaskFilter { kind: "review_entry".to_owned(), ..TaskFilter::default() };
         let entry = |task: Task| match task.kind.code {
             Some(TaskKind::ReviewEntry { entry }) => Some(entry),
             _ => None,
         };
         let found = Self::list(node, &filter, usize::MAX, "").await?;
-        Ok(found.map(|found| found.tasks.into_iter().filter_map(entry).collect()))
+        Ok(found.tasks.into_iter().filter_map(entry).collect())
     }
 
     /// Ticks off the tasks about up to 1,000 ids, all or none. `undo` opens them again.

@@ -6,7 +6,6 @@ use std::pin::Pin;
 use comity_core::document::Title;
 use comity_core::{RecordId, Role};
 use comity_proto::v1;
-use tonic::Code;
 
 use crate::coded::Coded;
 use crate::connection::Node;
@@ -24,8 +23,6 @@ pub struct Titles {
     titles: BTreeMap<RecordId, RecordTitle>,
     /// The caller is an auditor without the right to see titles.
     pub is_withheld: bool,
-    /// The node is older than 0.4.0, and gives no titles.
-    pub is_unsupported: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -36,7 +33,7 @@ pub struct RecordTitle {
 }
 
 impl Titles {
-    /// There are none on a released node, or for a role that reads no records.
+    /// There are none for a role that reads no records.
     pub fn get(node: &Node, ids: impl IntoIterator<Item = RecordId>) -> BoxedTitles<'_> {
         // The iterator is not kept in the future, which must be `Send`.
         let ids: BTreeSet<RecordId> = ids.into_iter().collect();
@@ -52,13 +49,7 @@ impl Titles {
                 Role::Auditor => node.audit().list_audited_titles(request).await,
                 Role::Policy | Role::Admin | Role::Node => break,
             };
-            let answer = match answer {
-                Err(status) if status.code() == Code::Unimplemented => {
-                    found.is_unsupported = true;
-                    break;
-                }
-                answer => answer?.into_inner(),
-            };
+            let answer = answer?.into_inner();
             if answer.withheld {
                 found.is_withheld = true;
                 break;

@@ -17,7 +17,7 @@ use crate::applied::Applied;
 use crate::archiver;
 use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
-use crate::forwarding::{BatchLeader, Forwarder, Nodes};
+use crate::forwarding::{Forwarder, Nodes};
 use crate::guard::Guard;
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{Leaves, LogOwner, LogStore, OpenLogError};
@@ -192,7 +192,6 @@ impl Consensus {
         applied.roster(|roster| peers.follow(roster, &BTreeSet::new()));
         quorum_age.follow(&raft);
         let proposer = Proposer::new(raft.clone(), applied.clone());
-        let batch_leader = BatchLeader::default();
         let guard = Guard { own: peers.own(), own_member: member, log: log.clone(), applied: applied.clone() };
         let puller = Puller::new(applied.clone(), log.clone(), peers.clone(), states.ids().clone(), start_state);
         let leader_contact = LeaderContact::default();
@@ -200,7 +199,6 @@ impl Consensus {
             raft: raft.clone(),
             guard,
             proposer: proposer.clone(),
-            batch_leader: batch_leader.clone(),
             applied: applied.clone(),
             pool: pool.clone(),
             puller: puller.clone(),
@@ -218,7 +216,7 @@ impl Consensus {
             log,
             applied: applied.clone(),
             peers: peers.clone(),
-            forwarder: Forwarder::start(Nodes { member, proposer, peers: peers.clone(), batch_leader }),
+            forwarder: Forwarder::start(Nodes { member, proposer, peers: peers.clone() }),
             submissions,
             batch_submissions: Semaphore::new(Inner::MAX_SUBMISSIONS),
             pool,

@@ -152,7 +152,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let (proposal, entry, ballot, found) =
         join!(OptionFuture::from(proposal), OptionFuture::from(entry), OptionFuture::from(ballot), found);
     let found = found.map_err(Problem::from);
-    let tasks = found.iter().flatten().flat_map(|found| found.tasks.iter().chain(found.of_colleagues.iter().flatten()));
+    let tasks = found.iter().flat_map(|found| found.tasks.iter().chain(&found.of_colleagues));
     let marking = tasks::marking_of(tasks).and(&file.marking());
     let mut proposal = proposal.transpose()?;
     let mut entry = entry.transpose()?;
@@ -204,7 +204,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     }
     let (today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
     page.marking = page.marking.and(&HighestMarking::of_approvals(&shares));
-    let open = Box::pin(Open::of(visit, &file, found.as_ref().map(Option::as_ref))).await?;
+    let open = Box::pin(Open::of(visit, &file, found.as_ref())).await?;
     for (_, links) in &mut actions {
         links.retain(|link| open.button().is_none_or(|main| main.to != link.to));
     }

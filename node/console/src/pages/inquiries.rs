@@ -4,7 +4,6 @@ mod reply;
 pub(super) mod words;
 mod write;
 
-use comity_client::StatusCode;
 use comity_client::answer::{InquiryState, InquiryStatus, Record};
 use comity_core::Role;
 use comity_core::document::ReadBody;
@@ -69,11 +68,7 @@ pub(super) const PAGES: &[Page] = &[
 ];
 
 async fn all(visit: &Visit) -> Result<Vec<InquiryStatus>, Problem> {
-    match InquiryStatus::list(visit.node(), None).await {
-        // No request reaches a node before 0.4.0.
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => Ok(Vec::new()),
-        inquiries => Ok(inquiries?),
-    }
+    Ok(InquiryStatus::list(visit.node(), None).await?)
 }
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {

@@ -33,7 +33,6 @@ texts! { pub(super) struct Words {
     nothing: "There has been no news in the last 14 days.", "Aucune actualité au cours des 14 derniers jours.";
     all: "View all news", "Voir toutes les actualités";
     incomplete: "There is more news than can be shown. Older items are left out, and some totals may be too low.", "Les actualités sont trop nombreuses pour être toutes affichées. Les plus anciennes sont omises et certains totaux peuvent être sous-estimés.";
-    old_node: "Your ministry’s node does not provide news. Ask your administrator to upgrade it.", "Le nœud de votre ministère ne fournit pas d’actualités. Demandez à votre administrateur de le mettre à niveau.";
 } }
 
 /// How many lines the start page shows.
@@ -50,15 +49,13 @@ pub(super) struct Headlines {
 }
 
 impl Headlines {
-    /// `None` for a role that has no news, and on a released node.
+    /// `None` for a role that has no news.
     pub(super) async fn latest(visit: &Visit) -> Result<Option<Self>, Problem> {
         if !matches!(visit.person.role, Role::Operator | Role::Approver) {
             return Ok(None);
         }
-        match News::get(visit.node(), None, None, LATEST_MAX).await? {
-            Some(news) => Ok(Some(Self::of(visit, news).await?)),
-            None => Ok(None),
-        }
+        let news = News::get(visit.node(), None, None, LATEST_MAX).await?;
+        Ok(Some(Self::of(visit, news).await?))
     }
 
     async fn of(visit: &Visit, news: News) -> Result<Self, Problem> {
@@ -95,12 +92,9 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let kind = NewsKind::from_raw(&RawCode::new(visit.asked("kind")));
     let news = News::get(visit.node(), kind, visit.asked("state").parse().ok(), LINES_MAX).await?;
-    let notice = match &news {
-        None => words.old_node,
-        Some(news) if news.is_incomplete || news.lines.len() >= usize::from(LINES_MAX) => words.incomplete,
-        Some(_) => "",
-    };
-    let headlines = Headlines::of(visit, news.unwrap_or_default()).await?;
+    let is_cut = news.is_incomplete || news.lines.len() >= usize::from(LINES_MAX);
+    let notice = if is_cut { words.incomplete } else { "" };
+    let headlines = Headlines::of(visit, news).await?;
     let rows = headlines.lines.into_iter().map(|(what, when)| vec![what, Cell::from(when)]);
     let listing = visit.listing(Table::new(language, words.caption, &[words.what, words.when], rows.collect()));
     PageContent::new(words.title, headlines.marking, &List { notice, listing })

@@ -1,6 +1,5 @@
 //! The imported official lists, and what the last import of each changed for the entries of the agreed list.
 
-use comity_client::CallError;
 use comity_client::answer::{ListChanges, Snapshot};
 use comity_client::wire::text_or_empty;
 use comity_core::list::EntryId;
@@ -37,7 +36,6 @@ texts! { struct Words {
     counts: "added: {}, changed: {}, removed: {}", "ajouts : {}, modifications : {}, retraits : {}";
     whole: "Whole list – {}", "Liste entière – {}";
     first: "First import", "Première importation";
-    old_node: "Your node is too old to tell", "Votre nœud est trop ancien pour l’indiquer";
     name: "Name", "Nom";
     change: "Change", "Changement";
     details: "Details", "Précisions";
@@ -64,14 +62,10 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             lists.push(list_row(language, name, &list, words.first.into()));
             continue;
         }
-        let ours = match ListChanges::get(visit.node(), &list.list, (list.number - 1, list.number), true).await {
-            Err(CallError::InvalidAnswer { field: "entry" }) => words.old_node.to_owned(),
-            found => {
-                let found = found?.ok_or(Problem::NotMade)?;
-                changed.extend(change_rows(language, name, &found));
-                counts([found.added.len(), found.changed.len(), found.removed.len()].map(|count| count as u64))
-            }
-        };
+        let found = ListChanges::get(visit.node(), &list.list, (list.number - 1, list.number), true).await?;
+        let found = found.ok_or(Problem::NotMade)?;
+        changed.extend(change_rows(language, name, &found));
+        let ours = counts([found.added.len(), found.changed.len(), found.removed.len()].map(|count| count as u64));
         let whole = fill(words.whole, &[&counts([list.added, list.changed, list.removed])]);
         lists.push(list_row(language, name, &list, Cell::from(ours).note(whole)));
     }

@@ -121,7 +121,7 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
         .collect()
 }
 
-/// Whether a partner may ever have received an own record. An older node only says who has it now.
+/// Whether a partner may ever have received an own record.
 fn may_have_left(record: &Record) -> bool {
     record.was_released
         || record.state != RecordState::Draft

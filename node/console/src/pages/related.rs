@@ -4,7 +4,6 @@ use comity_client::CallError;
 use comity_client::answer::{Record, RecordFilter, RecordState};
 use comity_core::document::LinkTarget;
 use comity_core::list::EntryId;
-use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind};
 
 use super::record_page::page_of;
@@ -60,12 +59,10 @@ pub(super) async fn of_case(
     kind: RecordKind,
 ) -> Result<Vec<Record>, CallError> {
     let is_included = entry.is_some() && is_tabled;
-    let mut records = match about(visit, entry.map(LinkTarget::Entry), kind).await {
-        // A released node knows only records here.
-        Err(error) if error.reason() == Some(Reason::FieldInvalid) => Vec::new(),
-        records if is_included => return records,
-        records => records?,
-    };
+    let mut records = about(visit, entry.map(LinkTarget::Entry), kind).await?;
+    if is_included {
+        return Ok(records);
+    }
     let mut more = about(visit, proposal.map(LinkTarget::Record), kind).await?;
     more.retain(|record| records.iter().all(|known| known.id != record.id));
     records.extend(more);

@@ -2,7 +2,6 @@
 
 use askama::Template;
 use comity_client::answer::{Approval, ExaminedEntry, NewReviewReasons, ReviewReasons};
-use comity_client::{CallError, StatusCode};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::rpc::Rpc;
 use comity_core::{Role, Tier};
@@ -35,8 +34,6 @@ texts! { pub(super) struct Words {
     tier_hint: "At least that of the evidence in the case. Its compartments apply, too.",
         "Au moins celui des preuves du dossier. Leurs compartiments s’appliquent également.";
     choose: "Select a classification.", "Sélectionnez un niveau de classification.";
-    old_node: "Your ministry’s node needs an upgrade to store these reasons, so nothing was requested.",
-        "Le nœud de votre ministère doit être mis à niveau pour conserver ces motifs : aucune demande n’a été créée.";
     title: "Reasons for the review, never published", "Motifs du réexamen, jamais publiés";
     history: "Reasons for your ministry’s reviews", "Motifs des réexamens de votre ministère";
     none: "No reasons that you may read are stored with this review.",
@@ -159,14 +156,6 @@ pub(super) fn typed(visit: &Visit) -> Result<NewReviewReasons, Problem> {
     }
     let tier = visit.typed(TIER).parse().map_err(|_| Problem::field(TIER, words.choose))?;
     Ok(NewReviewReasons { text: visit.typed(TEXT).to_owned(), tier, compartments: Vec::new() })
-}
-
-/// Turns the node's refusal of a request with reasons into a problem for the page.
-pub(super) fn refused(visit: &Visit, error: CallError) -> Problem {
-    match error.code() {
-        Some(StatusCode::Unimplemented) => Problem::field(TEXT, Words::of(visit.language).old_node),
-        _ => error.into(),
-    }
 }
 
 async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> {

@@ -48,10 +48,8 @@ texts! { struct Words {
     saved: "Scope saved. Subjects added: {}. Subjects removed: {}.",
         "Périmètre enregistré. Personnes et entités ajoutées : {}. Retirées : {}.";
     unchanged: "The scope already has exactly these programmes.", "Le périmètre comprend déjà exactement ces régimes.";
-    nothing: "There are no programmes to choose from. Ask your administrator to import official lists, on a node of \
-        version 0.5.0 or later.",
-        "Aucun régime n’est disponible. Demandez à votre administrateur d’importer des listes officielles, sur un \
-        nœud de version 0.5.0 ou ultérieure.";
+    nothing: "There are no programmes to choose from. Ask your administrator to import official lists.",
+        "Aucun régime n’est disponible. Demandez à votre administrateur d’importer des listes officielles.";
     lapsed: "A rule no longer applies, because its list has given that number to somebody else. It is not shown, and \
         saving the scope deletes it.",
         "Une règle ne s’applique plus, car sa liste a attribué ce numéro à quelqu’un d’autre. Elle n’est pas \
@@ -84,10 +82,11 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words, node) = (visit.language, Words::of(visit.language), visit.node());
     // INVARIANT: the version is read first, so a form that lacks the tick of a newer rule is refused.
     let ((scope, version), programmes) = (ScopeVersion::to_change(node).await?, ScopeVersion::programmes(node).await?);
-    let Some(preview) = ScopeVersion::preview(node, Some(&scope)).await?.filter(|_| !programmes.is_empty()) else {
+    if programmes.is_empty() {
         return Ok(PageContent { title: Sections::of(language).scope.to_owned(), ..PageContent::default() }
             .cautions([words.nothing]));
-    };
+    }
+    let preview = ScopeVersion::preview(node, Some(&scope)).await?;
     let mut items = ticks(visit, &scope, &programmes);
     items.push(visit.field("because", words.reason).rows(2).into());
     // After an error the ticks are still those of the version that was shown.
@@ -159,7 +158,7 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     // Everything else comes from the node.
     let no_reason = |_| Problem::field("because", fill(words.give_reason, &[&Scope::BECAUSE_MAX_CHARS.to_string()]));
     scope.check().map_err(no_reason)?;
-    let Preview { added, removed, .. } = ScopeVersion::preview(node, Some(&scope)).await?.ok_or(Problem::NotMade)?;
+    let Preview { added, removed, .. } = ScopeVersion::preview(node, Some(&scope)).await?;
     ScopeVersion::apply(node, &scope, replaces).await?;
     Ok(Done::new(SCOPE_PATH, fill(words.saved, &[&added.to_string(), &removed.to_string()])))
 }

@@ -160,12 +160,11 @@ async fn send(visit: &Visit, kind: Kind) -> Result<Done, Problem> {
     if !selection.is_confirmed {
         return check(visit, kind, &selection).await.map(Done::show);
     }
-    let sent = match kind {
+    match kind {
         Kind::Table => Box::pin(table::request(visit, &selection)).await,
         Kind::Votes => Box::pin(votes::request(visit, &selection)).await,
         Kind::Measures => Box::pin(measures::request(visit, &selection)).await,
         Kind::Entries(Purpose::Review) => Box::pin(entries::review(visit, &selection)).await,
         Kind::Entries(Purpose::Delist) => Box::pin(entries::delist(visit, &selection)).await,
-    };
-    sent.map_err(|problem| report::explain_old_node(visit.language, problem))
+    }
 }

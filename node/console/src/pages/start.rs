@@ -7,12 +7,11 @@ use comity_core::warning::Warning;
 use futures::future::join4;
 
 use super::asked::Asked;
-use super::more::links;
 use super::news::Headlines;
 use super::tasks::{self, TaskTable};
 use crate::node_warning;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Table};
+use crate::parts::Table;
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -25,27 +24,12 @@ pub(super) const PAGES: &[Page] = &[Page {
     send: None,
 }];
 
-/// The pages on which tasks are found without the node's list of them.
-const LISTS: [&str; 9] = [
-    "/approvals",
-    "/proposals",
-    "/ballots",
-    "/measures",
-    "/requests",
-    "/inquiries",
-    "/recalls",
-    "/releases",
-    "/partners",
-];
-
 texts! { struct Words {
     navigation: "Home", "Accueil";
     title: "Your work", "Votre espace de travail";
     tasks: "Tasks", "Tâches";
     certificate: "Your certificate expires on {}, after which you will be unable to sign in. Ask your administrator for a new one now.", "Votre certificat expire le {}. Passé cette date, vous ne pourrez plus vous connecter. Demandez-en dès maintenant un nouveau à votre administrateur.";
     not_asked: "Some information could not be retrieved, so this page may be incomplete.", "Certaines informations n’ont pas pu être obtenues : cette page peut être incomplète.";
-    lists: "Until then, these pages show what may be waiting for you:",
-        "D’ici là, ces pages indiquent ce qui peut vous attendre :";
     warnings: "Warnings for your administrator", "Avertissements pour votre administrateur";
 } }
 
@@ -54,8 +38,6 @@ texts! { struct Words {
 struct Start {
     words: &'static Words,
     tasks: TaskTable,
-    /// Where to look instead, if the node is too old to list tasks.
-    lists: Vec<Cell>,
     asked: Table,
     news: Option<Headlines>,
     /// A warning, if the certificate of this person expires soon.
@@ -86,7 +68,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         None
     });
     problems.dedup();
-    let tasks = TaskTable::of(visit, found.as_ref().map(Option::as_ref), false).await;
+    let tasks = TaskTable::of(visit, found.as_ref(), false).await;
     let waiting = tasks.table.rows.len();
     let marking = tasks.marking.and(&asked.marking());
     let marking = news.iter().fold(marking, |marking, news| marking.and(&news.marking));
@@ -99,7 +81,6 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = Start {
         words,
         tasks,
-        lists: if matches!(found, Ok(None)) { links(visit, |page| LISTS.contains(&page.path)) } else { Vec::new() },
         asked,
         news,
         certificate: visit.node().ending().map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),

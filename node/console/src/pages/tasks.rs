@@ -45,8 +45,6 @@ texts! { pub(super) struct Words {
     tomorrow: "tomorrow", "demain";
     days_left: "{} days left", "encore {} jours";
     incomplete: "You may have tasks that are not shown.", "Certaines de vos tâches peuvent ne pas être affichées.";
-    old_node: "Your ministry’s node needs an upgrade to list tasks. Tell your administrator.",
-        "Le nœud de votre ministère doit être mis à niveau pour indiquer les tâches. Prévenez votre administrateur.";
     comparing: "The official lists are being compared with the agreed list. Reload this page in a moment.",
         "La comparaison des listes officielles avec la liste commune est en cours. Rechargez la page dans un instant.";
     no_quorum: "Too few nodes are reachable, so the newest ballots and entries may not be known here.",
@@ -82,11 +80,10 @@ pub(super) struct TaskTable {
 }
 
 impl TaskTable {
-    /// `found` is `None` from a node that is too old. `in_form`, a task that can be ticked off has a checkbox;
-    /// otherwise it has a button that leads to that form.
-    pub(super) async fn of(visit: &Visit, found: Result<Option<&Tasks>, &Problem>, in_form: bool) -> Self {
+    /// `in_form`, a task that can be ticked off has a checkbox; otherwise it has a button that leads to that form.
+    pub(super) async fn of(visit: &Visit, found: Result<&Tasks, &Problem>, in_form: bool) -> Self {
         let (language, words) = (visit.language, Words::of(visit.language));
-        let known = found.ok().flatten();
+        let known = found.ok();
         let tasks = known.map_or(&[][..], |known| &known.tasks);
         let sentences = sentence::of_all(visit, tasks).await;
         let has_ticks = tasks.iter().any(|task| task.ticked_by.is_some() || (!in_form && task.tick().is_some()));
@@ -133,16 +130,15 @@ fn is_on_ballot(task: &Task) -> bool {
 }
 
 /// The first page of the tasks that a filter selects.
-pub(super) async fn read(visit: &Visit, filter: &TaskFilter) -> Result<Option<Tasks>, Problem> {
+pub(super) async fn read(visit: &Visit, filter: &TaskFilter) -> Result<Tasks, Problem> {
     Ok(Tasks::list(visit.node(), filter, PAGE_SIZE, "").await?)
 }
 
 /// Why tasks may be missing, in sentences. Empty if none is.
-pub(super) fn notices(language: Language, found: Result<Option<&Tasks>, &Problem>) -> Vec<String> {
+pub(super) fn notices(language: Language, found: Result<&Tasks, &Problem>) -> Vec<String> {
     let words = Words::of(language);
     let found = match found {
-        Ok(Some(found)) => found,
-        Ok(None) => return vec![words.old_node.to_owned()],
+        Ok(found) => found,
         Err(problem) => return vec![problem.explain(language).join(" ")],
     };
     let notices = found.incomplete.iter().map(|reason| match reason.code {
@@ -200,11 +196,11 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let ids = about.map(str::to_owned).into_iter().collect();
     let filter = TaskFilter { kind: kind.to_owned(), about: ids, case: None, ticked, wait: true };
     let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
-    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(found.as_ref()), can_tick).await };
+    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(&found), can_tick).await };
     if tasks.notices.is_empty() && !visit.query.is_empty() {
         tasks.nothing = words.none_of_kind;
     }
-    let (found, marking) = (found.unwrap_or_default(), tasks.marking.clone());
+    let marking = tasks.marking.clone();
     let to_ticked = [("kind", kind), (tick::TICKED, "yes")].into_iter().chain(about.map(|id| ("about", id)));
     let page = List {
         tasks,

@@ -12,7 +12,7 @@ pub struct Act {
     pub kind: ActKind,
     /// The name of its subject, or the English title of its record; may be empty.
     pub subject: String,
-    /// The code of `subject`, if that is the title of a record. Released nodes send none.
+    /// The code of `subject`, if that is the title of a record.
     pub title: Option<Title>,
     /// The parties that receive something or are affected.
     pub parties: Vec<MemberId>,

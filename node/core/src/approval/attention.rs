@@ -11,7 +11,7 @@ use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {
-    /// `Display` writes the English text that is sent beside the code, for programs and older clients. What people read
+    /// `Display` writes the English text that is sent beside the code, for programs. What people read
     /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::proposal::lost::Parts`].
     #[derive(thiserror::Error)]
     pub enum Attention {
@@ -51,7 +51,7 @@ crate::code::codes! {
         DelistedBefore = "DELISTED_BEFORE" { entry: EntryId, ground: Ground },
         /// `removed` are the first parts of the entry's present text that the new one lacks.
         #[error("the amendment removes or changes these parts of {entry}: {}", .removed.join("; "))]
-        Removes = "REMOVES" { entry: EntryId, removed: Vec<String>, fields: Option<Vec<String>> },
+        Removes = "REMOVES" { entry: EntryId, removed: Vec<String>, fields: Vec<String> },
         #[error("it brings back what an earlier amendment removed from {entry}: {}", .restored.join("; "))]
         Restores = "RESTORES" { entry: EntryId, restored: Vec<String> },
         #[error("this member's measure on the entry ended on {ended}, and this one would be in force since before that")]
@@ -66,8 +66,8 @@ crate::code::codes! {
             entry: EntryId,
             added: Vec<String>,
             removed: Vec<String>,
-            added_fields: Option<Vec<String>>,
-            removed_fields: Option<Vec<String>>,
+            added_fields: Vec<String>,
+            removed_fields: Vec<String>,
         },
         #[error(
             "ballot {0:.10} of {proposer} is open on the same matter ({motion}), and only one can be. Table this when \
@@ -132,7 +132,7 @@ crate::code::codes! {
             record: RecordId,
             party: MemberId,
             purpose: String,
-            /// Whether there was a purpose, also if its text was not kept. Nodes before 0.8.0 do not say.
+            /// Whether there was a purpose, also if its text was not kept. Terms that 0.7.0 stored do not say.
             has_purpose: Option<bool>,
             intended_use: Option<IntendedUse>,
             until: Option<Timestamp>,
@@ -187,17 +187,9 @@ crate::code::codes! {
         OutdatedTranslation = "OUTDATED_TRANSLATION" { language: String },
         #[error(
             "it has dates of links, roles, attributions, events or languages, so it cannot be tabled until the members \
-             have raised the rules to version {needed}. Partners with older nodes do not get it"
+             have raised the rules to version {needed}"
         )]
         NeedsRules = "NEEDS_RULES" { needed: u32 },
-        #[error(
-            "these recipients have not upgraded: {}. Until they do, they learn of no suspension or expulsion, and go \
-             on releasing to such members",
-            Vec::from_iter(.parties.iter().map(MemberId::as_str)).join(", ")
-        )]
-        RecipientsBehind = "RECIPIENTS_BEHIND" { parties: Vec<MemberId> },
-        #[error("banks and all others who verify or screen the list will need comity {program} or later")]
-        ReadersMustUpgrade = "READERS_MUST_UPGRADE" { program: String },
         /// `lost` are the parts of it that the entry will not have any more.
         #[error(
             "text no. {number} of {entry} is erased for good (ballot {:.10}), with: {}",
@@ -209,7 +201,7 @@ crate::code::codes! {
             number: usize,
             ballot: BallotId,
             lost: Vec<String>,
-            fields: Option<Vec<String>>,
+            fields: Vec<String>,
         },
         /// A link by name and official record becomes a named stub once no entry has that record.
         #[error(
@@ -236,7 +228,7 @@ crate::code::codes! {
         #[error("an official list has changed or removed {} since this was drafted", listed(records))]
         SourceChanged = "SOURCE_CHANGED" { records: Vec<String> },
         #[error("{into} keeps its own text. Amend it first with what should stay of: {}", .lost.join("; "))]
-        MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String>, fields: Option<Vec<String>> },
+        MergerLoses = "MERGER_LOSES" { into: EntryId, lost: Vec<String>, fields: Vec<String> },
         #[error("banks go on screening for these, which {entry} has only from a merger: {}", .details.join("; "))]
         ScreeningGoesOn = "SCREENING_GOES_ON" { entry: EntryId, details: Vec<String> },
         #[error(
@@ -269,11 +261,6 @@ crate::code::codes! {
         ReleasesWait = "RELEASES_WAIT",
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
-        /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
-        #[error("this vote adopts the ballot")]
-        VoteAdopts = "VOTE_ADOPTS",
-        #[error("this vote rejects the ballot")]
-        VoteRejects = "VOTE_REJECTS",
         /// The proposal was edited or withdrawn, or the entry has another text. The item cannot be struck any more.
         #[error("it has changed since the request, but it was submitted and may still take effect")]
         ChangedAndSubmitted = "CHANGED_AND_SUBMITTED",

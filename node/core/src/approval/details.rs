@@ -69,7 +69,7 @@ pub struct Details {
     /// For an erasure that waits: what it will not remove.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remains: Vec<Remainder>,
-    /// For an erasure of several records that waits. No released reader knows that action.
+    /// For an erasure of several records that waits.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub erasures: Vec<PlannedErasure>,
     /// What mergers have brought to the entry that it is about, while it waits. It travels beside the JSON, which
@@ -103,8 +103,8 @@ impl Details {
         }
     }
 
-    /// `None` if they have anything that this version does not know. Nodes of version 0.1.0 send only the action, and so do
-    /// all nodes when they answer a request or a decision.
+    /// `None` if they have anything that this version does not know. The answer to a request or a decision has only
+    /// the action.
     pub fn from_json(json: &[u8]) -> Option<Self> {
         serde_json::from_slice(json).ok().or_else(|| canonical::from_slice(json).ok().map(Self::new))
     }

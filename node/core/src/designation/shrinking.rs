@@ -31,7 +31,7 @@ pub struct LostSource {
 impl LostSource {
     /// Compares the rows of each source. `removed` is the number of records that the newer file lacks.
     pub fn between(older: &BTreeMap<String, u64>, newer: &BTreeMap<String, u64>, removed: u64) -> Option<Self> {
-        // A source that only got another name removes nobody. Older clients send no sources.
+        // A source that only got another name removes nobody. A client need not send the sources.
         older.iter().filter(|_| removed > 0 && !newer.is_empty()).find_map(|(name, before)| {
             let (rows, before) = (newer.get(name).copied().unwrap_or(0), *before);
             let is_gone = rows <= before / 10 && before >= SOURCE_FROM;

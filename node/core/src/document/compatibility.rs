@@ -1,27 +1,18 @@
 //! The fixed English texts that take the place of fields in documents of the first version. No other file reads or writes them.
 //!
-//! - A request for delisting, and its refusal, is an opinion whose first line has a fixed form. It is written so only for a partner that
-//!   reads no later version. Stored ones stay as they are, because they are signed.
-//! - The use of an onward release is a fixed beginning of its `purpose`, for every partner. It passes from the requester through the
-//!   originator to the receiver, and any of the three may have a released node. Such a node passes the text on and shows it. It would
-//!   refuse a field, and leaving the field out would lift the restriction.
+//! - A stored request for delisting, or its refusal, can be an opinion whose first line has a fixed form. These stay as
+//!   they are, because they are signed. No new ones are written.
+//! - The use of an onward release is a fixed beginning of its `purpose`. A node of 0.8.0 would refuse a field for it,
+//!   and leaving the field out would lift the restriction.
 //!
 //! INVARIANT: these texts never change, because they are in signed documents.
 
 use crate::delisting::{DelistingRefusal, DelistingRequest, day};
 use crate::document::opinion::Opinion;
 use crate::document::purpose::{IntendedUse, Purpose};
-use crate::document::stance::Stance;
 
 const REQUEST: [&str; 4] = ["Request for delisting ", ", received on ", ", to be answered by ", "."];
 const REFUSAL: [&str; 2] = ["The request for delisting ", " is refused."];
-
-pub(super) fn request_as_opinion(request: DelistingRequest) -> Opinion {
-    let DelistingRequest { marking, about, entry, received, due, note } = request;
-    let [begin, received_on, due_by, end] = REQUEST;
-    let text = with_note(format!("{begin}{entry}{received_on}{received}{due_by}{due}{end}"), &note);
-    Opinion { marking, about, stance: Stance::Question, text: Some(text) }
-}
 
 /// `None` if the opinion is not a request.
 pub(super) fn request_in(opinion: &Opinion) -> Option<DelistingRequest> {
@@ -39,13 +30,6 @@ pub(super) fn request_in(opinion: &Opinion) -> Option<DelistingRequest> {
     })
 }
 
-pub(super) fn refusal_as_opinion(refusal: DelistingRefusal) -> Opinion {
-    let DelistingRefusal { marking, about, request, reason } = refusal;
-    let [begin, end] = REFUSAL;
-    let text = with_note(format!("{begin}{request}{end}"), &reason);
-    Opinion { marking, about, stance: Stance::Support, text: Some(text) }
-}
-
 /// `None` if the opinion is not a refusal.
 pub(super) fn refusal_in(opinion: &Opinion) -> Option<DelistingRefusal> {
     let [begin, end] = REFUSAL;
@@ -57,10 +41,6 @@ pub(super) fn refusal_in(opinion: &Opinion) -> Option<DelistingRefusal> {
         request,
         reason: reason.to_owned(),
     })
-}
-
-fn with_note(line: String, note: &str) -> String {
-    if note.is_empty() { line } else { format!("{line}\n\n{note}") }
 }
 
 /// The first line, and the rest.
@@ -94,6 +74,7 @@ const fn beginning(intended_use: IntendedUse) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::document::stance::Stance;
     use crate::document::{Document, DocumentVersion, Title};
     use crate::marking::{Marking, Tier};
 
@@ -118,8 +99,6 @@ mod tests {
             let upgraded = stored.clone().upgraded();
             assert_eq!((stored.version(), upgraded.version()), (DocumentVersion::FIRST, DocumentVersion::SECOND));
             assert_eq!(stored.read_body().upgraded(), upgraded.read_body());
-            assert_eq!(upgraded.clone().for_version(DocumentVersion::FIRST), stored);
-            assert_eq!(upgraded.clone().for_version(DocumentVersion::SECOND), upgraded);
         }
     }
 

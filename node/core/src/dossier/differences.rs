@@ -13,7 +13,7 @@ pub struct Difference {
     pub now: Vec<String>,
 }
 
-/// As an argument of a code it can be absent, because nodes before 0.6.0 send none.
+/// As an argument of a code it is absent if there are none.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Differences(Option<Vec<Difference>>);
@@ -68,7 +68,7 @@ mod tests {
     use crate::dossier::DossierChange;
 
     #[test]
-    fn a_long_text_does_not_crowd_out_a_short_fact_and_an_older_node_sends_none() {
+    fn a_long_text_does_not_crowd_out_a_short_fact_and_the_differences_can_be_absent() {
         let added = |fact: &str, line: String| Difference { fact: fact.into(), was: Vec::new(), now: vec![line] };
         let all = vec![added("Notes", "é".repeat(99)), added("Events", "acquittal".into())];
         let entry = "CW-2026-0001";
@@ -77,7 +77,7 @@ mod tests {
         assert_eq!(change.in_words(), words);
         assert_eq!(DossierChange::from_raw(&change.to_raw()), Some(change));
 
-        let older = RawCode::new("AMENDED").with("entry", &entry);
-        assert_eq!(DossierChange::from_raw(&older).unwrap().to_raw(), older);
+        let bare = RawCode::new("AMENDED").with("entry", &entry);
+        assert_eq!(DossierChange::from_raw(&bare).unwrap().to_raw(), bare);
     }
 }

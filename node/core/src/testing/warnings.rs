@@ -22,7 +22,6 @@ pub fn warnings(text: &str) -> Vec<Warning> {
         Warning::PartnerCertificateExpires { partner, at, left_s },
         Warning::PartnerAuthorityExpires { partner, at, left_s },
         Warning::CertificateRevoked,
-        Warning::RevocationsNotEnforced { partners: vec![partner] },
         Warning::PoliciesUnconfirmed { people: true, partners: vec![partner], imports: None },
         Warning::PinsUnconfirmed { at, is_off: true },
         Warning::StoreDamaged,

@@ -42,11 +42,6 @@ impl fmt::Display for Warning {
             Self::CertificateRevoked => {
                 "this node's certificate is revoked, and other nodes refuse it: issue a new one, with a new key".to_owned()
             }
-            Self::RevocationsNotEnforced { partners } => format!(
-                "the nodes of {} are too old to enforce revocations, and accept a revoked certificate until it expires: ask their \
-                 administrators to upgrade",
-                partners.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
-            ),
             Self::RenewalFailed { cause } => format!(
                 "this node's certificate is due for renewal, and renewal.command gave no new one. The node tries again at least every \
                  hour: {cause}"

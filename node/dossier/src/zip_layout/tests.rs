@@ -51,10 +51,10 @@ fn read_by_the_library(bytes: &[u8]) -> Files {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).unwrap();
     let unpack = |index| {
         let mut file = archive.by_index(index).unwrap();
-        assert!(file.is_file(), "{}", file.name());
+        assert!(file.is_file(), "{}", file.name().unwrap());
         let mut contents = Vec::new();
         file.read_to_end(&mut contents).unwrap();
-        (file.name().to_owned(), contents)
+        (file.name().unwrap().into_owned(), contents)
     };
     (0..ZipArchive::new(Cursor::new(bytes)).unwrap().len()).map(unpack).collect()
 }
@@ -149,7 +149,7 @@ fn a_field_may_repeat_the_name_but_not_give_another() {
     let with_field = |id: u16, field: &[u8]| {
         // The library checks the fields that it knows, so the id is put in afterwards.
         let mut options = FullFileOptions::default();
-        options.add_extra_data(0xbeef, field, false).unwrap();
+        options.add_extra_field(0xbeef, field, false).unwrap();
         let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
         writer.start_file("data/a", options).unwrap();
         let mut bytes = writer.finish().unwrap().into_inner();

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
 use comity_core::view::Views;
-use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
+use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{
     LostVersion, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare, VersionInfo,
@@ -426,27 +426,6 @@ pub(super) async fn versions(connection: &mut Connection, id: RecordId) -> Resul
         })
     };
     rows.iter().map(read).collect()
-}
-
-/// The record and its first document, if its row has this request id. Only rows that versions up to 0.2.0 wrote have one.
-pub(crate) async fn first_of_request(
-    connection: &mut Connection,
-    sealer: &Sealer,
-    author: &SpiffeId,
-    request_id: &str,
-) -> Result<Option<(RecordId, Document)>, StoreError> {
-    let row = query(
-        "SELECT r.id, v.version FROM record r JOIN record_version v ON v.record = r.id AND v.ordinal = 1
-         WHERE r.author = $1 AND r.request_id = $2",
-    )
-    .bind(author.to_string())
-    .bind(request_id)
-    .fetch_optional(&mut *connection)
-    .await?;
-    let Some(row) = row else { return Ok(None) };
-    let id = columns::parsed(&row, "id")?;
-    let document = document(connection, sealer, id, columns::parsed(&row, "version")?).await?;
-    Ok(document.map(|document| (id, document)))
 }
 
 /// The salts, the length of the read document, the read document, and the sources document.

@@ -9,8 +9,8 @@ use comity_tests::browser::Browser;
 use serde_json::json;
 use tempfile::TempDir;
 
+use crate::released::Release;
 use crate::released::kept::unpack;
-use crate::released::{NEWEST, Release};
 use crate::support::program;
 
 pub struct Page {
@@ -28,7 +28,7 @@ pub struct Said {
 
 impl Page {
     pub fn start() -> Self {
-        let (folder, root) = unpack(&Release::named(NEWEST));
+        let (folder, root) = unpack(&Release::named("3cd0faff"));
         let mut page = Self { browser: Browser::start().unwrap(), root, _folder: folder };
         let downloads = json!({"behavior": "allow", "downloadPath": page.root.join("saved")});
         page.browser.call("Browser.setDownloadBehavior", downloads).unwrap();

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 use std::time::Duration;
 
-use comity_cli::{Exit, NODE_PROCESS};
+use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Approver, Auditor, Operator, Policy};
 use comity_core::rule::{BallotKind, Rules};
 use comity_demo::federation::NodeProgram;
@@ -17,8 +17,6 @@ use serde_json::Value;
 use crate::console::browser::{act_as, axe, look};
 use crate::console::states::assert_shows;
 use crate::console::visitor::Visitor;
-use crate::released::Release;
-use crate::released::both_versions::Programs;
 use crate::support::{PATIENCE, Setup, program};
 
 const NOTIFY: &str = "\n[notify]\ninterval_s = 1\ncommand = [\"tell\"]\n\
@@ -136,21 +134,4 @@ async fn console_command_and_notification_have_the_same_tasks() {
     tasks(&setup, &visitor, german, &["destroy_printouts"]).await;
     notified(&setup, 6).await;
     assert_eq!(setup.ok("DE", Operator, &["tasks", "tick", "printouts_destroyed", "--all"]).await["ids"][0], recall);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "thorough; needs xz, outside test data"]
-async fn an_older_node_is_said_to_need_an_upgrade_and_never_to_have_no_tasks() {
-    let release = Release::named("22a40dc0");
-    let old = Programs::unpack(&release);
-    let setup = old.federation(release.rules_version()).await;
-    setup.refused(Exit::Error, "FR", Operator, &["tasks"], &["needs an upgrade"]).await;
-    let visitor = Visitor::at(&setup).await;
-    visitor.act_as("fr-operator-desk-1");
-    let start = visitor.get("/").text;
-    assert!(start.contains("needs an upgrade to list tasks") && !start.contains("You have no outstanding"), "{start}");
-    assert!(
-        ["/recalls", "/requests", "/measures"].iter().all(|to| start.contains(&format!("href=\"{to}\""))),
-        "{start}"
-    );
 }

@@ -93,8 +93,7 @@ fn the_first_page_of_the_manual_links_to_every_page() {
     let mut unlisted: Vec<String> =
         names.filter(|name| name.ends_with(".md") && !contents.contains(&format!("({name})"))).collect();
     unlisted.sort();
-    // Released programs print the addresses of the other two.
-    assert_eq!(unlisted, ["README.md", "renewal-command.md", "rules.md"]);
+    assert_eq!(unlisted, ["README.md"]);
 }
 
 #[test]

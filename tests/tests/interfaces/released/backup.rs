@@ -10,14 +10,14 @@ use serde_json::Value;
 
 use crate::released::answers::differences;
 use crate::released::kept::Kept;
-use crate::released::releases;
+use crate::released::{WITHOUT_BACKUP, releases};
 use crate::support::clock::Clock;
 use crate::support::program;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs faketime, zstd"]
 async fn a_released_backup_is_verified_and_restored() {
-    for release in releases().into_iter().filter(|release| !release.is_before_third()) {
+    for release in releases().into_iter().filter(|release| !WITHOUT_BACKUP.contains(&release.name.as_str())) {
         let kept = Kept::spawn_after(&release, lose_and_restore_the_store).await;
         let declare = "node restore --declare-loss --reason Lost. --yes";
         let asked = wait_until("the request", async || kept.ask("fr-admin-ops-1", declare)).await;

@@ -1,4 +1,4 @@
-//! Two nodes of a released version and two of today form one federation, because members do not all upgrade in the same week. They decide,
+//! Two nodes of the last release and two of today form one federation, because members do not all upgrade in the same week. They decide,
 //! cosign and exchange records, whichever is the leader, and a member upgrades in place.
 
 use std::fs::{self, Permissions};
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
-use comity_cli::{Exit, NODE_PROCESS};
+use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Approver, Auditor, Operator};
 use comity_core::canonical::Hex32;
 use comity_demo::federation::NodeProgram;
@@ -16,13 +16,16 @@ use comity_tests::drafts::draft_many;
 use comity_tests::federation::plan;
 use comity_tests::partitions::write_partition;
 use comity_tests::staff::Staff;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::released::{Release, live_releases};
 use crate::support::{PATIENCE, Setup, program};
 
 const OLD: [&str; 2] = ["FR", "DE"];
 const NEW: [&str; 2] = ["CA", "AU"];
+/// The version of the last release's programs, and the newest rules that they know.
+const OLD_VERSION: &str = "0.8.0";
+pub(crate) const NEWEST_RULES: u32 = 4;
+const NEW_VERSION: &str = env!("CARGO_PKG_VERSION");
 pub(crate) const STOP: Duration = Duration::from_secs(20);
 /// Ask for cosignatures of the access log each second, so that a test need not wait for a minute.
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n";
@@ -32,61 +35,73 @@ const READS: &str = r#"@id("reads") permit (principal, action in [Action::"disco
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
-    for release in live_releases(|_| true) {
-        let old = Programs::unpack(&release);
-        let mut setup = old.federation(release.rules_version()).await;
+    let old = Programs::unpack();
+    let mut setup = old.federation(NEWEST_RULES).await;
 
-        for (member, version) in [("FR", old.version().as_str()), ("CA", env!("CARGO_PKG_VERSION"))] {
-            assert_eq!(setup.ok(member, Role::Admin, &["node", "status"]).await["version"], version);
-        }
-        let proposal = exchange(&setup, "FR", "CA").await;
-        release_as_a_lead(&setup, &proposal, &release).await;
-        consent_to_use_in_court(&setup, &proposal).await;
-        let of_australia = exchange(&setup, "AU", "DE").await;
-        correction_reaches_an_old_node(&setup, &of_australia).await;
-        old.commands_work_at(&setup, "CA").await;
-        old.take_part_in_a_set(&setup).await;
-        let keys = setup.federation.folder.display().to_string();
-        let revoke = ["pki", "revoke", "--member", "CA", "--dir", &keys, "--serial", "01", "--yes"];
-        setup.ok("CA", Role::Admin, &revoke).await;
-        for side in [OLD, NEW] {
-            led_by(&mut setup, side).await;
-            let subject = format!("Decided while {} leads", leader(&setup).await);
-            decide(&setup, side[0], &subject).await;
-        }
-        for member in ["DE", "AU"] {
-            restart(&mut setup, member).await;
-        }
-
-        if release.is_before_third() {
-            // The list of CA has reached the other new node.
-            setup.until_local_status("AU", "too old to enforce revocations").await;
-        } else if release.is_before_fourth() {
-            partitions_reach_only_new_nodes(&setup).await;
-        }
-
-        // FR upgrades: today's node uses the folder of the old one.
-        let host = setup.host_of("FR");
-        setup.federation.set_program(host, todays());
-        restart(&mut setup, "FR").await;
-        decide(&setup, "DE", "Decided after an upgrade").await;
-        exchange(&setup, "DE", "FR").await;
-        let entries = setup.ok("FR", Operator, &["list", "list"]).await;
-        assert_eq!(entries["entries"].as_array().unwrap().len(), 5, "{entries}");
-        for member in OLD.iter().chain(&NEW) {
-            setup.verified(member).await;
-            setup.ok(member, Auditor, &["audit", "verify"]).await;
-        }
+    versions_are_shown(&setup, [("AU", NEW_VERSION), ("DE", OLD_VERSION), ("FR", OLD_VERSION)]).await;
+    let proposal = exchange(&setup, "FR", "CA").await;
+    release_as_a_lead(&setup, &proposal).await;
+    consent_to_use_in_court(&setup, &proposal).await;
+    let of_australia = exchange(&setup, "AU", "DE").await;
+    correction_reaches_an_old_node(&setup, &of_australia).await;
+    old.commands_work_at(&setup, "CA").await;
+    old.take_part_in_a_set(&setup).await;
+    partitions_reach_every_node(&setup).await;
+    list_with_an_event(&setup, "FR", "CA").await;
+    list_with_an_event(&setup, "CA", "FR").await;
+    for side in [OLD, NEW] {
+        led_by(&mut setup, side).await;
+        // Each vote travels alone, and one of each version has to reach this leader.
+        let subject = format!("Decided while {} leads", leader(&setup).await);
+        decide(&setup, side[0], &subject).await;
     }
+    for member in ["DE", "AU"] {
+        restart(&mut setup, member).await;
+    }
+
+    // FR upgrades: today's node uses the folder of the old one.
+    let host = setup.host_of("FR");
+    setup.federation.set_program(host, todays());
+    restart(&mut setup, "FR").await;
+    decide(&setup, "DE", "Decided after an upgrade").await;
+    exchange(&setup, "DE", "FR").await;
+    let entries = setup.ok("FR", Operator, &["list", "list"]).await;
+    assert_eq!(entries["entries"].as_array().unwrap().len(), 7, "{entries}");
+    for member in OLD.iter().chain(&NEW) {
+        setup.verified(member).await;
+        setup.ok(member, Auditor, &["audit", "verify"]).await;
+    }
+    versions_are_shown(&setup, [("AU", NEW_VERSION), ("DE", OLD_VERSION), ("FR", NEW_VERSION)]).await;
+}
+
+/// CA's status and doctor name the version of each partner.
+async fn versions_are_shown(setup: &Setup, versions: [(&str, &str); 3]) {
+    let names_all = |status: &Value| {
+        let peers = status["peers"].as_array().unwrap();
+        versions
+            .iter()
+            .all(|(member, version)| peers.iter().any(|it| it["member"] == *member && it["version"] == *version))
+    };
+    setup.runner.until("the versions", &setup.context("CA", Role::Admin), &["node", "status"], names_all).await;
+    let mut doctor = Command::new(program());
+    doctor.args([NODE_PROCESS, "doctor", "--config"]).arg(setup.federation.host("CA").unwrap().config());
+    wait_until("the doctor to name the versions", async || {
+        let text = String::from_utf8(doctor.output().unwrap().stdout).unwrap();
+        let is_named = |(member, version): &(&str, &str)| {
+            text.lines().any(|line| line.contains(&format!(" {member}: ")) && line.ends_with(version))
+        };
+        if versions.iter().all(is_named) { Ok(()) } else { Err(text) }
+    })
+    .await;
 }
 
 pub(crate) fn todays() -> NodeProgram {
     NodeProgram { program: program(), arguments: vec![NODE_PROCESS.to_owned()] }
 }
 
-/// Unpacks a program of a release once for all tests, into Cargo's folder for their files.
-pub(crate) fn released_program(release: &Release, name: &str) -> PathBuf {
-    let packed = PathBuf::from(need(Need::Released { commit: &release.name, program: name }));
+/// Unpacks a program of the last release once for all tests, into Cargo's folder for their files.
+pub(crate) fn released_program(name: &str) -> PathBuf {
+    let packed = PathBuf::from(need(Need::Released(name)));
     let xz = need(Need::Program("xz"));
     let digest = Hex32(comity_core::sha256(&fs::read(&packed).unwrap()));
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(digest.to_string());
@@ -105,24 +120,15 @@ pub(crate) fn released_program(release: &Release, name: &str) -> PathBuf {
     folder.join(name)
 }
 
-/// The programs of a released version. They are too large for the repository.
+/// The programs of the last release. They are too large for the repository.
 pub(crate) struct Programs {
     pub(crate) comity: PathBuf,
-    pub(crate) node: PathBuf,
-    is_before_third: bool,
+    node: PathBuf,
 }
 
 impl Programs {
-    pub(crate) fn unpack(release: &Release) -> Self {
-        let comity = released_program(release, "comity");
-        let node = released_program(release, "comity-node");
-        Self { comity, node, is_before_third: release.is_before_third() }
-    }
-
-    /// What the node reports, which is 0.1.0 for 0.2.0, too.
-    fn version(&self) -> String {
-        let printed = String::from_utf8(Command::new(&self.node).arg("--version").output().unwrap().stdout).unwrap();
-        printed.split_whitespace().last().unwrap().to_owned()
+    pub(crate) fn unpack() -> Self {
+        Self { comity: released_program("comity"), node: released_program("comity-node") }
     }
 
     /// A federation in which some nodes are of the released version.
@@ -136,17 +142,6 @@ impl Programs {
             setup.federation.set_program(host, NodeProgram { program: self.node.clone(), arguments: Vec::new() });
         }
         setup.federation.start(PATIENCE).await.unwrap();
-        let (mut doctor, config) = (Command::new(program()), setup.federation.host(NEW[0]).unwrap().config());
-        doctor.args([NODE_PROCESS, "doctor", "--config"]).arg(config);
-        wait_until("the doctor to name the old version", async || {
-            let text = String::from_utf8(doctor.output().unwrap().stdout).unwrap();
-            if text.contains(if self.is_before_third { "DE: version: " } else { "0.3.0 or newer" }) {
-                Ok(())
-            } else {
-                Err(text)
-            }
-        })
-        .await;
         setup
     }
 
@@ -189,24 +184,12 @@ impl Programs {
         let ids = draft_many(&Staff::of(&setup.federation, "CA".parse().unwrap()).unwrap(), 2).await.unwrap();
         let requested = setup.ok("CA", Operator, &["proposal", "table", &ids[0], &ids[1]]).await;
         let approve = ["approve", "yes", requested["id"].as_str().unwrap()];
-        let approved = if self.is_before_third {
-            // The old command cannot show the items.
-            let refused = self.output(setup, "CA", Approver, &approve);
-            let message = String::from_utf8_lossy(&refused.stderr);
-            assert!(!refused.status.success() && message.contains("has several items"), "{message}");
-            setup.ok("CA", Approver, &approve).await
-        } else {
-            self.run(setup, "CA", Approver, &approve)
-        };
+        let approved = self.run(setup, "CA", Approver, &approve);
         assert_eq!(approved["set"]["done"], 2);
 
         let vote = ["ballot", "vote", "--all-open", "yes"];
         for member in NEW {
             assert_eq!(setup.approved(member, Operator, &vote).await["set"]["done"], 2);
-        }
-        if self.is_before_third {
-            setup.refused(Exit::Error, "FR", Operator, &vote, &["too old", "one id at a time"]).await;
-            setup.refused(Exit::Error, "FR", Operator, &["gaps", "draft"], &["upgrade"]).await;
         }
         let open = self.run(setup, "FR", Operator, &["ballot", "list", "--open"]);
         for ballot in open["ballots"].as_array().unwrap() {
@@ -231,22 +214,44 @@ pub(crate) async fn exchange(setup: &Setup, from: &str, to: &str) -> String {
     proposal
 }
 
-/// Two are submitted at a new node, and one at an old node. There is also the complete list of CA.
-async fn partitions_reach_only_new_nodes(setup: &Setup) {
-    for (member, number) in [("AU", 1), ("AU", 2), ("DE", 3)] {
+/// Partitions are submitted at a node of each version, and CA has a complete list.
+async fn partitions_reach_every_node(setup: &Setup) {
+    let keys = setup.federation.folder.display().to_string();
+    setup.ok("CA", Role::Admin, &["pki", "revoke", "--member", "CA", "--dir", &keys, "--serial", "01", "--yes"]).await;
+    for (member, number) in [("AU", 1), ("AU", 2), ("DE", 3), ("DE", 4)] {
         let file = write_partition(&setup.federation.host(member).unwrap().folder, number).unwrap();
         setup.ok(member, Role::Admin, &["pki", "submit-crl", &file]).await;
     }
-    let members =
-        |status: &Value| status["lists"].as_array().unwrap().iter().map(|it| it["member"].clone()).collect::<Vec<_>>();
     let has_all = |status: &Value| {
-        members(status) == ["AU", "AU", "CA", "DE"]
-            && status["confirmed"][0] == "AU"
-            && status["cannot_enforce"] == serde_json::json!(["DE", "FR"])
+        let members: Vec<&Value> = status["lists"].as_array().unwrap().iter().map(|it| &it["member"]).collect();
+        members == ["AU", "AU", "CA", "DE", "DE"]
+            && status["confirmed"].as_array().unwrap().len() == 3
+            && status["cannot_enforce"] == json!([])
     };
-    setup.runner.until("the partitions", &setup.context("CA", Role::Admin), &["pki", "revocations"], has_all).await;
-    let has_own = |status: &Value| members(status) == ["CA", "DE"];
-    setup.runner.until("the other lists", &setup.context("FR", Role::Admin), &["pki", "revocations"], has_own).await;
+    for member in ["CA", "FR"] {
+        let admin = setup.context(member, Role::Admin);
+        setup.runner.until("the partitions", &admin, &["pki", "revocations"], has_all).await;
+    }
+}
+
+/// A proposal of document version 4 reaches a partner that has a policy already, and is adopted.
+async fn list_with_an_event(setup: &Setup, author: &str, partner: &str) {
+    let plain = setup.draft(author, &[partner]).await;
+    let mut document = setup.ok(author, Operator, &["proposal", "show", &plain]).await["document"].take();
+    document["subject"]["names"] = json!([{ "full": format!("ORLANTE, of {author}"), "kind": "primary" }]);
+    document["events"] = json!([{ "kind": "warrant", "date": "2023-11-14" }]);
+    let file = setup.file("case.json", &document.to_string());
+    let drafted = setup.ok(author, Operator, &["proposal", "draft", "-f", &file]).await;
+    let id = drafted["id"].as_str().unwrap();
+    setup.approved(author, Operator, &["proposal", "share", id, "--with", partner]).await;
+    let has_event = |shown: &Value| shown.to_string().contains("2023-11-14");
+    setup.runner.until("the event", &setup.context(partner, Operator), &["proposal", "show", id], has_event).await;
+
+    let ballot = setup.table(author, id).await;
+    for voter in ["FR", "DE", "CA"] {
+        setup.vote(voter, &ballot).await;
+    }
+    setup.ballot(partner, &ballot, |ballot| ballot["state"] == "adopted").await;
 }
 
 async fn permit(setup: &Setup, from: &str, to: &str) {
@@ -255,18 +260,15 @@ async fn permit(setup: &Setup, from: &str, to: &str) {
 }
 
 /// The use that a new node requests passes through the old node of the originator, to the old node of the receiver.
-async fn release_as_a_lead(setup: &Setup, proposal: &str, release: &Release) {
+async fn release_as_a_lead(setup: &Setup, proposal: &str) {
     permit(setup, "CA", "FR").await;
     permit(setup, "FR", "DE").await;
     let request = ["release", "request", proposal, "--to", "DE", "--purpose", "an inquiry", "--use", "lead"];
     let asked = setup.approved("CA", Operator, &request).await;
     let is_there = |listed: &Value| listed["releases"][0]["use"] == "lead";
     setup.runner.until("the request", &setup.context("FR", Operator), &["release", "list"], is_there).await;
-    let grant = ["release", "grant", asked["resource"].as_str().unwrap(), "--use", "proceedings"];
-    if release.is_before_third() {
-        setup.refused(Exit::Error, "FR", Operator, &grant, &["does not know --use"]).await;
-    }
-    setup.approved("FR", Operator, &grant[..3]).await;
+    let grant = ["release", "grant", asked["resource"].as_str().unwrap()];
+    setup.approved("FR", Operator, &grant).await;
     let is_lead = |shown: &Value| shown["use"] == "lead" && shown["purpose"] == "an inquiry";
     setup.runner.until("the record", &setup.context("DE", Operator), &["proposal", "show", proposal], is_lead).await;
 }
@@ -338,7 +340,7 @@ async fn led_by(setup: &mut Setup, members: [&str; 2]) {
 }
 
 /// Restarts a node. It serves only after other members have confirmed its access log.
-pub(crate) async fn restart(setup: &mut Setup, member: &str) {
+async fn restart(setup: &mut Setup, member: &str) {
     let size = setup.log_size(member).await;
     setup.witnessed(member, size).await;
     let host = setup.host_of(member);

@@ -1,11 +1,11 @@
-//! Every command, argument and option of a released version still exists, and every example of its help is still valid.
+//! Every command, argument and option of the last release still exists, and every example of its help is still valid.
 
 use std::sync::LazyLock;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, Command};
 
-use crate::released::{Release, releases};
+use crate::released::Release;
 
 /// Today's programs, with the options that they pass to their commands.
 fn programs() -> &'static [Command; 2] {
@@ -20,32 +20,21 @@ fn programs() -> &'static [Command; 2] {
 
 #[test]
 fn released_commands_and_options_still_exist() {
-    for release in releases() {
-        let mut lost = Vec::new();
-        for line in release.read("commands.tsv").lines() {
-            let row: Vec<&str> = line.split('\t').collect();
-            match command(row[0]) {
-                Some(command) => {
-                    lost.extend(missing(command, row[1], row[2]).iter().map(|m| format!("{}: {m}", row[0])))
-                }
-                None => lost.push(format!("{}: no such command", row[0])),
-            }
+    let mut lost = Vec::new();
+    for line in Release::last().read("commands.tsv").lines() {
+        let row: Vec<&str> = line.split('\t').collect();
+        match command(row[0]) {
+            Some(command) => lost.extend(missing(command, row[1], row[2]).iter().map(|m| format!("{}: {m}", row[0]))),
+            None => lost.push(format!("{}: no such command", row[0])),
         }
-        assert!(lost.is_empty(), "what {} took and today's programs do not:\n{}", release.name, lost.join("\n"));
     }
+    assert!(lost.is_empty(), "what the last release took and today's programs do not:\n{}", lost.join("\n"));
 }
 
 #[test]
 fn released_examples_are_still_valid() {
-    for release in releases() {
-        let refused: Vec<String> = refusals(release.read("examples.txt").lines());
-        assert!(
-            refused.is_empty(),
-            "what {} showed and today's programs refuse:\n{}",
-            release.name,
-            refused.join("\n")
-        );
-    }
+    let refused: Vec<String> = refusals(Release::last().read("examples.txt").lines());
+    assert!(refused.is_empty(), "what the last release showed and today's programs refuse:\n{}", refused.join("\n"));
 }
 
 #[test]
@@ -56,7 +45,7 @@ fn todays_examples_are_valid() {
 
 #[test]
 fn todays_commands_are_written_in_the_form_of_the_released_tables() {
-    let (rows, released) = (commands(), Release::named("0f55eb7c").read("commands.tsv"));
+    let (rows, released) = (commands(), Release::last().read("commands.tsv"));
     for path in ["comity proposal show\t", "comity-node config check\t"] {
         let then = released.lines().find(|row| row.starts_with(path)).unwrap();
         assert!(rows.iter().any(|row| row.starts_with(then)), "no row begins with `{then}`");

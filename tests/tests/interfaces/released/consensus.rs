@@ -1,4 +1,4 @@
-//! The newest released node and today's lead each other, whichever versions of openraft they are built with.
+//! The last release's node and today's lead each other, whichever versions of openraft they are built with.
 
 use std::time::Duration;
 
@@ -12,7 +12,6 @@ use comity_tests::seed::Seed;
 use serde_json::Value;
 
 use crate::released::both_versions::{STOP, released_program, todays};
-use crate::released::{NEWEST, Release};
 use crate::support::{PATIENCE, Setup};
 
 const OLD: &str = "FR";
@@ -23,12 +22,10 @@ const SNAPSHOT_ENTRIES: u64 = 100;
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn each_version_sends_the_other_a_snapshot_and_hands_leadership_over_to_it() {
-    let release = Release::named(NEWEST);
     let mut plan = plan(&MEMBERS, "quorum(2/3)").unwrap();
     plan.settings.push_str(&format!("[consensus]\nsnapshot_every_entries = {SNAPSHOT_ENTRIES}\nkeep_entries = 0\n"));
-    plan.rules_version = release.rules_version();
     let mut setup = Setup::run_by(&plan, todays());
-    let old = NodeProgram { program: released_program(&release, "comity-node"), arguments: Vec::new() };
+    let old = NodeProgram { program: released_program("comity-node"), arguments: Vec::new() };
     setup.federation.set_program(setup.host_of(OLD), old);
     setup.federation.start(PATIENCE).await.unwrap();
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::released::answers::{differences, questions};
 use crate::released::kept::{last_change, unpack};
-use crate::released::releases;
+use crate::released::{WITHOUT_HANDED_OUT, releases};
 use crate::support::clock::Clock;
 use crate::support::program;
 
@@ -18,7 +18,7 @@ const TEN_YEARS: SignedDuration = SignedDuration::from_hours(10 * 365 * 24);
 #[test]
 #[ignore = "needs faketime, zstd"]
 fn what_was_handed_out_stays_valid() {
-    for release in releases().into_iter().filter(|release| !release.is_before_fourth()) {
+    for release in releases().into_iter().filter(|release| !WITHOUT_HANDED_OUT.contains(&release.name.as_str())) {
         for age in [SignedDuration::ZERO, TEN_YEARS] {
             let (_folder, root) = unpack(&release);
             let clock = Clock::at(last_change(&root) + age);

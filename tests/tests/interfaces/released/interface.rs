@@ -1,4 +1,4 @@
-//! Every service, method, message, field and value of `comity.v1` in a released version still exists, with the same number and type.
+//! Every service, method, message, field and value of `comity.v1` in the last release still exists, with the same number and type.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,19 +7,16 @@ use std::path::Path;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, ServiceDescriptorProto};
 
-use crate::released::releases;
+use crate::released::Release;
 
 const PACKAGE: &str = ".comity.v1.";
 
 #[test]
 fn released_methods_fields_and_values_still_exist() {
     let now = todays_interface();
-    for release in releases() {
-        let table = release.read("interface.txt");
-        let lost: Vec<String> =
-            table.lines().filter(|line| !now.contains(*line)).map(|line| lost(line, &now)).collect();
-        assert!(lost.is_empty(), "what comity.v1 had in {} and has no more:\n{}", release.name, lost.join("\n"));
-    }
+    let table = Release::last().read("interface.txt");
+    let lost: Vec<String> = table.lines().filter(|line| !now.contains(*line)).map(|line| lost(line, &now)).collect();
+    assert!(lost.is_empty(), "what comity.v1 had in the last release and has no more:\n{}", lost.join("\n"));
 }
 
 /// What there is instead of a line. The beginning of a line is its name: `message Entry 3` or `rpc ListService.GetEntry`.

@@ -1,12 +1,11 @@
-//! What worked in released versions still works. Today's programs are tested with the stopped federations, the command lines and the
-//! interface of each version in `tests/released`, and programs of that version run together with today's.
+//! The two promises. The data of each version in `tests/released` opens whole. The command lines and the interface of
+//! the last release still work, and its programs run together with today's.
 
 mod answers;
 mod backup;
-pub(crate) mod both_versions;
+mod both_versions;
 mod command_lines;
 mod consensus;
-mod document_versions;
 mod erased;
 mod handed_out;
 pub mod interface;
@@ -19,13 +18,7 @@ mod suspended;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_core::genesis::Genesis;
-use comity_core::testing::is_thorough;
-use serde_json::Value;
-
-/// The newest release, from which most members upgrade.
-pub const NEWEST: &str = "3cd0faff";
-const OLDEST: &str = "b2f7a5d";
+use comity_testkit::LAST_RELEASE;
 
 /// A released version: its folder in `tests/released`, which has the name of its commit.
 pub struct Release {
@@ -38,27 +31,8 @@ impl Release {
         Self { name: name.to_owned(), folder: Path::new(RELEASED).join(name) }
     }
 
-    /// The newest version of the rules that it knows, with which its federation was founded.
-    pub fn rules_version(&self) -> u32 {
-        let log: Value = serde_json::from_str(&self.read("list-log.json")).unwrap();
-        Genesis::from_bytes(log["genesis"].as_str().unwrap().as_bytes()).unwrap().document().rules_version
-    }
-
-    /// Whether it is 0.1.0 or 0.2.0. They know no sets, revocations, document versions or backups.
-    pub fn is_before_third(&self) -> bool {
-        self.rules_version() < 3
-    }
-
-    /// Whether it is older than 0.4.0. Those know no dossiers, receipts, requests for assistance or partitions of a
-    /// revocation list.
-    pub fn is_before_fourth(&self) -> bool {
-        !self.read("commands.tsv").contains("comity dossier verify")
-    }
-
-    /// Whether this run may use the release's programs. Only the thorough run has those between the oldest and the
-    /// newest.
-    fn is_live(&self) -> bool {
-        is_thorough() || [OLDEST, NEWEST].contains(&self.name.as_str())
+    pub fn last() -> Self {
+        Self::named(LAST_RELEASE)
     }
 
     /// The text of a file in the folder. Tables have one row per line, and tabs between the columns.
@@ -70,6 +44,10 @@ impl Release {
 
 const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/released");
 
+/// The versions that kept no backup, and those that handed out no dossier, delivery or receipt.
+const WITHOUT_BACKUP: [&str; 2] = ["b2f7a5d", "0f55eb7c"];
+const WITHOUT_HANDED_OUT: [&str; 3] = ["b2f7a5d", "0f55eb7c", "b081b2f0"];
+
 /// All versions in that folder.
 pub fn releases() -> Vec<Release> {
     let mut names: Vec<String> =
@@ -77,12 +55,4 @@ pub fn releases() -> Vec<Release> {
     names.sort();
     assert!(!names.is_empty(), "{RELEASED} keeps no version");
     names.iter().map(|name| Release::named(name)).collect()
-}
-
-/// The versions of this kind whose programs this run may use.
-pub fn live_releases(is_wanted: impl Fn(&Release) -> bool) -> Vec<Release> {
-    let found: Vec<Release> =
-        releases().into_iter().filter(|release| release.is_live() && is_wanted(release)).collect();
-    assert!(!found.is_empty(), "no such version runs here: the test must be a thorough one");
-    found
 }

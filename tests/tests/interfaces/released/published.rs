@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use comity_core::canonical::Hex32;
+use comity_publish::Edition;
 use serde_json::Value;
 
 use crate::released::both_versions::released_program;
-use crate::released::{Release, live_releases, releases};
+use crate::released::{Release, releases};
 use crate::support::{flat, program};
 
 /// Edition 1, which has no site.
@@ -91,75 +92,44 @@ fn the_pages_of_an_older_edition_are_not_proven() {
 
 #[test]
 #[ignore = "slow; needs xz, outside test data"]
-fn the_released_program_proves_todays_folder_of_its_own_edition() {
-    for release in live_releases(|release| release.rules_version() >= 4) {
-        let machine = Machine::with(&release.name);
-        let index: Value = serde_json::from_str(&machine.read("index.json")).unwrap();
-        machine.publish(&format!("todays --files-only --edition {}", index["edition"]));
-        let (code, _, message) = machine.run(&released_program(&release, "comity"), "verify todays");
-        assert_eq!(code, 0, "{}: {message}", release.name);
+fn the_last_release_proves_todays_folders_and_shares_the_state_folder() {
+    let old = released_program("comity");
+    let machine = Machine::with(NINTH);
+    machine.publish("files --files-only");
+    machine.publish("list");
+    machine.ok("verify list --require-pages");
+    for arguments in ["verify files", "verify list --require-pages", "publish list --from proof.json"] {
+        let (code, _, message) = machine.run(&old, arguments);
+        assert_eq!(code, 0, "{arguments}: {message}");
     }
 }
 
 #[test]
-fn a_site_of_the_tenth_edition_is_raised_and_its_files_alone_keep_their_bytes() {
+fn a_folder_without_a_site_is_renewed_in_the_newest_edition() {
+    let machine = Machine::with(EIGHTH);
+    machine.remove_site();
+    assert_eq!(machine.json("verify list")["folder"]["edition"], 8);
+    machine.publish("list");
+    let verified = machine.json("verify list");
+    assert_eq!(verified["folder"]["edition"], Edition::NEWEST.number());
+    assert_eq!(verified["pages"], 0);
+}
+
+#[test]
+fn an_older_edition_is_refused_only_for_files_alone() {
     let machine = Machine::with(TENTH);
     let released = machine.read("index.json");
-    assert_eq!(machine.ok("verify list").lines().next().unwrap(), format!("{PROVEN}, but its pages are not proven"));
-    machine.publish("list --edition 10");
-    assert!(machine.read("index.json").contains("\"edition\": 11"));
-    machine.ok("verify list --require-pages");
-    for options in [" --files-only --edition 10", ""] {
-        machine.publish(&format!("list{options}"));
-        assert_eq!(machine.read("index.json"), released);
+    for edition in 7..=10 {
+        let arguments = format!("publish list --files-only --edition {edition} --from proof.json");
+        let (code, _, message) = machine.run(&program(), &arguments);
+        assert_eq!(code, 2, "{message}");
+        assert!(flat(&message).contains("leave out --edition"), "{message}");
     }
-}
-
-#[test]
-fn a_folder_without_a_site_keeps_its_edition_and_one_with_a_site_warns_once() {
-    let machine = Machine::with(SEVENTH);
-    let released = machine.read("index.json");
-    // The edition afterwards, and whether the option for older readers was named.
-    let publish = |options: &str| {
-        let (code, _, err) = machine.run(&program(), &format!("publish list{options} --from proof.json"));
-        machine.ok("verify list");
-        let index: Value = serde_json::from_str(&machine.read("index.json")).unwrap();
-        (code, index["edition"].as_u64().unwrap(), flat(&err).contains("--files-only --edition"))
-    };
-    assert_eq!(publish(""), (0, 11, true));
-    assert_eq!(publish(""), (0, 11, false));
-    assert_eq!(publish(" --edition 8"), (0, 11, true));
-    assert_eq!(publish(" --edition 9"), (0, 11, true));
-    assert_eq!(publish(" --edition 7"), (2, 11, true));
-    assert_eq!(publish(" --files-only --edition 6"), (2, 11, false));
-    assert_eq!(publish(" --files-only --edition 7"), (0, 7, false));
     assert_eq!(machine.read("index.json"), released);
-    assert_eq!(publish(""), (0, 7, false));
-    machine.replace("index.json", "{", "damaged");
-    assert_eq!(publish(" --replace-edited"), (0, 7, false));
-    assert_eq!(publish(" --edition 8"), (0, 8, false));
-    assert_eq!(publish(""), (0, 8, false));
-}
-
-#[test]
-#[ignore = "thorough; needs xz, outside test data"]
-fn the_released_program_screens_against_the_folder_for_older_readers() {
-    let machine = Machine::with(SEVENTH);
-    let old = released_program(&Release::named(SEVENTH), "comity");
-    machine.publish("list");
-    machine.publish("older --files-only --edition 7");
-    let names = machine.read("names.txt");
-    fs::write(machine.path("customers.csv"), format!("id,name\n1,\"{}\"\n", names.lines().next().unwrap())).unwrap();
-    let screen = |folder: &str| {
-        let arguments =
-            format!("--state bank screen --customers customers.csv --folder {folder} --genesis genesis.json");
-        let output = Command::new(&old).args(arguments.split(' ')).current_dir(&machine.home).output().unwrap();
-        flat(&String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
-    };
-    let [refused, screened] = ["list", "older"].map(screen);
-    assert!(refused.contains("edition 11, which this version does not know"), "{refused}");
-    assert!(screened.contains("CW-2026-0001"), "{screened}");
-    assert_eq!(machine.run(&old, "verify older").0, 0);
+    for options in ["--edition 7", "--edition 10", "--files-only --edition 11"] {
+        machine.publish(&format!("list {options}"));
+        assert_eq!(machine.json("verify list")["folder"]["edition"], Edition::NEWEST.number(), "{options}");
+    }
 }
 
 #[test]
@@ -240,6 +210,10 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         machine.ok("verify newer");
         let problem = format!("edition {edition} at position {position}, and this machine has verified edition 11");
         machine.refused("verify list", &problem);
+        if release != FIRST {
+            machine.remove_site();
+            machine.refused("verify list", &problem);
+        }
         machine.ok("verify list/proof.json");
 
         // The list of another federation is not concerned.
@@ -266,32 +240,6 @@ fn publishing_over_an_older_edition_keeps_no_unproven_page() {
     machine.publish("list");
     machine.ok("verify list --require-pages");
     assert!(!machine.read(PAGE).contains("forged") && !machine.file("en/entry/CW-2026-0099.html").exists());
-}
-
-#[test]
-#[ignore = "slow; needs xz, outside test data"]
-fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_folder() {
-    for released in live_releases(Release::is_before_fourth) {
-        let release = released.name.as_str();
-        let refusal = if release == FIRST { "unknown field `edition`" } else { "verify it with a newer comity" };
-        let machine = Machine::with(release);
-        let old = released_program(&released, "comity");
-        let assert_old = |arguments: &str, code: i32, words: &str| {
-            let (found, out, err) = machine.run(&old, arguments);
-            assert!(found == code && flat(&(out + &err)).contains(words), "{release}: {arguments}: {found}: {err}");
-        };
-        assert_old("publish list --from proof.json", 0, "Published");
-        machine.publish("list --site");
-        machine.ok("verify list --require-pages");
-        assert_old("verify list", 8, refusal);
-        assert_old("verify list/proof.json", 0, "PROVEN");
-        assert_old("publish again --from proof.json", 0, "Published");
-        if release == SIXTH {
-            assert_old("verify again", 8, "this machine has verified edition 11");
-        } else {
-            assert_old("verify again", 0, "PROVEN");
-        }
-    }
 }
 
 /// A machine with its own state folder. It has a release's published folder as `list`, its proof and its genesis.
@@ -357,6 +305,16 @@ impl Machine {
     fn replace(&self, name: &str, from: &str, to: &str) {
         assert!(self.read(name).contains(from), "{name}: {from}");
         self.write(name, &self.read(name).replacen(from, to, 1));
+    }
+
+    /// Leaves the data files alone.
+    fn remove_site(&self) {
+        for folder in ["ar", "assets", "en", "fr"] {
+            fs::remove_dir_all(self.file(folder)).unwrap();
+        }
+        for file in ["index.html", "pages.sha256"] {
+            fs::remove_file(self.file(file)).unwrap();
+        }
     }
 
     /// Writes a page, and its hash into `pages.sha256`.

@@ -1,22 +1,15 @@
-//! What people take back reaches a suspended member whose node has version 0.5.0 or a later one.
+//! What people take back reaches a suspended member whose node is of the last release.
 
 use comity_core::Role::{Approver, Operator};
 use serde_json::json;
 
-use crate::released::both_versions::{Programs, exchange};
-use crate::released::{Release, live_releases};
+use crate::released::both_versions::{NEWEST_RULES, Programs, exchange};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn a_suspended_node_of_the_released_version_deletes_what_is_withdrawn_or_taken_back() {
-    for release in live_releases(|release| release.rules_version() >= 4) {
-        suspend_and_take_back(&release).await;
-    }
-}
-
-async fn suspend_and_take_back(release: &Release) {
-    let old = Programs::unpack(release);
-    let setup = old.federation(release.rules_version()).await;
+    let old = Programs::unpack();
+    let setup = old.federation(NEWEST_RULES).await;
     let kept = exchange(&setup, "CA", "DE").await;
     let withdrawn = setup.draft("CA", &["DE"]).await;
     let taken = setup.draft("CA", &["DE"]).await;

@@ -23,8 +23,6 @@ const AFTER_DEADLINE_S: i64 = 30;
 /// Silence is consent only if the node was heard throughout the day before a deadline, with gaps of at most two hours. Signs of life are
 /// dated in list time, so it must be current for that long.
 const BEFORE_DEADLINE_S: i64 = 26 * 3_600;
-/// Nodes that support this version of the rules begin and answer waves. Older ones rely on everybody attesting every five minutes.
-const WAVES_SINCE_RULES: u32 = 3;
 
 /// What a node remembers between two looks at the list.
 pub(super) struct Schedule {
@@ -72,7 +70,7 @@ impl Schedule {
         self.newest = self.newest.filter(|newest| *newest <= now);
         for (member, attested) in others(list, self.member) {
             let is_new = self.seen.insert(member, attested.time) != Some(attested.time);
-            if is_new && attested.supports >= WAVES_SINCE_RULES {
+            if is_new {
                 self.newest = self.newest.max(Some(attested.time.min(now)));
             }
         }
@@ -80,9 +78,7 @@ impl Schedule {
 
     fn interval_s(&self, list: &ListState, now: Timestamp) -> i64 {
         let is_near = list.next_deadline().is_some_and(|deadline| seconds_between(now, deadline) <= BEFORE_DEADLINE_S);
-        let has_older_nodes = others(list, self.member)
-            .any(|(member, attested)| attested.supports < WAVES_SINCE_RULES && !list.is_unheard(member));
-        if is_near || has_older_nodes { self.interval_s.min(CURRENT_S) } else { self.interval_s }
+        if is_near { self.interval_s.min(CURRENT_S) } else { self.interval_s }
     }
 }
 

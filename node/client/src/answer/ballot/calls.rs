@@ -1,6 +1,5 @@
 //! The calls of `BallotService`. Votes, holds, objections and withdrawals are in `BallotAction`.
 
-use comity_core::MemberId;
 use comity_core::canonical;
 use comity_core::list::{Acknowledge, BallotId, Command, CommandId, Motion};
 use comity_proto::v1;
@@ -56,13 +55,7 @@ impl Ballot {
         filter: &BallotFilter,
         limit: usize,
     ) -> Result<(Vec<Self>, bool), CallError> {
-        let (mut ballots, more) =
-            collect(limit, |size, token| list_ballots(node, filter, With::Texts, size, token)).await?;
-        // The lists of older nodes have no texts.
-        for ballot in ballots.iter_mut().filter(|ballot| ballot.motion_json.is_none()) {
-            *ballot = Self::get(node, ballot.id).await?;
-        }
-        Ok((ballots, more))
+        collect(limit, |size, token| list_ballots(node, filter, With::Texts, size, token)).await
     }
 
     /// One page of ballots, newest first, and the token of the next page. The first and the last token are empty.
@@ -75,17 +68,11 @@ impl Ballot {
         full_page(size, token, |size, token| list_ballots(node, filter, With::Nothing, size, token)).await
     }
 
-    /// Requests approval for tabling a motion that has no proposal. The statement is published. `leave_behind` are the
-    /// recipients that need not be able to follow a raise of the rules.
-    pub async fn table_motion(
-        node: &Node,
-        motion: &Motion,
-        statement: &str,
-        leave_behind: &[MemberId],
-    ) -> Result<Approval, CallError> {
+    /// Requests approval for tabling a motion that has no proposal. The statement is published.
+    pub async fn table_motion(node: &Node, motion: &Motion, statement: &str) -> Result<Approval, CallError> {
         let request = v1::TableMotionRequest {
             motion_json: canonical::to_vec(motion),
-            leave_behind: leave_behind.iter().map(ToString::to_string).collect(),
+            leave_behind: Vec::new(),
             statement: statement.to_owned(),
             request_id: node.request_id(),
         };

@@ -56,41 +56,6 @@ fn the_code_of_the_node_counts_and_an_unknown_code_leaves_the_english_text() {
 }
 
 #[test]
-fn without_a_code_the_outcome_is_derived_from_the_votes() {
-    use v1::Choice::{No, Yes};
-    let by_votes = |votes| outcome_code(v1::Ballot { needed: 2, votes, ..rejected() });
-    assert_eq!(by_votes(vec![vote("FR", Yes)]), Some(BallotOutcome::RejectedByVotes));
-    assert_eq!(by_votes(vec![vote("FR", Yes), vote("DE", Yes)]), None);
-
-    let by_silence = |votes, unheard| {
-        let acknowledged = vec![notice("FR"), notice("DE")];
-        let silence = Some(v1::Silence { acknowledged, presence_needed: 2, ..Default::default() });
-        outcome_code(v1::Ballot { silence, votes, unheard, ..rejected() })
-    };
-    assert_eq!(
-        by_silence(vec![vote("DE", No)], vec![]),
-        Some(BallotOutcome::Objected { member: "DE".parse().unwrap() })
-    );
-    assert_eq!(by_silence(vec![], vec!["DE".into()]), Some(BallotOutcome::TooFewPresent));
-    assert_eq!(by_silence(vec![], vec![]), None);
-    let objected = v1::Silence { objection: "Wrong unit.".into(), presence_needed: 2, ..Default::default() };
-    assert_eq!(outcome_code(v1::Ballot { silence: Some(objected), ..rejected() }), None);
-
-    let by_reverse_silence = |against: &[&str], unheard| {
-        let votes = against.iter().map(|member| vote(member, No)).collect();
-        outcome_code(v1::Ballot { reverse_silence_until: at("2027-01-23T10:00:00Z"), votes, unheard, ..rejected() })
-    };
-    assert_eq!(by_reverse_silence(&["DE", "CA", "AU"], vec![]), Some(BallotOutcome::EntryKept));
-    assert_eq!(by_reverse_silence(&["DE", "CA"], vec!["AU".into()]), Some(BallotOutcome::NobodyAgreed));
-    assert_eq!(by_reverse_silence(&["DE", "CA"], vec![]), None);
-
-    let adopted = v1::Ballot { state: v1::BallotState::Adopted.into(), entry: "CW-2026-0001".into(), ..rejected() };
-    assert_eq!(outcome_code(adopted.clone()), Some(BallotOutcome::Adopted));
-    let entry = "CW-2026-0001".parse().unwrap();
-    assert_eq!(outcome_code(v1::Ballot { kind: "list".into(), ..adopted }), Some(BallotOutcome::AdoptedAs { entry }));
-}
-
-#[test]
 fn every_kind_of_the_core_is_known_and_a_newer_kind_does_not_fail() {
     let known: Vec<&str> = BallotKind::ALL.iter().map(|kind| kind.as_str()).collect();
     assert_eq!(known, [&comity_core::rule::BallotKind::ALL.map(|kind| kind.as_str())[..], &["erase_texts"]].concat());

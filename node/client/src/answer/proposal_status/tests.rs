@@ -14,7 +14,7 @@ fn ballot_id(number: u8) -> BallotId {
     format!("{number:064}").parse().unwrap()
 }
 
-/// A ballot on the proposal, as a released node sends it.
+/// A ballot on the proposal.
 fn ballot(number: u8, state: v1::BallotState) -> v1::Ballot {
     v1::Ballot {
         id: ballot_id(number).to_string(),
@@ -106,7 +106,7 @@ fn a_recipients_node_is_not_asked_for_ballots() {
 }
 
 #[test]
-fn the_ballots_of_a_released_node_are_searched_until_all_are_found() {
+fn pages_of_ballots_are_searched_until_all_are_found() {
     let mut search = BallotSearch::new(&[record(RecordState::Tabled)], true);
     assert_eq!(search.request().unwrap().proposals, [PROPOSAL]);
     let other = |proposal: &str| v1::Ballot { proposal: proposal.to_owned(), ..ballot(2, Adopted) };

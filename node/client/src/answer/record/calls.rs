@@ -18,8 +18,7 @@ use crate::wire::text_or_empty;
 pub struct RecordFilter {
     /// Opinions include delisting requests and their answers.
     pub kind: Option<RecordKind>,
-    /// Only records that answer this one, and evidence that is relevant to it, or the incidents of that evidence. Nodes before 0.4.0
-    /// refuse an entry.
+    /// Only records that answer this one, and evidence that is relevant to it, or the incidents of that evidence.
     pub about: Option<LinkTarget>,
     /// A prefix of the id, or of its last part.
     pub id_prefix: String,

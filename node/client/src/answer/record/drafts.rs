@@ -93,9 +93,7 @@ impl Draft {
     pub async fn of_export(node: &Node, name: &str) -> Result<Vec<Self>, CallError> {
         let list = |request| async move {
             let request = v1::ListDraftsRequest { export: name.to_owned(), ..request };
-            let page = node.records().list_drafts(request).await?.into_inner();
-            // A node of 0.3.0 answers with all drafts.
-            Ok(if page.is_of_export { page } else { v1::ListDraftsResponse::default() })
+            Ok(node.records().list_drafts(request).await?.into_inner())
         };
         Self::read_all(&[], list).await
     }

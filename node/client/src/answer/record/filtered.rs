@@ -5,7 +5,6 @@ use comity_core::proposal::Proposal;
 use comity_core::usual_marking::UsualMarking;
 use comity_core::{Marking, RecordId};
 use comity_proto::v1;
-use tonic::Code;
 
 use super::Record;
 use super::drafts::Draft;
@@ -50,16 +49,13 @@ impl Filtered {
     }
 
     /// Has the node remember the drafts that were left out for a higher marking. Once the others are dealt with, a
-    /// repeated filter would find only these. A node before 0.5.0 remembers nothing.
+    /// repeated filter would find only these.
     pub async fn remember(node: &Node, higher: &[RecordId]) -> Result<(), CallError> {
         for ids in higher.chunks(Proposal::MAX_DRAFTS) {
             let ids = ids.iter().map(ToString::to_string).collect();
             // A second note changes nothing, and the id of a form is for the request that follows.
             let request = v1::NoteLeftOutDraftsRequest { ids, request_id: String::new() };
-            match node.records().note_left_out_drafts(request).await {
-                Err(status) if status.code() != Code::Unimplemented => return Err(status.into()),
-                _ => {}
-            }
+            node.records().note_left_out_drafts(request).await?;
         }
         Ok(())
     }

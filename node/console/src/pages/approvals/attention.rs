@@ -120,7 +120,7 @@ pub(in crate::pages) async fn ballot_in_the_way(
     entry: &EntryId,
     annuls: bool,
 ) -> Result<Option<Caution>, Problem> {
-    let case = CaseOutline::get(visit.node(), &CaseId::Entry(entry.clone())).await?.unwrap_or_default();
+    let case = CaseOutline::get(visit.node(), &CaseId::Entry(entry.clone())).await?;
     for open in case.ballots.iter().filter(|it| it.is_open() && it.entry.as_ref() == Some(entry)) {
         let ballot = Ballot::get(visit.node(), open.id).await?;
         let motion = Box::new(ballot.tabled(visit.node())?.motion().clone());

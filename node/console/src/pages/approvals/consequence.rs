@@ -69,8 +69,6 @@ texts! { struct Words {
     declare_loss: "if you approve, the gap in your access log is declared to all states, and all requests that wait for approval end. A partner loses a later version of a record, which may be its last copy, unless the restored marking and policy allow it. This cannot be undone.", "si vous approuvez, la lacune de votre journal des accès est déclarée à tous les États, et toutes les demandes en attente d’approbation prennent fin. Un partenaire perd toute version ultérieure d’un document, peut-être son dernier exemplaire, si le marquage et la politique restaurés ne la permettent pas. Cette déclaration est irrévocable.";
     other: "if you approve, the following is carried out immediately: {}", "si vous approuvez, la demande suivante est exécutée immédiatement : {}";
     share_later: "if you approve, nothing is sent yet, because it needs a newer version of comity. After their upgrade, it will be sent {}.", "si vous approuvez, rien n’est encore transmis, car une version plus récente de comity est nécessaire. Après leur mise à jour, il sera transmis {}.";
-    share_unknown: "if you approve, it is sent immediately {}, as far as your policies allow. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}, dans la mesure où vos politiques le permettent. Il pourra être rappelé, mais aura peut-être déjà été lu.";
-    table_all: "if you approve, this text is sent immediately to all states for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement à tous les États pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
     erase_reasons: "if you approve, the reasons of this review are erased from your node. This cannot be undone.",
         "si vous approuvez, les motifs de ce réexamen sont effacés de votre nœud, de façon irrévocable.";
     erase_many: "if you approve, these records are recalled from those who have them, and then erased without a further \
@@ -89,11 +87,6 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
     let act = details.action.act();
     let receivers = |is_one: fn(&Reached) -> bool| receivers(language, &details.reaches, is_one);
     match act.kind {
-        // Nodes of version 0.1.0 do not say whom an action reaches.
-        ActKind::Share if details.reaches.is_empty() => {
-            fill(words.share_unknown, &[&language.to_states(codes(&act.parties))])
-        }
-        ActKind::Table | ActKind::Motion if details.parties.is_empty() => words.table_all.to_owned(),
         ActKind::Share => match (receivers(|it| it.sees.is_some()), receivers(Reached::is_held_back)) {
             (Some(now), _) => fill(words.share, &[&now]),
             (None, Some(later)) => fill(words.share_later, &[&later]),
@@ -179,7 +172,7 @@ mod tests {
             supported: DocumentVersion::FIRST,
         };
         assert!(english(vec![Reached::new(ca, record, None, &[old])]).ends_with("it will be sent to Canada."));
-        assert!(english(Vec::new()).contains("Canada, as far as your policies allow"));
+
         assert!(sentence(Language::English, "open a door", None).ends_with("open a door"));
     }
 }

@@ -240,7 +240,7 @@ fn without_codes(language: Language, mut fact: Fact) -> Fact {
     fact
 }
 
-/// The first obstacle. Released nodes give no codes, and no node explains every record of a long list.
+/// The first obstacle. The node does not explain every record of a long list.
 fn why_nothing(language: Language, reached: &Reached) -> String {
     match (reached.missing_codes.first(), reached.missing.first()) {
         (Some(code), Some(english)) => {

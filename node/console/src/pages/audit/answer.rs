@@ -35,10 +35,6 @@ texts! { struct Words {
     nothing: "No entries match your search", "Aucune entrée ne correspond à votre recherche";
     left_out: "There are too many results, so {} accesses are not shown. Choose a shorter period.", "Les résultats étant trop nombreux, {} accès ne sont pas affichés. Choisissez une période plus courte.";
     few_titles: "Titles are shown for the first {} records only. Choose a shorter period to see the others.", "Seuls les titres des {} premiers documents sont affichés. Choisissez une période plus courte pour voir les autres.";
-    no_ballots: "Those who read only its name in a list of ballots are not shown until your node is upgraded.",
-        "Ceux qui n’ont lu que son nom dans une liste de scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
-    no_case: "Those who read its proposals or ballots are not shown until your node is upgraded.",
-        "Ceux qui ont lu ses propositions ou ses scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
     not_of_case: "Those who read its evidence, opinions on it, drafts that were never tabled, or earlier proposals on \
         its subject are not shown. Ask for each by its number, which an operator finds under “Personal data”.",
         "Ceux qui ont lu ses preuves, les avis le concernant, des projets jamais déposés ou des propositions \
@@ -123,11 +119,6 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
     let notes = [
         (left_out > 0).then(|| fill(words.left_out, &[&left_out.to_string()])),
         (!has_all_titles).then(|| fill(words.few_titles, &[&TITLES_MAX.to_string()])),
-        question
-            .watched
-            .as_ref()
-            .filter(|it| it.lacks_ballots)
-            .map(|_| if is_case { words.no_case } else { words.no_ballots }.to_owned()),
         question.watched.as_ref().filter(|it| it.is_shown_with_another()).map(|_| words.with_another.to_owned()),
         is_case.then(|| words.not_of_case.to_owned()),
         is_case.then(|| words.whole_list.to_owned()),

@@ -49,7 +49,6 @@ texts! { struct Words {
     choose: "Choose an answer.", "Choisissez une réponse.";
     why: "Give a reason. The other states will read it.", "Indiquez le motif. Les autres États en prendront connaissance.";
     as_of_now: "Under each answer is what the rules would do with it now. This can change as other states answer, so your approver will see it again, up to date.", "Sous chaque réponse figure l’effet que les règles lui donneraient à cet instant. Il peut évoluer avec les réponses des autres États : il sera recalculé pour l’approbateur.";
-    not_computed: "Your ministry’s node runs an older version that cannot work out the effect of each answer. Any answer may close the ballot for good, and under unanimity an abstention is a veto.", "Le nœud de votre ministère utilise une version antérieure, qui ne calcule pas l’effet de chaque réponse. Toute réponse peut clore définitivement le scrutin et, à l’unanimité, l’abstention équivaut à un veto.";
 } }
 
 /// The form with the answers.
@@ -66,7 +65,6 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
     if !ballot.is_open() || visit.person.role != Role::Operator {
         return None;
     }
-    let is_computed = !ballot.if_unanswered.is_empty();
     let choices = choices(language, ballot, own, |found| found.beside(&ballot.if_unanswered));
     let vote = ballot.vote_of(own);
     let (sentence, reason_hint) = if ballot.silence.is_some() {
@@ -78,10 +76,7 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
         return None;
     }
     let items = vec![
-        visit
-            .choices("choice", words.choice, choices)
-            .hint(if is_computed { words.as_of_now } else { words.not_computed })
-            .into(),
+        visit.choices("choice", words.choice, choices).hint(words.as_of_now).into(),
         visit.field("reason", words.reason).hint(reason_hint).rows(3).into(),
     ];
     let form = visit.form_to(&format!("/ballots/{}", ballot.id));

@@ -62,12 +62,12 @@ impl CaseFile {
             },
             CaseId::Ballot(_) => {}
         }
-        let mut outline = Box::pin(outline(visit, &id, record.as_ref())).await?;
+        let mut outline = Box::pin(CaseOutline::get(node, &id)).await?;
         // A draft amendment belongs to its entry before it is tabled.
         if let Some(entry) = record.as_ref().and_then(|record| record.amends.clone())
             && outline.ballots.is_empty()
         {
-            outline = Box::pin(CaseOutline::get(node, &CaseId::Entry(entry))).await?.unwrap_or_default();
+            outline = Box::pin(CaseOutline::get(node, &CaseId::Entry(entry))).await?;
         }
         file.ballots = outline.ballots;
         file.tabled = outline.proposals;
@@ -138,7 +138,7 @@ impl CaseFile {
         proposals
     }
 
-    /// Selects the tasks of its case. A node before 0.8.0 reads only `about`.
+    /// Selects the tasks of its case.
     pub(super) fn task_filter(&self) -> TaskFilter {
         let proposal = self.opened.as_ref().map(|(record, _)| record.id).or(self.discussed).map(CaseId::Proposal);
         let entry = self.entry.as_ref().map(|entry| CaseId::Entry(entry.id.clone()));
@@ -172,26 +172,6 @@ fn if_found<T>(answer: Result<T, CallError>) -> Result<Option<T>, Problem> {
         Err(error) if error.reason() == Some(Reason::NotFound) => Ok(None),
         answer => Ok(Some(answer?)),
     }
-}
-
-/// The outline of the case. From a released node, it has only the one ballot and entry that the id leads to.
-async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<CaseOutline, Problem> {
-    let node = visit.node();
-    if let Some(outline) = CaseOutline::get(node, id).await? {
-        return Ok(outline);
-    }
-    let ballot = match (id, record) {
-        (CaseId::Ballot(id), _) => Some(*id),
-        (CaseId::Proposal(_), Some(record)) => ProposalStatus::of(node, record).await?.ballot(),
-        (CaseId::Proposal(_), None) | (CaseId::Entry(_), _) => None,
-    };
-    let Some(ballot) = ballot else { return Ok(CaseOutline::default()) };
-    let ballot = Ballot::get(node, ballot).await?;
-    let entry = match &ballot.entry {
-        Some(entry) => Some(Entry::get(node, entry).await?),
-        None => None,
-    };
-    Ok(CaseOutline::of_released_node(entry, vec![ballot]))
 }
 
 /// The questions, opinions and replies on a proposal. They are records of their own, and outlive the copy of it.

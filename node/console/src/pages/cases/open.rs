@@ -59,16 +59,12 @@ pub(super) struct OpenItem {
 }
 
 impl Open {
-    /// Collects what is open. `found` is `None` if the node is too old to list tasks.
-    pub(super) async fn of(
-        visit: &Visit,
-        file: &CaseFile,
-        found: Result<Option<&Tasks>, &Problem>,
-    ) -> Result<Self, Problem> {
+    /// Collects what is open.
+    pub(super) async fn of(visit: &Visit, file: &CaseFile, found: Result<&Tasks, &Problem>) -> Result<Self, Problem> {
         let (language, words) = (visit.language, Words::of(visit.language));
-        let known = found.ok().flatten();
+        let known = found.ok();
         let own = known.map_or(&[][..], |known| &known.tasks);
-        let of_colleagues = known.and_then(|known| known.of_colleagues.as_deref()).unwrap_or_default();
+        let of_colleagues = known.map_or(&[][..], |known| &known.of_colleagues);
         let mut items = Vec::new();
         for (task, said) in own.iter().zip(sentence::of_all(visit, own).await) {
             items.push(of_own_task(visit, file, task, said, items.is_empty()));
@@ -99,13 +95,10 @@ impl Open {
     }
 }
 
-/// Why the list may lack something. A node before 0.8.0 finds only the tasks that name the case's own id.
-fn incomplete(language: Language, found: Result<Option<&Tasks>, &Problem>) -> Option<String> {
+/// Why the list may lack something.
+fn incomplete(language: Language, found: Result<&Tasks, &Problem>) -> Option<String> {
     let words = tasks::Words::of(language);
-    let mut notices = tasks::notices(language, found);
-    if let Ok(Some(Tasks { of_colleagues: None, .. })) = found {
-        notices.push(words.old_node.to_owned());
-    }
+    let notices = tasks::notices(language, found);
     (!notices.is_empty()).then(|| format!("{} {}", words.incomplete, notices.join(" ")))
 }
 

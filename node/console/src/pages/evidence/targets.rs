@@ -48,7 +48,7 @@ impl Target {
         let target = |link: LinkTarget| {
             let unknown = |why: &str| (Cell::from(link.to_string()).note(why), String::new(), false);
             let (cell, banner, is_available) = match &link {
-                LinkTarget::Record(id) if titles.of(*id).is_some() || titles.is_unsupported => {
+                LinkTarget::Record(id) if titles.of(*id).is_some() => {
                     let note = format!("{}, {id}", language.term("record", id.kind().as_str()));
                     let cell = Cell::link(name_of(language, &titles, *id), address_of(*id).unwrap_or_default());
                     (cell.note(note), titles.of(*id).map(|it| it.banner.clone()).unwrap_or_default(), true)

@@ -102,8 +102,11 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
         Batch::End => Box::pin(end_measures(visit, &gaps)).await,
         Batch::Dismiss => {
             let ids = Vec::from_iter(gaps.iter().map(|gap| gap.id));
-            let count = GapJudgement::dismiss_all(visit.node(), &ids, visit.typed("because")).await?;
-            Ok(Done::new(GAPS_PATH, fill(words.dismissed, &[&count.to_string(), &selection.ticked.len().to_string()])))
+            GapJudgement::dismiss_all(visit.node(), &ids, visit.typed("because")).await?;
+            Ok(Done::new(
+                GAPS_PATH,
+                fill(words.dismissed, &[&ids.len().to_string(), &selection.ticked.len().to_string()]),
+            ))
         }
     }
 }

@@ -16,7 +16,6 @@ use crate::page::{Done, PageContent};
 use crate::pages::list::attach;
 use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::sets::report::{Report, sign_by_command};
-use crate::pages::sets::selection::IDS;
 use crate::parts::{Cell, Choice, Item, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -30,8 +29,6 @@ texts! { struct Words {
     imposes: "What your state imposes (optional)", "Ce qu’impose votre État (facultatif)";
     only_if: "Used for every selected measure for which your list does not give it.",
         "S’applique à chaque mesure sélectionnée pour laquelle votre liste ne le précise pas.";
-    old_node: "Your ministry’s node is too old for this. Ask your administrator to upgrade it.",
-        "Le nœud de votre ministère est trop ancien. Demandez à votre administrateur de le mettre à niveau.";
     proposals: "Drafts created: {}. Check and complete them, then table them.",
         "Projets créés : {}. Vérifiez-les et complétez-les, puis déposez-les.";
     measures: "Measures that now await a colleague’s approval: {}.",
@@ -114,7 +111,6 @@ pub(super) async fn create(visit: &Visit, batch: Batch, gaps: &[Gap]) -> Result<
         GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..asked }
     };
     let made = GapDrafts::create_together(node, &filter, marking.as_ref(), &given, replaces).await?;
-    let made = made.ok_or_else(|| Problem::field(IDS, Words::of(visit.language).old_node))?;
     let page = report(visit.language, batch, gaps, &made);
     Ok(Done::show(PageContent::new(batch.title(visit.language), HighestMarking::default(), &page)?))
 }

@@ -92,7 +92,7 @@ pub(super) async fn table_motion(visit: &Visit, to: String, motion: Motion) -> R
     if statement.is_empty() {
         return Err(Problem::field("statement", words.write));
     }
-    let approval = Ballot::table_motion(visit.node(), &motion, &statement, &[]).await?;
+    let approval = Ballot::table_motion(visit.node(), &motion, &statement).await?;
     let text = Statement { statement };
     signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
 }

@@ -62,7 +62,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let network = linked_entries(visit, &entry).await?;
     let choices = Vec::from_iter(offered.filter_map(|(number, leaf)| {
         let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_deref(), &network);
-        let lost = if lost.is_empty() { String::new() } else { language.parts(&lost.texts, Some(&lost.fields)) };
+        let lost = if lost.is_empty() { String::new() } else { language.parts(&lost.texts, &lost.fields) };
         let adopted = language.time(Some(leaf.publication.list_time.to_jiff()));
         let choice = Choice::new(number.to_string(), fill(words.text, &[&number.to_string(), &adopted]));
         Some(match lost.as_str() {

@@ -39,8 +39,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let id: EntryId = visit.parsed_id("id")?;
-    let approval = Entry::review(visit.node(), &id, Some(review_reasons::typed(visit)?)).await;
-    let approval = approval.map_err(|error| review_reasons::refused(visit, error))?;
+    let approval = Entry::review(visit.node(), &id, Some(review_reasons::typed(visit)?)).await?;
     let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry == id);
     signatures::deferred(visit, format!("/list/{id}"), approval, is_asked).await
 }

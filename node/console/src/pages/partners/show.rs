@@ -1,7 +1,6 @@
 //! One partner: what it may see, in a sentence; what the policy blocks; what it holds; and since when.
 
 use askama::Template;
-use comity_client::StatusCode;
 use comity_core::Role;
 
 use super::blocked::Blocked;
@@ -52,11 +51,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let mut held = None;
     // An auditor learns of records only from the access log.
     if visit.person.role != Role::Auditor {
-        held = match Held::by(visit, party).await {
-            // A node before 0.6.0 cannot say it.
-            Err(Problem::Call(error)) if error.code() == Some(StatusCode::Unimplemented) => None,
-            found => Some(found?),
-        };
+        held = Some(Held::by(visit, party).await?);
     }
     let marking = held.iter().fold(blocked.marking(), |marking, held| marking.and(&held.marking));
     let is_inactive = !roster::others(visit).await?.contains(&party);

@@ -25,8 +25,6 @@ texts! { struct Words {
     none: "Search for the person, and tick at least one record.",
         "Recherchez la personne et cochez au moins un document.";
     one: "One record is erased on its own page.", "Un document seul s’efface sur sa propre page.";
-    old_node: "Your node erases one record at a time until it is upgraded.",
-        "Votre nœud n’efface qu’un document à la fois tant qu’il n’est pas mis à niveau.";
     go_on: "Go on", "Poursuivre";
     search: "Personal data", "Données personnelles";
     lead: "One approval erases all versions of these records. Those that have left your ministry are recalled first.",
@@ -70,9 +68,6 @@ pub(super) async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> 
         }
         _ => ErasuresPreview::get(visit.node(), &ids).await?,
     };
-    if preview.records.is_empty() {
-        return elsewhere(words, words.erasure, words.old_node, search_link(words));
-    }
     let titles = Titles::get(visit.node(), ids.iter().copied()).await?;
     let common = remainder::Words::of(language);
     let fates = preview.records.iter().map(|planned| {

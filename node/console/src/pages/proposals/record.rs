@@ -44,7 +44,7 @@ pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iter
     let words = Terms::of(language);
     record.all_shares.iter().map(move |share| {
         let name = language.member(share.party.as_str());
-        let cell = match share.cause_in(record) {
+        let cell = match share.cause {
             None => Cell::from(name),
             Some(cause) => {
                 let text = if share.sees_nothing { words.no_access } else { words.nothing_new };

@@ -122,7 +122,7 @@ fn is_only_the_end(caution: &Coded<Attention>, end: Option<Timestamp>) -> bool {
 /// One choice for each group with several of these parties. Its value is their codes, so that what was shown is what is requested.
 async fn group_choices(visit: &Visit, parties: &[MemberId]) -> Vec<Choice> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    // Released nodes have no groups, and the form works without them.
+    // The form works without the groups, too.
     let groups = PartyGroups::get(visit.node()).await.map(|it| it.groups).unwrap_or_default();
     let choices = groups.iter().filter_map(|group| {
         let codes: Vec<&str> = group.parties.iter().filter(|it| parties.contains(it)).map(MemberId::as_str).collect();

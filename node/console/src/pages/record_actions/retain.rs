@@ -1,9 +1,6 @@
 //! The retention of the copy of a partner's record in spite of a recall, and its end.
 
-use comity_client::answer::{
-    Approval, ApprovalFilter, ApprovalState, RecallAnswer, ReceivedRecall, RetainedCopy, Titles,
-};
-use comity_core::action::ActKind;
+use comity_client::answer::{ReceivedRecall, RetainedCopy, Titles};
 use comity_core::{RecordId, Role};
 
 use crate::marking::HighestMarking;
@@ -15,9 +12,6 @@ use crate::problem::Problem;
 use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-
-/// How many approvals about one record are searched.
-const APPROVALS_MAX: usize = 200;
 
 texts! { struct Words {
     title: "Retain your copy", "Conserver votre copie";
@@ -33,23 +27,8 @@ texts! { struct Words {
     stop_sentence: "once a second person in your ministry has approved this, the copy is no longer protected. Whatever the originator has replaced, withdrawn or recalled is then destroyed permanently.", "après l’approbation d’une seconde personne de votre ministère, la copie n’est plus protégée. Ce que l’émetteur a remplacé, retiré ou rappelé est alors détruit définitivement.";
 } }
 
-/// A node before 0.6.0 does not list retained copies. Then this follows from the answer to a recall, or from the last
-/// approved decision.
-async fn is_retained(visit: &Visit, record: RecordId, recall: Option<&ReceivedRecall>) -> Result<bool, Problem> {
-    let is_listed = RetainedCopy::all(visit.node()).await?.iter().any(|copy| copy.record == record);
-    if is_listed || recall.is_some_and(|recall| recall.answer == RecallAnswer::Retained) {
-        return Ok(true);
-    }
-    let filter = ApprovalFilter { decided: true, about: Some(record.to_string()) };
-    let (approvals, _) = Approval::list_without_names(visit.node(), &filter, APPROVALS_MAX).await?;
-    let done = approvals.iter().filter(|approval| approval.state == ApprovalState::Done);
-    let decisions = done.filter_map(|approval| match approval.act.as_ref()?.kind {
-        ActKind::RetainCopy => Some((approval.decide_time, true)),
-        ActKind::StopRetainingCopy => Some((approval.decide_time, false)),
-        _ => None,
-    });
-    // The newest come first, and of equal times the first counts.
-    Ok(decisions.rev().max_by_key(|(at, _)| *at).is_some_and(|(_, is_retained)| is_retained))
+async fn is_retained(visit: &Visit, record: RecordId) -> Result<bool, Problem> {
+    Ok(RetainedCopy::all(visit.node()).await?.iter().any(|copy| copy.record == record))
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -59,9 +38,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let id: RecordId = visit.parsed_id("id")?;
     let (titles, recall) = (Titles::get(visit.node(), [id]).await?, received::find(visit, id).await?);
-    let is_held = id.originator() != visit.person.member && (titles.of(id).is_some() || titles.is_unsupported);
+    let is_held = id.originator() != visit.person.member && titles.of(id).is_some();
     let confirm = |sentence| Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
-    let (title, lead, form) = if is_retained(visit, id, recall.as_ref()).await? {
+    let (title, lead, form) = if is_retained(visit, id).await? {
         let form = CompleteForm::new(visit.form(), Vec::new(), confirm(words.stop_sentence));
         (words.stop_title, words.stop_lead, form.hidden("stop", "yes"))
     } else if is_held {

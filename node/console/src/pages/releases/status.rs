@@ -135,7 +135,7 @@ impl Releases {
     }
 
     pub(super) fn is_held(&self, record: RecordId) -> bool {
-        self.titles.is_unsupported || self.titles.of(record).is_some()
+        self.titles.of(record).is_some()
     }
 
     pub(super) fn status(&self, release: &OnwardRelease) -> Status {

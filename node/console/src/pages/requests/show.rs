@@ -2,7 +2,6 @@
 
 use askama::Template;
 use comity_client::answer::{DelistingRequest, DelistingState, ShareRequest, TaskFilter, Tasks};
-use comity_core::no_access::NoAccess;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::{RecordId, Role};
 
@@ -91,8 +90,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let is_to_send = is_to_send(visit, &request).await?;
     let next = not_sent
         .map_or_else(|| (if is_to_send { words.unsent } else { settled }).to_owned(), |why| why.in_words(language));
-    let is_held_back = not_sent.is_some_and(|it| it.cause == NoAccess::HeldBack && !it.is_refusal);
-    let withdraw = (visit.person.role == Role::Operator && (is_held_back || is_to_send))
+    let withdraw = (visit.person.role == Role::Operator && is_to_send)
         .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
     let forward = is_to_send.then(|| {
         let sentence = fill(words.forward_sentence, &[&language.to_state(request.proposer.as_str())]);
@@ -121,7 +119,7 @@ async fn is_to_send(visit: &Visit, request: &DelistingRequest) -> Result<bool, P
     }
     let kind = TaskKind::SendDelisting { request: request.id, entry: request.entry.clone(), to: request.proposer };
     let filter = TaskFilter { kind: kind.word(), about: vec![request.id.to_string()], ..TaskFilter::default() };
-    Ok(Tasks::list(visit.node(), &filter, 1, "").await?.is_some_and(|found| !found.tasks.is_empty()))
+    Ok(!Tasks::list(visit.node(), &filter, 1, "").await?.tasks.is_empty())
 }
 
 pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<Fact> {

@@ -46,7 +46,7 @@ impl NotSent {
             };
             let addressee = addressees.get(&request)?;
             let share = record.all_shares.iter().find(|share| share.party == *addressee)?;
-            Some((request, Self { is_refusal, to: *addressee, cause: share.cause_in(record)? }))
+            Some((request, Self { is_refusal, to: *addressee, cause: share.cause? }))
         };
         Ok(records.iter().filter_map(why).collect())
     }

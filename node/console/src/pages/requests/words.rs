@@ -12,7 +12,7 @@ texts! { pub(in crate::pages) struct Words {
     answers: "Responsible state", "État responsable";
     registered_by: "registered by {}", "enregistrée par {}";
     denied: "Your ministry’s sharing policy does not allow that state to see your replies and formal messages. Ask your policy officer to allow them.", "La politique de partage de votre ministère ne permet pas à cet État de voir vos réponses et vos demandes. Demandez à votre responsable des politiques de partage de les autoriser.";
-    held_back: "It will reach that state once its node is upgraded. To send it now, withdraw it and register it again.", "Elle parviendra à cet État après la mise à niveau de son nœud. Pour la transmettre dès maintenant, retirez-la et enregistrez-la de nouveau.";
+    held_back: "It will reach that state once its node is upgraded.", "Elle parviendra à cet État après la mise à niveau de son nœud.";
     refusal_denied: "Your refusal was approved, but your ministry’s sharing policy does not allow the state that registered the request to see it. Ask your policy officer to allow “Replies and formal messages”. You need not reply again.", "Votre refus a été approuvé, mais la politique de partage de votre ministère ne permet pas à l’État qui a enregistré la demande d’en prendre connaissance. Demandez à votre responsable des politiques de partage d’autoriser les « Réponses et messages officiels ». Il est inutile de répondre de nouveau.";
     refusal_held_back: "Your refusal was approved. It will reach the state that registered the request once that state’s node is upgraded.", "Votre refus a été approuvé. Il parviendra à l’État qui a enregistré la demande après la mise à niveau de son nœud.";
     not_sent: "not yet sent", "pas encore transmise";

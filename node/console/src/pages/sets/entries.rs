@@ -112,7 +112,7 @@ pub(super) async fn choose(visit: &Visit, purpose: Purpose) -> Result<PageConten
     let (language, words, is_due) = (visit.language, Words::of(visit.language), visit.asked("due") == "yes");
     let (mut entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
     if is_due {
-        let due = BTreeSet::from_iter(Tasks::reviews(visit.node()).await?.unwrap_or_default());
+        let due = BTreeSet::from_iter(Tasks::reviews(visit.node()).await?);
         entries.retain(|entry| due.contains(&entry.id));
     }
     if !visit.asked(gaps::KIND).is_empty() {
@@ -169,8 +169,7 @@ fn grounds() -> impl Iterator<Item = Ground> {
 
 pub(super) async fn review(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedSet::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await;
-    let requested = requested.map_err(|error| review_reasons::refused(visit, error))?;
+    let requested = RequestedSet::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await?;
     let is_asked = |it: &ToSign| matches!(&it.command, Command::Review(review) if entries.contains(&review.entry));
     Box::pin(report::requested(visit, requested, is_asked)).await
 }

@@ -4,12 +4,10 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use comity_client::Coded;
-use comity_client::StatusCode;
 use comity_client::answer::{Acknowledged, Approval, ApprovalState, LeftOut, RequestedSet, SetItem, Titles};
 use comity_client::signing::ToSign;
 use comity_core::RecordId;
 
-use super::selection::IDS;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -33,7 +31,6 @@ texts! { struct Words {
     why: "Reason", "Motif";
     approval: "View the approval", "Voir l’approbation";
     again: "Start a new selection", "Recommencer la sélection";
-    old_node: "Your ministry’s node runs an older version that does not accept batches. Deal with each item on its own page, or ask your administrator to upgrade the node.", "Le nœud de votre ministère utilise une version antérieure, qui n’accepte pas les lots. Traitez chaque élément sur sa propre page, ou demandez à votre administrateur de mettre le nœud à niveau.";
 } }
 
 #[derive(Template)]
@@ -136,15 +133,5 @@ fn why(language: Language, item: &LeftOut) -> String {
         }
         (None, Some(reason)) => language.reason(reason).to_owned(),
         (None, None) => language.in_english(&item.message),
-    }
-}
-
-/// A released node has no sets.
-pub(super) fn explain_old_node(language: Language, problem: Problem) -> Problem {
-    match &problem {
-        Problem::Call(error) if error.code() == Some(StatusCode::Unimplemented) => {
-            Problem::field(IDS, Words::of(language).old_node)
-        }
-        _ => problem,
     }
 }

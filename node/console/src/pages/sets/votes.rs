@@ -114,25 +114,22 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
     let (mut ballots, _) = Ballot::list_with_consequences(visit.node(), &filter, OPEN_MAX).await?;
     ballots.retain(|it| can_be_answered(visit, it) && selection.offered.contains(it.id.to_string().as_str()));
-    // A released node computes nothing. It has no sets either, and says so when one is requested.
-    let is_computed = ballots.iter().any(|it| !it.if_unanswered.is_empty());
     let mut answers = Vec::from(answers(words));
-    answers.retain(|(answer, ..)| !is_computed || ballots.iter().any(|it| it.consequences_of(*answer).is_some()));
-    let shown = if is_computed { answers.as_slice() } else { &[] };
+    answers.retain(|(answer, ..)| ballots.iter().any(|it| it.consequences_of(*answer).is_some()));
 
     let rows = ballots.iter().map(|ballot| {
-        let effects = shown.iter().map(|(answer, ..)| effects::tag(language, ballot, *answer));
+        let effects = answers.iter().map(|(answer, ..)| effects::tag(language, ballot, *answer));
         [selection.tick(name(language, ballot), &ballot.id.to_string())].into_iter().chain(effects).collect()
     });
-    let columns: Vec<&'static str> = [words.ballot].into_iter().chain(shown.iter().map(|(.., label)| *label)).collect();
+    let columns: Vec<&'static str> =
+        [words.ballot].into_iter().chain(answers.iter().map(|(.., label)| *label)).collect();
     let table = Table::new(language, words.effects, &columns, rows.collect());
     let choices = answers.iter().map(|(answer, value, label)| {
-        let note = if is_computed { effects::summary(language, &ballots, *answer) } else { String::new() };
+        let note = effects::summary(language, &ballots, *answer);
         Choice::new(*value, *label).note(note)
     });
-    let hint = if is_computed { words.as_of_now } else { "" };
     let items = vec![
-        visit.choices("choice", words.choice, choices.collect()).hint(hint).into(),
+        visit.choices("choice", words.choice, choices.collect()).hint(words.as_of_now).into(),
         visit.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
     ];
     let can_acknowledge = answers.iter().any(|(answer, ..)| *answer == BallotAnswer::Acknowledge);

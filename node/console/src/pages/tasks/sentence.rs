@@ -8,7 +8,6 @@ use comity_core::document::Title;
 use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
-use comity_core::no_access::NoAccess;
 use comity_core::subject::Slug;
 use comity_core::task::TaskKind;
 
@@ -213,11 +212,10 @@ impl Describing<'_> {
             TaskKind::TellApplicant { request, entry } => {
                 self.say(words.applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
             }
-            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back, cause } => {
-                let cause = cause.unwrap_or(if *is_held_back { NoAccess::HeldBack } else { NoAccess::Policy });
+            TaskKind::DelistingNotSent { request, entry, to, is_refusal, cause, .. } => {
                 let text = if *is_refusal { words.refusal_not_sent } else { words.request_not_sent };
                 let sentence = self.say(text, &[&self.numbered(entry), &self.to(*to)], format!("/requests/{request}"));
-                sentence.note(requests::NotSent { is_refusal: *is_refusal, to: *to, cause }.in_words(language))
+                sentence.note(requests::NotSent { is_refusal: *is_refusal, to: *to, cause: *cause }.in_words(language))
             }
             TaskKind::AnswerInquiry { inquiry, is_reply_blocked } => {
                 let shared = inquiries::words::Words::of(language);

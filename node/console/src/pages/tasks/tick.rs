@@ -65,7 +65,7 @@ pub(super) fn button(language: Language, tick: Tick, about: Option<&str>) -> Cel
 /// The button for the task about an id, while the visitor has that task.
 pub(in crate::pages) async fn offer(visit: &Visit, tick: Tick, about: String) -> Result<Option<Cell>, Problem> {
     let filter = TaskFilter { kind: tick.task_word().to_owned(), about: vec![about.clone()], ..TaskFilter::default() };
-    let found = Tasks::list(visit.node(), &filter, 1, "").await?.unwrap_or_default();
+    let found = Tasks::list(visit.node(), &filter, 1, "").await?;
     Ok(found.tasks.iter().any(|it| it.tick().is_some()).then(|| button(visit.language, tick, Some(&about))))
 }
 

@@ -60,6 +60,7 @@ fn the_log_of_a_released_federation_leads_to_the_state_that_its_nodes_signed() {
         (kept!("9992f157/list-log.json"), 4, 12, 6),
         (kept!("afb6d8a6/list-log.json"), 4, 15, 7),
         (kept!("3cd0faff/list-log.json"), 4, 15, 7),
+        (kept!("154fb063/list-log.json"), 4, 15, 7),
     ] {
         let state = replayed(kept);
         let found = (state.rules_version(), state.ballots().count(), state.entry_count());

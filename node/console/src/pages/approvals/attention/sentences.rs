@@ -141,19 +141,19 @@ impl Writer {
 
             // Amendments, mergers and erasures.
             A::Removes { entry, removed, fields } => {
-                say(words.removes, words.removed, &[entry, &language.parts(removed, fields.as_deref())])
+                say(words.removes, words.removed, &[entry, &language.parts(removed, fields)])
             }
             A::Restores { entry, restored } => {
                 say(words.restores, words.restored, &[entry, &language.quotations(restored)])
             }
             A::SourceChanged { records } => say(words.source_changed, words.compare_source, &[&self.list(records)]),
             A::AmendedSince { entry, added, removed, added_fields, removed_fields } => {
-                let added = language.parts(added, added_fields.as_deref());
-                let removed = language.parts(removed, removed_fields.as_deref());
+                let added = language.parts(added, added_fields);
+                let removed = language.parts(removed, removed_fields);
                 say(words.amended, words.since, &[entry, &added, &removed]).see(See::Entry(entry.clone()))
             }
             A::MergerLoses { into, lost, fields } => {
-                say(words.merger_loses, words.amend_first, &[into, &language.parts(lost, fields.as_deref())])
+                say(words.merger_loses, words.amend_first, &[into, &language.parts(lost, fields)])
             }
             A::ScreeningGoesOn { entry, details } => {
                 say(words.screening_goes_on, words.still_hits, &[entry, &language.quotations(details)])
@@ -163,7 +163,7 @@ impl Writer {
             }
             A::ErasesText { entry, number, ballot, lost, fields } => {
                 let detail = if lost.is_empty() { words.erased_same } else { words.erased_text };
-                let lost = language.parts(lost, fields.as_deref());
+                let lost = language.parts(lost, fields);
                 say(words.erases, detail, &[number, entry, &lost]).see(See::Ballot(*ballot))
             }
             A::NamesSubject => say(words.has_name, words.names_subject, &[]),
@@ -230,7 +230,7 @@ impl Writer {
             A::TakesEffectLater { parties, at, gained, lost } => self.later(parties, *at, *gained, *lost),
             A::SharesReturn { party } => say(words.shares_return, words.old_policy, &[&language.the(party.as_str())]),
 
-            // Nodes that were restored, are cut off, or are too old.
+            // Nodes that were restored or are cut off.
             A::LostVersion { record, holders, is_saved_again } => self.lost_version(*record, holders, *is_saved_again),
             A::LastCopy { record, party, is_ended } => {
                 let detail = if *is_ended { words.ends_last_copy } else { words.keeps_last_copy };
@@ -246,10 +246,6 @@ impl Writer {
                 say(words.behind_states, words.unconfirmed, &[&since])
             }
             A::ReleasesWait => say(words.behind_states, words.releases_wait, &[]),
-            A::RecipientsBehind { parties } => {
-                say(words.must_upgrade, words.behind, &[&language.the_states(codes(parties))])
-            }
-            A::ReadersMustUpgrade { program } => say(words.must_upgrade, words.readers, &[program]),
 
             // What approving would do.
             A::OtherBallotOpen { ballot, proposer, motion } => {
@@ -257,8 +253,6 @@ impl Writer {
                 say(words.other_ballot, words.make_way, &[&motion, &language.the(proposer.as_str())])
                     .see(See::Ballot(*ballot))
             }
-            A::VoteAdopts => say(words.decides, words.adopts, &[]),
-            A::VoteRejects => say(words.decides, words.rejects, &[]),
             A::ChangedAndSubmitted => say(words.changed, words.submitted, &[]),
             A::Changed => say(words.not_done, words.request_again, &[]),
             A::BallotClosed { outcome } => {

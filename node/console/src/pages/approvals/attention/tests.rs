@@ -117,10 +117,3 @@ fn warnings_that_say_the_same_are_one_and_no_sentence_is_repeated() {
     assert_eq!(shown[0].matches("Reword it").count(), 1);
     assert!(shown[0].contains(OTHER_ENTRY), "{shown:?}");
 }
-
-#[test]
-fn the_parts_that_an_older_node_names_are_quoted_without_their_fields() {
-    let raw = RawCode::new("REMOVES").with("entry", &ENTRY).with("removed", &["Ali", "SY", "…"]);
-    let shown = english(&[Attention::from_raw(&raw).unwrap()]).concat();
-    assert!(shown.ends_with(": “Ali”, “SY” and more that is not shown here."), "{shown}");
-}

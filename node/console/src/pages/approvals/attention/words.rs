@@ -180,18 +180,9 @@ texts! { pub(super) struct Words {
         "Révisez la traduction en {}, sinon ses lecteurs liront les anciens motifs.";
     needs_rules: "This text cannot be tabled yet", "Ce texte ne peut pas encore être déposé";
     raise: "It has dates of links, roles, attributions, events or languages. The states must first adopt version {} \
-        of the rules. Partners with older nodes do not receive it.",
+        of the rules.",
         "Il comporte des dates de liens, des rôles, des attributions, des événements ou des langues. Les États \
-        doivent d’abord adopter la version {} des règles. Les partenaires dont le nœud est plus ancien ne le \
-        reçoivent pas.";
-    must_upgrade: "Others must upgrade for the new rules", "Les nouvelles règles imposent à d’autres une mise à niveau";
-    behind: "These recipients have not upgraded: {}. Until they do, they learn of no suspension or expulsion, and go \
-        on sharing with such states.",
-        "Ces destinataires ne l’ont pas effectuée : {}. D’ici là, ils ignorent toute suspension ou exclusion et \
-        continuent de partager avec les États concernés.";
-    readers: "Banks and all others who verify or screen the list will need comity {} or later.",
-        "Les banques et tous ceux qui vérifient ou utilisent la liste auront besoin de comity {} ou d’une version \
-        ultérieure.";
+        doivent d’abord adopter la version {} des règles.";
     erases: "A published text is erased permanently", "Un texte publié est effacé définitivement";
     erased_text: "With text no. {}, the history of {} loses: {}.", "Avec le texte nº {}, l’historique de {} perd : {}.";
     erased_same: "Text no. {} of {} says nothing that the entry loses.",
@@ -255,11 +246,6 @@ texts! { pub(super) struct Words {
         the number of a listed subject instead.",
         "Ces noms ({}) resteraient dans la preuve même après une annulation : {}. L’État proposant peut indiquer \
         plutôt le numéro d’une inscription.";
-    decides: "This vote decides the ballot", "Ce vote décide du scrutin";
-    adopts: "The motion is adopted, and the vote cannot be corrected afterwards.",
-        "La motion est adoptée, et le vote ne peut plus être corrigé.";
-    rejects: "The motion is rejected, and the vote cannot be corrected afterwards.",
-        "La motion est rejetée, et le vote ne peut plus être corrigé.";
     changed: "The text has changed since the request", "Le texte a changé depuis la demande";
     submitted: "The earlier version was submitted, and may still take effect.",
         "La version antérieure a été soumise et peut encore prendre effet.";

@@ -1,7 +1,7 @@
 //! Reads groups, and describes their policies.
 
 use comity_client::answer::{PartyGroups, Policy};
-use comity_client::{CallError, Node, StatusCode};
+use comity_client::{CallError, Node};
 use comity_core::party_group::{GroupName, PartyGroup};
 
 use crate::language::Language;
@@ -16,12 +16,9 @@ texts! { struct Words {
     superseded: "The policy that was applied to this group is no longer in force for any partner.", "La politique appliquée à ce groupe n’est plus en vigueur pour aucun partenaire.";
 } }
 
-/// Begins with `@all`. Empty on a released node, which has no groups.
+/// Begins with `@all`.
 pub(in crate::pages::partners) async fn all(node: &Node) -> Result<Vec<PartyGroup>, CallError> {
-    match PartyGroups::get(node).await {
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => Ok(Vec::new()),
-        found => Ok(found?.groups),
-    }
+    Ok(PartyGroups::get(node).await?.groups)
 }
 
 /// The group in the address.

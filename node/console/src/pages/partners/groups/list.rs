@@ -17,7 +17,6 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "A group lets you set one sharing policy for several partners. Membership alone gives no access, and partners cannot see your groups.", "Un groupe permet de définir une même politique de partage pour plusieurs partenaires. L’appartenance à un groupe ne donne par elle-même aucun accès, et les partenaires ne voient pas vos groupes.";
-    unsupported: "Your ministry’s node is too old to keep groups. Ask your administrator to upgrade it.", "Le nœud de votre ministère est trop ancien pour gérer des groupes. Demandez à votre administrateur de le mettre à niveau.";
     create: "Create a group", "Créer un groupe";
     caption: "Groups", "Groupes";
     group: "Group", "Groupe";
@@ -35,8 +34,7 @@ texts! { struct Words {
 struct List {
     words: &'static Words,
     is_officer: bool,
-    /// `None` on a released node.
-    groups: Option<Listing>,
+    listing: Listing,
 }
 
 pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -58,8 +56,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
     });
     let table =
         Table::new(language, words.caption, &[words.group, words.count, words.status, words.policy], rows.collect());
-    let groups = (!groups.is_empty()).then(|| visit.listing(table));
-    let page = List { words, is_officer: visit.person.role == Role::Policy, groups };
+    let page = List { words, is_officer: visit.person.role == Role::Policy, listing: visit.listing(table) };
     Ok(PageContent::new(group::title(language), HighestMarking::default(), &page)?
         .breadcrumbs(vec![partners_breadcrumb(language)]))
 }
