@@ -10,8 +10,8 @@ use unicode_script::{Script, UnicodeScript as _};
 /// names of firms in a list of aliases.
 const SIGNS: &str =
     "&<>\"'‘’‚“”„«»‹›´′–—−…•·°ºª№§¶©®™€£¥¢×±²³½¡¿\u{A0}\u{2002}\u{2003}\u{2009}\u{AD}\u{200C}\u{200D}\u{200E}\u{200F}";
-/// Names of wanted characters that are more often words, as in `Trading&Eng;`.
-const WORDS: [&str; 6] = ["angst", "bullet", "eng", "half", "micro", "pm"];
+/// Names of wanted signs that are more often words, as in `AM&PM;`.
+const WORDS: [&str; 4] = ["bullet", "half", "micro", "pm"];
 
 /// A text with characters in the place of its entities, also if it was escaped several times. `R&D; Sales` is not changed.
 pub(crate) fn without_entities(text: &str) -> Cow<'_, str> {
@@ -37,6 +37,10 @@ pub(crate) fn without_entities(text: &str) -> Cow<'_, str> {
 fn entity(text: &str) -> Option<(char, &str)> {
     let end = text.bytes().take(ENTITY_MAX_LENGTH).position(|byte| byte == b';')?;
     let (name, rest) = (text.get(..end)?, text.get(end + 1..)?);
+    // With a capital and at the end of a word it is short for "engineering", as in `Trading&Eng;`, and not Ŋ.
+    if matches!(name, "Eng" | "ENG") && !rest.starts_with(char::is_alphabetic) {
+        return None;
+    }
     Some((name.strip_prefix('#').map_or_else(|| named(name), numbered)?, rest))
 }
 
@@ -69,6 +73,8 @@ fn named(name: &str) -> Option<char> {
     let (first, rest) = lower_case.split_at_checked(1)?;
     let found = in_table(&lower_case).or_else(|| in_table(&format!("{}{rest}", first.to_ascii_uppercase())))?;
     let is_capital = name.starts_with(|c: char| c.is_ascii_uppercase());
+    // The Ångström sign has no small form.
+    let is_capital = is_capital || name == "angst";
     let cased: String = if is_capital { found.to_uppercase().collect() } else { found.to_lowercase().collect() };
     // The other case of ß and of İ has two characters.
     Some(cased.parse().unwrap_or(found))
@@ -97,6 +103,7 @@ mod tests {
             ("Jos&eacute; &Scaron;&uuml;&ccedil; &Oslash;&aelig;&szlig;", "José Šüç Øæß"),
             ("JOS&EACUTE; &AELIG;&OElig;&SZLIG;&NBSP;&Gt;", "JOSÉ ÆŒß\u{A0}>"),
             ("&Idot;&imath; &Gcedil;&gcedil; &Hstrok;amrun", "İı Ģģ Ħamrun"),
+            ("&ENG;ara Da&eng;a Ka&eng; &angst;ke", "Ŋara Daŋa Kaŋ Åke"),
             ("&laquo;Заря&raquo;", "«Заря»"),
         ] {
             assert_eq!(without_entities(text), expected, "{text}");
