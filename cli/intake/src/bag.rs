@@ -3,9 +3,9 @@
 use comity_system::fs::is_dir;
 
 use crate::error::IntakeError;
-use crate::folder::Folder;
+use crate::folder::{Folder, lines};
 use crate::hashing::{Algorithm, Hash};
-use crate::listing::{Line, Listing, is_within, lines, unicode};
+use crate::listing::{Line, Listing, is_within, unicode};
 use crate::report::{Problem, Warning};
 
 pub(crate) const DECLARATION: &str = "bagit.txt";
@@ -86,7 +86,7 @@ fn read_manifests(listing: &mut Listing, declaration: Declaration) -> Result<Vec
             listing.report.warn(Warning::UnusualPath, &name);
         }
         let parse = |line| declaration.line(line).filter(|it| it.hash.algorithm == algorithm);
-        for path in listing.add(&name, prefix, lines(&text).map(|(number, line)| (number, parse(line))))? {
+        for path in listing.add(&name, prefix, lines(&text).map(|(number, line)| (number, parse(line)))) {
             match declaration.is_version_1 {
                 true => listing.report.problem(Problem::ListedTwice, &path),
                 false => listing.report.warn(Warning::ListedTwice, &path),
@@ -130,8 +130,8 @@ impl Declaration {
     }
 
     fn text(self, folder: &Folder, name: &str) -> Result<String, IntakeError> {
-        let bytes = folder.description(name)?;
-        Ok(if self.is_latin_1 { bytes.into_iter().map(char::from).collect() } else { unicode(bytes) })
+        let latin_1 = |bytes: Vec<u8>| bytes.into_iter().map(char::from).collect();
+        folder.description(name, if self.is_latin_1 { latin_1 } else { unicode })
     }
 
     /// Version 1.0 encodes `%` and line breaks. Many tools encode only line breaks, whatever version they declare.

@@ -16,7 +16,7 @@ pub enum IntakeError {
     NotAFolder(PathBuf),
     #[error("{}: has no files: check that the disk is mounted", .0.display())]
     Empty(PathBuf),
-    #[error("{}: is too large: a delivery has at most {FILES_MAX} files, and a manifest 512 MiB; split the delivery", .0.display())]
+    #[error("{}: is too large: a delivery has at most {FILES_MAX} files, and a manifest as many lines and 512 MiB; split the delivery", .0.display())]
     TooLarge(PathBuf),
     #[error("{}: {what} is not supported: ask for a bag of BagIt 0.96 to 1.0, in UTF-8 and with SHA-256", path.display())]
     Unsupported { path: PathBuf, what: String },

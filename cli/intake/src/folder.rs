@@ -83,11 +83,25 @@ impl Folder {
     }
 
     /// A manifest, or another file that describes the delivery. Empty if it is missing.
-    pub(crate) fn description(&self, name: &str) -> Result<Vec<u8>, IntakeError> {
-        match self.files.get(name) {
-            Some(stamp) if stamp.bytes > TEXT_MAX_BYTES => Err(IntakeError::TooLarge(self.path.join(name))),
-            Some(stamp) => self.beginning(name, stamp.bytes),
-            None => Ok(Vec::new()),
-        }
+    pub(crate) fn description(
+        &self,
+        name: &str,
+        decode: impl FnOnce(Vec<u8>) -> String,
+    ) -> Result<String, IntakeError> {
+        let too_large = || IntakeError::TooLarge(self.path.join(name));
+        let text = match self.files.get(name) {
+            Some(stamp) if stamp.bytes > TEXT_MAX_BYTES => return Err(too_large()),
+            Some(stamp) => decode(self.beginning(name, stamp.bytes)?),
+            None => String::new(),
+        };
+        // Counting the lines takes far less time than reading them.
+        if lines(&text).any(|(number, _)| number > FILES_MAX) { Err(too_large()) } else { Ok(text) }
     }
+}
+
+/// The lines that are neither empty nor comments, with their numbers. They end with LF, CR or both.
+pub(crate) fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    (1..)
+        .zip(text.lines().flat_map(|line| line.split('\r')))
+        .filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'))
 }

@@ -4,7 +4,6 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::error::{FILES_MAX, IntakeError};
 use crate::folder::Folder;
 use crate::hashing::Hash;
 use crate::report::{Problem, Report, Warning};
@@ -64,12 +63,9 @@ impl Listing {
         manifest: &str,
         prefix: &str,
         lines: impl IntoIterator<Item = (usize, Option<Line>)>,
-    ) -> Result<Vec<String>, IntakeError> {
+    ) -> Vec<String> {
         let (mut seen, mut twice, mut invalid) = (HashSet::new(), Vec::new(), 0);
         for (number, line) in lines {
-            if number > FILES_MAX {
-                return Err(IntakeError::TooLarge(self.folder.path.join(manifest)));
-            }
             let Some(Line { hash, path, other_reading }) = line else {
                 invalid += 1;
                 if invalid <= INVALID_LINES_MAX {
@@ -88,7 +84,7 @@ impl Listing {
             }
             twice.extend(seen.replace((path, hash.algorithm)).map(|(path, _)| path));
         }
-        Ok(twice)
+        twice
     }
 
     /// The path without `./`, and the name on the disk.
@@ -132,13 +128,6 @@ fn is_name_on_windows(name: &str) -> bool {
 
 pub(crate) fn is_within(path: &str, prefix: &str) -> bool {
     path.starts_with(prefix) && !path.starts_with('/') && path.split('/').all(|part| part != "..")
-}
-
-/// The lines that are neither empty nor comments, with their numbers. They end with LF, CR or both.
-pub(crate) fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    (1..)
-        .zip(text.lines().flat_map(|line| line.split('\r')))
-        .filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'))
 }
 
 /// A text in UTF-8 or UTF-16.

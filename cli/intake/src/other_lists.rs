@@ -5,8 +5,9 @@
 use std::collections::BTreeMap;
 
 use crate::error::IntakeError;
+use crate::folder::lines;
 use crate::hashing::Hash;
-use crate::listing::{Line, Listing, lines, unicode};
+use crate::listing::{Line, Listing, unicode};
 use crate::report::Warning;
 use crate::sums_format;
 
@@ -73,12 +74,12 @@ pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<bool, Inta
         let form = form(&beginning);
         // A report can quote the hash of one file.
         let found = match form.filter(|form| is_checked && (is_named_so || *form != Form::Headed)) {
-            Some(form) => from_top(listing, parse(form, &unicode(listing.folder.description(&name)?))),
+            Some(form) => from_top(listing, parse(form, &listing.folder.description(&name, unicode)?)),
             None => None,
         };
         let is_telling = is_named_so && (has_hash(&beginning) || TELLING.iter().any(|part| plain.contains(part)));
         if let Some(found) = found {
-            listing.add(&name, "", found)?;
+            listing.add(&name, "", found);
             read.extend(
                 sums_format::SIGNATURE_ENDINGS.map(|ending| format!("{name}{ending}")).into_iter().chain([name]),
             );

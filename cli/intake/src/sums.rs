@@ -1,7 +1,8 @@
 //! Reads manifests as `sha256sum` and its relatives write them.
 
 use crate::error::IntakeError;
-use crate::listing::{Listing, lines, unicode};
+use crate::folder::lines;
+use crate::listing::{Listing, unicode};
 use crate::other_lists::{self, BEGINNING_BYTES};
 use crate::report::Warning;
 use crate::sums_format::{SIGNATURE_ENDINGS, is_named_so, line};
@@ -25,8 +26,8 @@ pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
             }
             continue;
         }
-        let text = unicode(listing.folder.description(&name)?);
-        for path in listing.add(&name, "", lines(&text).map(|(number, text)| (number, line(text))))? {
+        let text = listing.folder.description(&name, unicode)?;
+        for path in listing.add(&name, "", lines(&text).map(|(number, text)| (number, line(text)))) {
             listing.report.warn(Warning::ListedTwice, &path);
         }
         for signature in SIGNATURE_ENDINGS.map(|ending| format!("{name}{ending}")) {

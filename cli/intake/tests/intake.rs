@@ -267,3 +267,17 @@ proptest! {
         prop_assert!(problems.iter().any(|it| it.path == "data/a" && matches!(it.code, Problem::Changed | Problem::Extra)));
     }
 }
+
+#[test]
+fn a_manifest_with_more_lines_than_a_delivery_can_have_files_is_refused() {
+    let home = tempfile::tempdir().unwrap();
+    std::fs::create_dir(home.path().join("large")).unwrap();
+    let line = format!("{}  a.txt\n", "0".repeat(64));
+    std::fs::write(
+        home.path().join("large/SHA256SUMS"),
+        [&line, &"\n".repeat(1_000_000), &line].map(String::as_str).concat(),
+    )
+    .unwrap();
+    let packed = pack(&home, "large", "bag");
+    assert!(matches!(packed, Err(IntakeError::TooLarge(_))), "{packed:?}");
+}

@@ -12,6 +12,7 @@ use axum::http::{Method, StatusCode};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse as _, Response};
 use comity_core::Role;
+use futures::TryStreamExt as _;
 
 use crate::admission::{Admission, Admitted, NotAdmitted};
 use crate::fields::{Fields, is_own};
@@ -23,6 +24,8 @@ use crate::sign_in::Session;
 
 /// The largest accepted form. A proposal with its text has 512 KiB, and encoding makes it larger.
 const FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
+/// How much of a form that is too long is read before the connection is closed.
+const DISCARDED_MAX_BYTES: usize = 1024 * 1024 * 1024;
 /// How long a form may take to arrive.
 const FORM_TIMEOUT: Duration = Duration::from_secs(120);
 /// The name of the cookie for the language.
@@ -138,11 +141,28 @@ async fn admit(shared: &Shared, request: Request) -> Result<Request, Response> {
 }
 
 async fn read_form(body: Body, language: Language) -> Result<Fields, Response> {
-    match tokio::time::timeout(FORM_TIMEOUT, axum::body::to_bytes(body, FORM_MAX_BYTES)).await {
-        Ok(Ok(body)) => Ok(Fields::read(&body)),
-        Ok(Err(_)) => Err(Notice::TooLong.answer(language)),
-        Err(_) => Err(Notice::Incomplete.answer(language)),
+    match tokio::time::timeout(FORM_TIMEOUT, read_within_limit(body)).await {
+        Ok(Ok(Some(form))) => Ok(Fields::read(&form)),
+        Ok(Ok(None)) => Err(Notice::TooLong.answer(language)),
+        Ok(Err(_)) | Err(_) => Err(Notice::Incomplete.answer(language)),
     }
+}
+
+/// `None` if the form is too long. It is then read to its end and not kept, because a browser shows no answer that
+/// comes while it still sends.
+async fn read_within_limit(body: Body) -> Result<Option<Vec<u8>>, axum::Error> {
+    let mut chunks = body.into_data_stream();
+    let mut form = Vec::new();
+    let mut received_bytes = 0;
+    while received_bytes <= DISCARDED_MAX_BYTES
+        && let Some(chunk) = chunks.try_next().await?
+    {
+        received_bytes += chunk.len();
+        if received_bytes <= FORM_MAX_BYTES {
+            form.extend_from_slice(&chunk);
+        }
+    }
+    Ok((received_bytes <= FORM_MAX_BYTES).then_some(form))
 }
 
 /// The role that the holder of a card has chosen. It is a wish, which the node compares with the pinned keys.

@@ -186,3 +186,18 @@ async fn a_forwarded_port_works_but_only_with_its_own_origin() {
         assert_eq!(ask(&shared, "POST", "/sign-in", &headers, "").await.status, status, "{origin}");
     }
 }
+
+#[tokio::test]
+async fn a_form_that_is_too_long_is_read_to_its_end_and_the_answer_names_the_limit() {
+    let sent = Arc::new(std::sync::atomic::AtomicUsize::new(0));
+    let counter = Arc::clone(&sent);
+    let chunks = (0..30).map(move |_| {
+        counter.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
+        Ok::<_, std::io::Error>(vec![b'a'; 1_000_000])
+    });
+    let answer = read_form(Body::from_stream(futures::stream::iter(chunks)), Language::English).await.err().unwrap();
+    assert_eq!(answer.status(), StatusCode::PAYLOAD_TOO_LARGE);
+    assert_eq!(sent.load(std::sync::atomic::Ordering::Relaxed), 30);
+    let page = axum::body::to_bytes(answer.into_body(), usize::MAX).await.unwrap();
+    assert!(String::from_utf8_lossy(&page).contains(&format!("at most {} MiB", FORM_MAX_BYTES >> 20)));
+}

@@ -17,7 +17,7 @@ texts! { pub(crate) struct Words {
     from_elsewhere_next: "Nothing has been opened yet. If you continue, the access log will record it under your name.", "Rien n’a encore été ouvert. Si vous continuez, le journal des accès l’enregistrera sous votre nom.";
     open_page: "Continue to the page", "Continuer vers la page";
     too_long: "This form is too long", "Ce formulaire est trop long";
-    too_long_next: "Nothing was saved. Go back and shorten the text. Register long documents as evidence instead.", "Rien n’a été enregistré. Revenez en arrière et raccourcissez le texte. Enregistrez plutôt les documents longs comme éléments de preuve.";
+    too_long_next: "Nothing was saved: a form can have at most 4 MiB. Go back and shorten the text. Register long documents as evidence instead.", "Rien n’a été enregistré : un formulaire ne peut pas dépasser 4 Mio. Revenez en arrière et raccourcissez le texte. Enregistrez plutôt les documents longs comme éléments de preuve.";
     incomplete: "The form did not arrive in full", "Le formulaire n’est pas arrivé en entier";
     incomplete_next: "Nothing was saved. Go back and submit it again.", "Rien n’a été enregistré. Revenez en arrière et envoyez-le de nouveau.";
     signed_out: "You are signed out", "Vous êtes déconnecté";

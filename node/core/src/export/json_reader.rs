@@ -11,6 +11,9 @@ use crate::export::json_string::StringReader;
 /// The largest value, unless the caller names another limit.
 const VALUE_MAX_BYTES: usize = 256 * 1024 * 1024;
 
+/// The most white space in a row. A few kilobytes of a compressed file can unpack to gigabytes of it.
+const WHITE_SPACE_MAX_BYTES: usize = 1_000_000;
+
 /// Why a document was not read to its end.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
@@ -110,6 +113,9 @@ impl<'a> JsonReader<'a> {
                 return Err(invalid(path, "the file ends too early"));
             }
             let end = buffer.iter().position(|byte| scan.ends_with(*byte));
+            if scan.has_too_much_white_space {
+                return Err(too_much_white_space());
+            }
             let taken = end.map_or(buffer.len(), |end| end + 1);
             bytes.extend_from_slice(buffer.get(..taken).unwrap_or_default());
             self.input.consume(taken);
@@ -171,14 +177,23 @@ impl<'a> JsonReader<'a> {
     }
 
     /// The next byte after white space.
-    fn peek(&mut self) -> io::Result<Option<u8>> {
-        loop {
+    fn peek(&mut self) -> Result<Option<u8>, ReadError> {
+        for _ in 0..=WHITE_SPACE_MAX_BYTES {
             match self.input.fill_buf()?.first().copied() {
-                Some(b' ' | b'\t' | b'\n' | b'\r') => self.input.consume(1),
+                Some(byte) if is_white_space(byte) => self.input.consume(1),
                 next => return Ok(next),
             }
         }
+        Err(too_much_white_space())
     }
+}
+
+const fn is_white_space(byte: u8) -> bool {
+    matches!(byte, b' ' | b'\t' | b'\n' | b'\r')
+}
+
+fn too_much_white_space() -> ReadError {
+    invalid("document", "more than 1 MB of white space in a row, which is the limit")
 }
 
 /// Finds the end of a value. It does not check the value.
@@ -187,6 +202,9 @@ struct Scan {
     depth: usize,
     is_in_string: bool,
     is_escaped: bool,
+    /// How many of the last bytes are white space outside a string.
+    white_space_bytes: usize,
+    has_too_much_white_space: bool,
 }
 
 impl Scan {
@@ -194,6 +212,9 @@ impl Scan {
         if std::mem::take(&mut self.is_escaped) {
             return false;
         }
+        let is_blank = !self.is_in_string && is_white_space(byte);
+        self.white_space_bytes = if is_blank { self.white_space_bytes + 1 } else { 0 };
+        self.has_too_much_white_space |= self.white_space_bytes > WHITE_SPACE_MAX_BYTES;
         match (self.is_in_string, byte) {
             (true, b'\\') => self.is_escaped = true,
             (_, b'"') => self.is_in_string = !self.is_in_string,
@@ -203,5 +224,30 @@ impl Scan {
             _ => return false,
         }
         self.depth == 0 && !self.is_in_string
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read as _;
+
+    use super::*;
+
+    fn read(input: impl io::Read) -> Result<(), ReadError> {
+        let mut input = io::BufReader::new(input);
+        let mut reader = JsonReader::new(&mut input);
+        reader.object("document", |reader, _| reader.value::<Vec<u8>>("a").map(drop))?;
+        reader.end()
+    }
+
+    #[test]
+    fn white_space_is_limited_wherever_it_stands() {
+        let document = r#"{"a":[1,2]}"#;
+        for place in [0, 1, 4, 5, 6, 8, 10, 11] {
+            let (before, after) = document.split_at(place);
+            let most = io::repeat(b'\n').take(WHITE_SPACE_MAX_BYTES as u64);
+            assert_eq!(read(before.as_bytes().chain(most).chain(after.as_bytes())), Ok(()), "{place}");
+            assert_eq!(read(before.as_bytes().chain(io::repeat(b' '))), Err(too_much_white_space()), "{place}");
+        }
     }
 }
