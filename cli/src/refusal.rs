@@ -27,19 +27,26 @@ impl Asked {
 
     /// Converts the error of a call into a failure for the user.
     pub(crate) fn refused(&self, error: CallError) -> Failure {
-        let Refusal { code, reason, raw_reason, message, fields, more, .. } = match error {
-            CallError::Unreachable(unreachable) => return unreachable.explain(),
-            CallError::InvalidAnswer { .. } => {
-                return Failure::error(format!("{}: {error}", self.what)).next("comity node status");
-            }
-            CallError::Refused(refusal) => refusal,
-        };
+        let Refusal { code, reason, raw_reason, message, fields, more, approval, may_have_taken_effect, .. } =
+            match error {
+                CallError::Unreachable(unreachable) => return unreachable.explain(),
+                CallError::InvalidAnswer { .. } => {
+                    return Failure::error(format!("{}: {error}", self.what)).next("comity node status");
+                }
+                CallError::Refused(refusal) => refusal,
+            };
         let exit = exit_of(code, reason);
         // The node's message would repeat the fields, in one long line.
         let message = if fields.is_empty() { message } else { "the request is invalid".to_owned() };
         let tag = if raw_reason.is_empty() { String::new() } else { format!(" [{raw_reason}]") };
         let next = reason.and_then(next_for_reason).or_else(|| fields.iter().find_map(next_for_field));
-        let next = next.map_or_else(|| self.next_for_exit(exit, !raw_reason.is_empty()), str::to_owned);
+        let next = match (approval, next) {
+            (Some(approval), _) => format!("comity approve show {approval}"),
+            (None, Some(next)) if may_have_taken_effect => format!("{}; if that fails too: {next}", self.look),
+            (None, _) if may_have_taken_effect => self.look.clone(),
+            (None, Some(next)) => next.to_owned(),
+            (None, None) => self.next_for_exit(exit, !raw_reason.is_empty()),
+        };
         let failure = Failure::new(exit, format!("{}: {message}{tag}", self.what)).next(next).because(reason);
         let failure = fields.into_iter().fold(failure, |failure, invalid| {
             // Show paths relative to the user's document.
@@ -187,6 +194,8 @@ mod tests {
             fields: Vec::new(),
             more: 0,
             fingerprint: None,
+            approval: None,
+            may_have_taken_effect: false,
         }
     }
 

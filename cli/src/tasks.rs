@@ -7,7 +7,7 @@ use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use comity_client::answer::{Task, TaskFilter};
 use comity_core::code::Code as _;
-use comity_core::task::{TaskKind, Tick};
+use comity_core::task::{Remedy, TaskKind, Tick};
 use comity_core::{MemberId, counted};
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, one_line};
@@ -130,7 +130,7 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     page.command("next", command);
     let label = match task.tick() {
         _ if task.ticked_by.is_some() => "to reopen",
-        Some(Tick::MeasureKept | Tick::ShareKept | Tick::NotErased) => "to keep it",
+        Some(Tick::MeasureKept | Tick::ShareKept | Tick::NotErased | Tick::LateRequestKept) => "to keep it",
         Some(Tick::RecordsKept) => "to leave them",
         Some(Tick::LeftPaused) => "to leave it",
         _ => "once done",
@@ -146,7 +146,11 @@ fn next_command(task: &Task) -> String {
         TaskKind::UnblockMessages { .. } | TaskKind::RenewPolicy { .. } => "comity policy list".to_owned(),
         TaskKind::TellAuthority { .. } => "comity dossier list".to_owned(),
         _ if task.count > 1 => each,
-        TaskKind::Approve | TaskKind::ContinueSet | TaskKind::WithdrawRequest => {
+        TaskKind::UndoLateRequest { remedy: Remedy::WithdrawBallot, ballot: Some(ballot), .. } => {
+            format!("comity ballot withdraw {ballot}")
+        }
+        TaskKind::UndoLateRequest { ballot: Some(ballot), .. } => format!("comity ballot show {ballot}"),
+        TaskKind::Approve | TaskKind::ContinueSet | TaskKind::WithdrawRequest | TaskKind::UndoLateRequest { .. } => {
             format!("comity approve show {}", task.about)
         }
         TaskKind::EndMeasure { entry, .. }

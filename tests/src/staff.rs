@@ -5,6 +5,7 @@ use comity_demo::federation::Federation;
 use comity_proto::v1;
 use comity_proto::v1::approval_service_client::ApprovalServiceClient;
 use comity_proto::v1::node_service_client::NodeServiceClient;
+use comity_proto::v1::personal_data_service_client::PersonalDataServiceClient;
 use comity_proto::v1::policy_service_client::PolicyServiceClient;
 use comity_proto::v1::record_service_client::RecordServiceClient;
 use comity_testkit::PATIENCE;
@@ -20,6 +21,7 @@ pub struct Staff {
     records: RecordServiceClient<Channel>,
     approvals: ApprovalServiceClient<Channel>,
     policies: PolicyServiceClient<Channel>,
+    personal_data: PersonalDataServiceClient<Channel>,
     node: NodeServiceClient<Channel>,
 }
 
@@ -44,6 +46,7 @@ impl Staff {
             records: RecordServiceClient::new(operator.clone()),
             approvals: ApprovalServiceClient::new(channel(Role::Approver, "desk-2")?),
             policies: PolicyServiceClient::new(channel(Role::Policy, "legal-1")?),
+            personal_data: PersonalDataServiceClient::new(operator.clone()),
             node: NodeServiceClient::new(operator),
         })
     }
@@ -120,6 +123,25 @@ impl Staff {
         };
         let waits = self.records.clone().share_records(asked(message)).await?.into_inner();
         self.approve(waits).await
+    }
+
+    /// Tables a proposal, with its approval.
+    ///
+    /// # Errors
+    /// The node has refused it, or did not answer.
+    pub async fn table(&self, id: RecordId) -> Result<(), Status> {
+        let message = v1::TableProposalRequest { id: id.to_string(), ..Default::default() };
+        self.approve(self.records.clone().table_proposal(asked(message)).await?.into_inner()).await
+    }
+
+    /// Erases a record, with its approval.
+    ///
+    /// # Errors
+    /// The node has refused it, or did not answer.
+    pub async fn erase(&self, id: RecordId) -> Result<(), Status> {
+        let reason = "A mistake.".to_owned();
+        let message = v1::EraseRecordRequest { record: id.to_string(), reason, ..Default::default() };
+        self.approve(self.personal_data.clone().erase_record(asked(message)).await?.into_inner()).await
     }
 
     /// Applies a policy: one person asks, and another approves.

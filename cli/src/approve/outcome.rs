@@ -2,7 +2,7 @@
 
 use comity_client::Coded;
 use comity_client::answer::{Approval, ApprovalState};
-use comity_core::approval::ApprovalId;
+use comity_core::approval::{ApprovalId, LateEffect};
 use comity_core::erasure::Remainder;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
 use comity_core::reason::Reason;
@@ -11,7 +11,21 @@ const CORRECT_VOTE: &str = "an operator replaces the vote that counts: comity ba
 
 /// Empty while there is no outcome.
 pub(super) fn in_words(approval: &Approval) -> String {
-    approval.outcome.as_ref().map(coded_in_words).unwrap_or_default()
+    let outcome = approval.outcome.as_ref().map(coded_in_words).unwrap_or_default();
+    let late_effect = match approval.late_effect {
+        None => return outcome,
+        Some(LateEffect::Happened) => "It had been submitted, and has taken effect all the same",
+        Some(LateEffect::Possible) if approval.goes_to_log() => {
+            "It had been submitted. This node no longer sends it, but other nodes may hold it, so it may still take \
+             effect. The operators then get a task to undo it"
+        }
+        Some(LateEffect::Possible) => "An earlier attempt was interrupted, and may have taken effect",
+    };
+    if outcome.is_empty() {
+        late_effect.to_owned()
+    } else {
+        format!("{}. {late_effect}", outcome.trim_end_matches('.'))
+    }
 }
 
 pub(super) fn coded_in_words(outcome: &Coded<Outcome>) -> String {
@@ -24,7 +38,11 @@ pub(super) fn next_step(approval: &Approval) -> Option<String> {
         (ApprovalState::Pending, None) => {
             Some(format!("comity approve yes {id}, or  comity approve no {id} --reason TEXT"))
         }
-        // It may still take effect, so it cannot be refused.
+        (ApprovalState::Pending, Some(_)) if approval.may_be_submitted() => Some(format!(
+            "wait: the node finishes it once the members' log has it. To submit it again:  comity approve yes {id}. \
+             To stop sending it:  comity approve no {id} --reason TEXT"
+        )),
+        // It may have taken effect, so it cannot be refused.
         (ApprovalState::Pending, Some(_)) => Some(format!("comity approve yes {id}")),
         (ApprovalState::Done | ApprovalState::Failed, outcome) => after(id, outcome.as_ref()?.code.as_ref()?),
         (ApprovalState::Running | ApprovalState::Refused | ApprovalState::Expired | ApprovalState::Unknown, _) => None,
@@ -57,8 +75,6 @@ fn sentence(outcome: &Outcome) -> String {
             format!("{record} is erased. What remains: {}", lines.join("; "))
         }
         Outcome::Expired => "nobody decided before it expired".to_owned(),
-        Outcome::Submitted => "submitted, and not confirmed yet: it may still take effect".to_owned(),
-        Outcome::Interrupted => "the node stopped while carrying it out: it may have taken effect".to_owned(),
         Outcome::ShareExpired { until, .. } => {
             format!("not shared: the share expired at {until}, before it was approved")
         }

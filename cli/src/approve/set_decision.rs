@@ -129,7 +129,9 @@ async fn report(session: &mut Session<'_>, node: &Node, approval: &Approval) -> 
         return Ok(());
     };
     let next = match approval.state {
-        ApprovalState::Pending => format!("comity node status, then  comity approve yes {id}: nothing is done twice"),
+        ApprovalState::Pending => {
+            format!("comity node status, then  comity approve yes {id}  to submit the rest again")
+        }
         _ => format!("comity approve show {id}"),
     };
     Err(Failure::new(exit, format!("approval {id}: {problem}")).next(next))

@@ -1,26 +1,58 @@
 //! Iterates over accesses, and shows their counts and times.
 
 use std::ops::ControlFlow;
+use std::path::PathBuf;
 
 pub(super) use comity_client::accesses::{Access, Seen, Tally};
+use comity_client::accesses::{NotRead, UnfinishedCalls};
 use comity_offline::failure::Failure;
 
 use super::filter::Filter;
+use super::from_files::look_for_ends_in_files;
 use super::walk::{Reach, invalid, walk};
+use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;
 
-/// Visits every matching access in order, up to the present.
+/// The heading of the calls that have only their first leaf.
+pub(super) const UNFINISHED: &str = "Begun, with no recorded end: it may have taken effect";
+
+/// Visits every matching access in order, up to the present. Of the leaves that begin a call, it visits only those that
+/// nothing follows, after all others.
 pub(super) async fn each(
     session: &mut Session<'_>,
     filter: &Filter,
     mut take: impl FnMut(&Access),
 ) -> Result<(), Failure> {
+    let mut unfinished = UnfinishedCalls::default();
     walk(session, filter, Reach::Present, |_, record| {
-        take(&Access::read(record).map_err(invalid)?);
+        let access = Access::read(record).map_err(invalid)?;
+        if unfinished.take(&access) {
+            take(&access);
+        }
         Ok(ControlFlow::Continue(()))
     })
-    .await
+    .await?;
+    if !unfinished.is_empty() {
+        look_for_ends(session, &filter.time.files, &mut unfinished).await?;
+    }
+    unfinished.into_accesses().iter().for_each(take);
+    Ok(())
+}
+
+async fn look_for_ends(
+    session: &mut Session<'_>,
+    files: &[PathBuf],
+    unfinished: &mut UnfinishedCalls,
+) -> Result<(), Failure> {
+    if !files.is_empty() {
+        return look_for_ends_in_files(files, unfinished);
+    }
+    unfinished.look_for_ends(&session.node().await?).await.map_err(|error| match error {
+        NotRead::Call(error) => Asked::about("access log", "comity node status").refused(error),
+        NotRead::Invalid(error) => invalid(error),
+        NotRead::Truncated => Failure::error(error).next("comity node status"),
+    })
 }
 
 /// The number of accesses and the times of the first and the last, as three cells of a table.

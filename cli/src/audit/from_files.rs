@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use comity_client::accesses::{AccessFilter, LoggedAccess, NewestAccesses, search};
+use comity_client::accesses::{Access, AccessFilter, LoggedAccess, NewestAccesses, UnfinishedCalls, search};
 use comity_client::bundle::{self, Trust};
 use comity_client::bundle_file;
 use comity_offline::failure::Failure;
@@ -30,6 +30,22 @@ where
         });
         if let ControlFlow::Break(result) = ended.map_err(|problem| unproven(&what, &problem))? {
             return result;
+        }
+    }
+    Ok(())
+}
+
+/// Reads files again that were verified and searched, for the ends of calls that the search did not find.
+pub(super) fn look_for_ends_in_files(paths: &[PathBuf], unfinished: &mut UnfinishedCalls) -> Result<(), Failure> {
+    for path in &files_of(paths)? {
+        let ended = search(path, &AccessFilter::default(), |access| {
+            if let Ok(access) = Access::read(access) {
+                unfinished.take_end(&access);
+            }
+            if unfinished.is_empty() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        if ended.map_err(|problem| unproven(&path.display().to_string(), &problem))?.is_break() {
+            break;
         }
     }
     Ok(())

@@ -51,7 +51,7 @@ struct Kind {
 impl Activity {
     fn take(&mut self, access: &Access) {
         let record = &access.record;
-        if Port::of_action(&record.action).is_none() {
+        if Port::of_action(&record.action).is_none() && record.begun_call().is_none() {
             self.by_outcome.add(record.outcome.as_str(), access);
         }
         self.by_address.add(host(&record.from).to_owned(), access);

@@ -187,6 +187,14 @@ fn page(report: &Report, style: &Style) -> String {
         vec![loss.leaf.to_string(), time(loss.at), format!("{one}, {other}"), loss.reason.clone()]
     });
     list(&mut page, report, title(Section::Losses), &["LEAF", "TIME", "BY", "REASON"], losses);
+    let unfinished = report.unfinished.iter().map(|call| {
+        let who = call.who.as_ref().map(|id| wire::short_id(&id.to_string())).unwrap_or_default();
+        let about = call.about.first().cloned().unwrap_or_default();
+        vec![call.leaf.to_string(), time(call.at), who, call.call.clone(), about]
+    });
+    if !report.unfinished.is_empty() {
+        list(&mut page, report, super::access::UNFINISHED, &["LEAF", "TIME", "WHO", "CALL", "ABOUT"], unfinished);
+    }
     let (listed, new_readers) = report.anomalies.for_report();
     let findings = listed.iter().map(|it| vec![time(it.from), it.in_words()]);
     let heading = "Anomalies, which are no accusations";

@@ -117,7 +117,8 @@ impl Summary {
     /// A leaf that several nodes share is counted for each of their members. That of a connection is no access, and is
     /// only counted among the actions.
     fn take(&mut self, access: &Access) {
-        if self.by != By::Action && Port::of_action(&access.record.action).is_some() {
+        let is_connection = Port::of_action(&access.record.action).is_some();
+        if access.record.begun_call().is_some() || (is_connection && self.by != By::Action) {
             return;
         }
         let Some(calls) = calls_by_member(&access.record) else { return self.count(access) };

@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Style;
 use serde::Serialize;
 
-use super::access::{Access, Seen, Tally, cells, each};
+use super::access::{Access, Seen, Tally, UNFINISHED, cells, each};
 use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::refusal::Asked;
@@ -113,6 +113,7 @@ impl WhoSaw {
             received: of(Part::Received),
             other: of(Part::Other),
             refused: of(Part::Refused),
+            unfinished: of(Part::Unfinished),
             not_shown: NOT_SHOWN,
         }
     }
@@ -129,6 +130,8 @@ struct WhoSawView {
     received: Vec<Row>,
     other: Vec<Row>,
     refused: Vec<Row>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    unfinished: Vec<Row>,
     not_shown: &'static str,
 }
 
@@ -249,6 +252,11 @@ impl WhoSawView {
             &self.refused,
             refused,
         );
+        let unfinished = |row: &Row| {
+            let [times, first, last] = cells(&row.seen);
+            [row.who(), row.action.clone(), times, first, last]
+        };
+        table(&mut page, UNFINISHED, ["WHO", "ACTION", "TIMES", "FIRST", "LAST"], &self.unfinished, unfinished);
         page.line("");
         page.line(self.not_shown);
         page.finish()

@@ -1,6 +1,7 @@
-//! Finds the ids in the request of a refused call, for its access record. A call can be refused before its handler has
-//! read the request or noted any id.
+//! Finds the ids in a request for the access log, without its handler: before a call changes anything, and when a call
+//! is refused.
 
+use std::collections::VecDeque;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, ready};
@@ -44,19 +45,32 @@ impl RequestPrefix {
 
     /// The same request, whose beginning is noted as its handler reads it.
     pub(crate) fn copying(&self, request: Body) -> Body {
-        Body::new(CopyingBody { request, asked: self.clone() })
+        Body::new(CopyingBody { read_ahead: VecDeque::new(), request, asked: self.clone() })
+    }
+
+    /// The same request, after its beginning has arrived and is noted. The caller limits the time.
+    pub(crate) async fn read_ahead(&self, mut request: Body) -> Body {
+        let mut read_ahead = VecDeque::new();
+        while !self.is_enough() {
+            let Some(frame) = std::future::poll_fn(|cx| Pin::new(&mut request).poll_frame(cx)).await else { break };
+            let data = frame.as_ref().ok().map(Frame::data_ref);
+            match data {
+                // An empty frame carries nothing, and a caller could send any number of them.
+                Some(Some(data)) if data.is_empty() => continue,
+                Some(Some(data)) => self.note(data),
+                Some(None) | None => {
+                    read_ahead.push_back(frame);
+                    break;
+                }
+            }
+            read_ahead.push_back(frame);
+        }
+        Body::new(CopyingBody { read_ahead, request, asked: self.clone() })
     }
 
     /// Reads the beginning of a request that no handler will read.
-    pub(crate) async fn read(&self, mut request: Body) {
-        let read = async {
-            while !self.is_enough() {
-                let frame = std::future::poll_fn(|cx| Pin::new(&mut request).poll_frame(cx)).await;
-                let Some(Ok(frame)) = frame else { return };
-                frame.data_ref().into_iter().for_each(|data| self.note(data));
-            }
-        };
-        let _ = tokio::time::timeout(READ_TIMEOUT, read).await;
+    pub(crate) async fn read(&self, request: Body) {
+        let _ = tokio::time::timeout(READ_TIMEOUT, self.read_ahead(request)).await;
     }
 
     /// The ids in the request, in the form that the access log uses.
@@ -115,6 +129,8 @@ fn resource(text: &str, of_policy: bool) -> Option<String> {
 }
 
 struct CopyingBody {
+    /// The frames that were taken from `request` before its handler began. They are noted already.
+    read_ahead: VecDeque<Result<Frame<Bytes>, Status>>,
     request: Body,
     asked: RequestPrefix,
 }
@@ -124,6 +140,9 @@ impl http_body::Body for CopyingBody {
     type Error = Status;
 
     fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
+        if let Some(frame) = self.read_ahead.pop_front() {
+            return Poll::Ready(Some(frame));
+        }
         let frame = ready!(Pin::new(&mut self.request).poll_frame(cx));
         if let Some(Ok(frame)) = &frame {
             frame.data_ref().into_iter().for_each(|data| self.asked.note(data));
@@ -132,11 +151,7 @@ impl http_body::Body for CopyingBody {
     }
 
     fn is_end_stream(&self) -> bool {
-        self.request.is_end_stream()
-    }
-
-    fn size_hint(&self) -> http_body::SizeHint {
-        self.request.size_hint()
+        self.read_ahead.is_empty() && self.request.is_end_stream()
     }
 }
 

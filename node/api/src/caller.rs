@@ -6,13 +6,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_app::Node;
-use comity_core::access::Touched;
 use comity_core::access::certificate::Port;
+use comity_core::access::{AccessRecord, BEGIN_PREFIX, Touched};
 use comity_identity::peer::Peer;
 use tokio::sync::OnceCell;
 use tonic::Status;
 
 use crate::connection::Lifetime;
+use crate::status;
+use crate::table::Rpc;
 
 /// The authenticated caller of one RPC. Only the access layer makes one.
 #[derive(Debug, Clone)]
@@ -41,6 +43,32 @@ impl Caller {
             self.connection_leaf.get_or_try_init(record).await.ok();
         }
     }
+
+    /// Records who is about to change these resources, and returns when that is durable. If it cannot be written, it is
+    /// not kept for later, since the call must not go on.
+    ///
+    /// INVARIANT: nothing changes before the access log says who asked for it.
+    pub(crate) async fn record_begin(
+        &self,
+        node: &Node,
+        rpc: &Rpc,
+        scope: &AccessScope,
+        touched: Vec<Touched>,
+    ) -> Result<(), Status> {
+        let record = AccessRecord {
+            who: Some(self.peer.id.clone()),
+            member: Some(self.peer.member),
+            touched,
+            request_id: Some(self.request_id.clone()),
+            ..AccessRecord::new(comity_system::now(), self.remote.to_string(), format!("{BEGIN_PREFIX}{}", rpc.name))
+        };
+        if let Err(error) = node.access_log.record_access(record).await {
+            tracing::error!(request_id = self.request_id, rpc = rpc.name, %error, "a call is not carried out");
+            return Err(status::not_begun(node.access_log.write_problem()));
+        }
+        scope.has_begun.store(true, Ordering::Relaxed);
+        Ok(())
+    }
 }
 
 /// Collects the resources that a handler touched. The layer records them durably before the answer is sent.
@@ -48,6 +76,7 @@ impl Caller {
 pub struct AccessScope {
     touched: Arc<Mutex<Vec<Touched>>>,
     is_request_id_used: Arc<AtomicBool>,
+    has_begun: Arc<AtomicBool>,
 }
 
 impl AccessScope {
@@ -65,6 +94,11 @@ impl AccessScope {
     /// Notes several resources.
     pub fn touch_all(&self, touched: impl IntoIterator<Item = Touched>) {
         touched.into_iter().for_each(|t| self.touch(t));
+    }
+
+    /// Whether the call may have changed something.
+    pub(crate) fn has_begun(&self) -> bool {
+        self.has_begun.load(Ordering::Relaxed)
     }
 
     pub(crate) fn note_request_id_used(&self) {

@@ -3,7 +3,7 @@
 //!
 //! INVARIANT: an answer leaves only after its access record is durable. Where the log cannot be written, the answer is thrown
 //! away and the caller is refused; what was done is recorded when it can be again. Routine calls, which show no record, are
-//! only counted.
+//! only counted. A call that can change something also has a leaf before it reaches its handler.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -20,8 +20,8 @@ use comity_identity::SharedTrust;
 use futures::FutureExt as _;
 use http::{HeaderValue, Request, Response};
 use tokio::sync::Semaphore;
-use tonic::Status;
 use tonic::body::Body;
+use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 use tower::{Layer, Service};
 
@@ -39,7 +39,8 @@ use crate::table::{self, Listener, Recording, Rpc};
 const SHARE_MIN: usize = 16;
 /// The metadata of an answer to a person who is cleared for something that is damaged.
 const DAMAGED_HEADER: &str = "comity-damaged";
-const DECIDE_APPROVAL: &Rpc = Rpc::named("ApprovalService/DecideApproval");
+/// Its handler writes the first leaf, since only the approval says which records it is about.
+pub(crate) const DECIDE_APPROVAL: &Rpc = Rpc::named("ApprovalService/DecideApproval");
 
 /// Puts the access layer around a listener's services.
 #[derive(Debug, Clone)]
@@ -57,6 +58,16 @@ struct Shared {
     max_calls: usize,
     /// Calls at one time: each member has a share of its own, so that none can use up the others'.
     calls: Mutex<Shares>,
+}
+
+/// A call that was admitted.
+#[derive(Clone, Copy)]
+struct Call<'a> {
+    rpc: &'static Rpc,
+    caller: &'a Caller,
+    scope: &'a AccessScope,
+    /// Only for the calls of people.
+    asked: Option<&'a RequestPrefix>,
 }
 
 /// Each member's permits for concurrent calls, computed for `among` members.
@@ -188,14 +199,11 @@ impl Shared {
                 request.extensions_mut().insert(caller.peer.clone());
                 request.extensions_mut().insert(caller.clone());
                 request.extensions_mut().insert(scope.clone());
-                if let Some(asked) = &asked {
-                    request = request.map(|body| asked.copying(body));
-                }
-                let member = info.peer.member;
+                let call = Call { rpc, caller: &caller, scope: &scope, asked: asked.as_ref() };
                 // A panic in a handler is answered and recorded like any other failure.
-                let run = std::panic::AssertUnwindSafe(self.run(rpc, member, inner, request));
+                let run = std::panic::AssertUnwindSafe(self.run(call, inner, request));
                 let answer = run.catch_unwind().await.unwrap_or_else(|_| status::handler_failed().into_http());
-                let answer = unless_request_id_ignored(rpc, &scope, answer);
+                let answer = with_doubt(&scope, unless_request_id_ignored(rpc, &scope, answer));
                 self.with_damage(&info.peer.id, answer).await
             }
         };
@@ -227,11 +235,12 @@ impl Shared {
             request_id: Some(request_id),
             ..AccessRecord::new(comity_system::now(), caller.remote.to_string(), action)
         };
-        match self.node.access_log.record_call(record, reached_handler).await {
-            Ok(()) => self.recorded(row, &info, answer),
-            Err(Unrecorded::Unwritable) => self.log_unavailable().into_http(),
-            Err(Unrecorded::TooLarge) => status::record_too_large().into_http(),
-        }
+        let unrecorded = match self.node.access_log.record_call(record, reached_handler).await {
+            Ok(()) => return self.recorded(row, &info, answer),
+            Err(Unrecorded::Unwritable) => self.log_unavailable(),
+            Err(Unrecorded::TooLarge) => status::record_too_large(),
+        };
+        if scope.has_begun() { status::may_have_taken_effect(unrecorded) } else { unrecorded }.into_http()
     }
 
     /// Returns an answer whose record is durable. A stream ends if the log later fails, or its key is unpinned.
@@ -293,17 +302,32 @@ impl Shared {
         status::access_log_unavailable(own.then(|| self.node.access_log.write_problem()).flatten())
     }
 
-    async fn run<S>(&self, rpc: &'static Rpc, member: MemberId, mut inner: S, request: Request<Body>) -> Answer
+    /// Returns the request for its handler. If the call can change something, its first leaf is durable by then.
+    async fn begin(&self, call: Call<'_>, request: Request<Body>) -> Result<Request<Body>, Status> {
+        let Call { rpc, caller, scope, asked } = call;
+        let Some(asked) = asked else { return Ok(request) };
+        if rpc.only_reads || rpc.name == DECIDE_APPROVAL.name {
+            return Ok(request.map(|body| asked.copying(body)));
+        }
+        let (head, body) = request.into_parts();
+        let body = asked.read_ahead(body).await;
+        let touched = asked.ids(rpc.name).into_iter().map(Touched::resource).collect();
+        caller.record_begin(&self.node, rpc, scope, touched).await?;
+        Ok(Request::from_parts(head, body))
+    }
+
+    async fn run<S>(&self, call: Call<'_>, mut inner: S, request: Request<Body>) -> Answer
     where
         S: Service<Request<Body>, Response = Answer, Error = Infallible> + Send,
         S::Future: Send,
     {
+        let rpc = call.rpc;
         let reading = match rpc.reads_list.then(|| reading::asked(request.headers())).transpose() {
             Ok(reading) => reading,
             Err(refusal) => return refusal.into_http(),
         };
         // Refused rather than queued: a queue would only grow under load, and the caller knows best whether to wait.
-        let share = self.share(member);
+        let share = self.share(call.caller.peer.member);
         let Ok(_permit) = share.try_acquire() else { return status::too_busy().into_http() };
         let answered = async {
             let age = match reading {
@@ -312,6 +336,10 @@ impl Shared {
                     Ok(age) => age,
                     Err(refusal) => return refusal.into_http(),
                 },
+            };
+            let request = match self.begin(call, request).await {
+                Ok(request) => request,
+                Err(refusal) => return refusal.into_http(),
             };
             let mut answer = match inner.call(request).await {
                 Ok(answer) => answer,
@@ -355,6 +383,16 @@ fn unless_request_id_ignored(rpc: &Rpc, scope: &AccessScope, answer: Answer) -> 
     answer
 }
 
+/// INVARIANT: a call that the node has failed at or given up on, after it had begun, says that it may have taken effect.
+fn with_doubt(scope: &AccessScope, answer: Answer) -> Answer {
+    match Status::from_header_map(answer.headers()) {
+        Some(status) if scope.has_begun() && matches!(status.code(), Code::Internal | Code::DeadlineExceeded) => {
+            status::may_have_taken_effect(status).into_http()
+        }
+        _ => answer,
+    }
+}
+
 /// Reads the outcome off an answer: a refusal is in its headers, since it has no body.
 fn outcome_of(answer: &Answer) -> (Outcome, Option<String>) {
     let Some(status) = Status::from_header_map(answer.headers()) else {
@@ -362,11 +400,8 @@ fn outcome_of(answer: &Answer) -> (Outcome, Option<String>) {
     };
     let reason = status.get_error_details().error_info().map(|info| info.reason.clone());
     let outcome = match status.code() {
-        tonic::Code::Ok => return (Outcome::Allowed, None),
-        tonic::Code::PermissionDenied
-        | tonic::Code::Unauthenticated
-        | tonic::Code::NotFound
-        | tonic::Code::Unimplemented => Outcome::Denied,
+        Code::Ok => return (Outcome::Allowed, None),
+        Code::PermissionDenied | Code::Unauthenticated | Code::NotFound | Code::Unimplemented => Outcome::Denied,
         _ => Outcome::Failed,
     };
     (outcome, reason.or_else(|| Some(format!("{:?}", status.code()))))

@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use comity_app::{AppError, ServingState};
 use comity_core::code::{Code as _, RawCode};
 use comity_core::pins::{FINGERPRINT, NotAdmitted, Restriction};
-use comity_core::reason::Reason;
+use comity_core::reason::{APPROVAL_KEY, MAY_HAVE_TAKEN_EFFECT, MAY_HAVE_TAKEN_EFFECT_TEXT, Reason};
 use comity_core::violation::{Explained, MORE_VIOLATIONS, argument_prefix};
 use comity_core::{FieldViolation, Role, Violations};
 use comity_identity::Peer;
@@ -46,8 +46,14 @@ fn invalid(violations: &Violations) -> Status {
 
 /// Turns a use case's error into a status for the caller.
 pub fn of(error: AppError) -> Status {
-    let code = match &error {
-        AppError::Invalid(violations) => return invalid(violations),
+    let code = match error {
+        AppError::Invalid(violations) => return invalid(&violations),
+        AppError::Unsettled(cause) => return may_have_taken_effect(of(*cause)),
+        AppError::BeingTabled { approval, problem } => {
+            let metadata = HashMap::from([(APPROVAL_KEY.to_owned(), approval)]);
+            let details = ErrorDetails::with_error_info(Reason::BeingTabled.as_str(), DOMAIN, metadata);
+            return Status::with_error_details(Code::FailedPrecondition, problem, details);
+        }
         AppError::NotFound(_) => Code::NotFound,
         AppError::Conflict { .. } => Code::Aborted,
         AppError::Precondition { .. } | AppError::Refused(_) | AppError::OtherFederation(_) => Code::FailedPrecondition,
@@ -60,6 +66,17 @@ pub fn of(error: AppError) -> Status {
         }
     };
     status(code, error.reason(), error.to_string())
+}
+
+/// The same error, for a call that may have changed something before it failed.
+pub(crate) fn may_have_taken_effect(status: Status) -> Status {
+    let mut details = status.get_error_details();
+    let Some(mut info) = details.error_info().cloned() else { return status };
+    if info.metadata.insert(MAY_HAVE_TAKEN_EFFECT.to_owned(), true.to_string()).is_some() {
+        return status;
+    }
+    details.set_error_info(info.reason, info.domain, info.metadata);
+    Status::with_error_details(status.code(), headers::summary(status.message(), MAY_HAVE_TAKEN_EFFECT_TEXT), details)
 }
 
 /// Like [`of`], for a field that has another name in the request than in the use case.
@@ -75,6 +92,12 @@ pub(crate) fn field(field: &str, problem: impl Into<Explained>) -> Status {
     invalid(&Violations::one(field, problem))
 }
 
+/// The leaf that comes before a change could not be written.
+pub(crate) fn not_begun(why: Option<&str>) -> Status {
+    let unavailable = access_log_unavailable(why);
+    status(unavailable.code(), Reason::AccessLogUnavailable, format!("{}. Nothing was done", unavailable.message()))
+}
+
 /// `why`: for the member's own people alone.
 pub(crate) fn access_log_unavailable(why: Option<&str>) -> Status {
     let why = why.map(|why| format!(": {why}")).unwrap_or_default();
@@ -86,8 +109,7 @@ pub(crate) fn access_log_unavailable(why: Option<&str>) -> Status {
 }
 
 pub(crate) fn record_too_large() -> Status {
-    let message = "this touches more than one access record can name, so nothing is answered: ask for less at once. What was to be changed \
-                   may have been: look before it is asked for again";
+    let message = "this touches more than one access record can name, so nothing is answered: ask for less at once";
     status(Code::ResourceExhausted, Reason::AccessRecordTooLarge, message)
 }
 

@@ -3,6 +3,7 @@
 mod act;
 mod after_annulment;
 pub(crate) mod annulled;
+mod attempt;
 mod change;
 mod conditions;
 mod deadline;
@@ -20,6 +21,7 @@ mod set_decision;
 pub(crate) mod set_items;
 mod set_signing;
 mod set_view;
+mod settling;
 mod shown;
 mod signing;
 mod texts;
@@ -27,20 +29,23 @@ mod to_sign;
 pub(crate) mod view;
 mod warnings;
 
+use std::collections::BTreeSet;
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, PolicyAction};
+use comity_core::action::{Action, PolicyAction};
 use comity_core::canonical::Hex32;
-use comity_core::list::Refusal;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, SpiffeId, Timestamp, Violations};
 use comity_store::NationalStore;
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState, NewApproval};
 use comity_store::request_id::RequestId;
+use tokio::sync::Notify;
 
+use crate::access_log::AccessLog;
 use crate::action::Asked;
 use crate::agreed_list::AgreedList;
+use crate::approvals::attempt::{Ending, ending_after};
 use crate::approvals::view::{ApprovalView, Decided, Depth, SetDecision};
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
@@ -76,6 +81,8 @@ room! {
 pub struct Fields {
     store: NationalStore,
     tokens: Tokens,
+    /// Notified when an approval becomes pending again.
+    to_settle: Notify,
     rooms: Rooms,
 }
 
@@ -83,6 +90,7 @@ pub struct Fields {
 pub struct Rooms {
     pub(crate) members: Members,
     pub(crate) upkeep: Upkeep,
+    pub(crate) access_log: AccessLog,
     pub(crate) confirmation: Confirmation,
     pub(crate) policies: Policies,
     pub(crate) pins: PinnedKeys,
@@ -107,7 +115,7 @@ impl Deref for Fields {
 impl Approvals {
     pub(crate) fn new(store: NationalStore, rooms: Rooms) -> Self {
         let tokens = Tokens::new(rooms.members.keys().node.as_bytes());
-        Self(KnownSync::new(Fields { store, tokens, rooms }))
+        Self(KnownSync::new(Fields { store, tokens, to_settle: Notify::new(), rooms }))
     }
 
     /// Stores a requested action until a second person decides.
@@ -171,13 +179,8 @@ impl Approvals {
                 return Err(Violations::one("reason", FieldProblem::TooLong { max: REASON_MAX_CHARS }).into());
             }
             Decided::No(reason) => {
-                self.keep_entry_text(&self.approval(approver, id).await?).await?;
-                let refused = self
-                    .store
-                    .approvals()
-                    .refuse(id, approver, Outcome::Refused { reason }, comity_system::now())
-                    .await?;
-                return self.view_after_change(approver, refused, Depth::List).await;
+                let waiting = self.approval(approver, id).await?;
+                return self.refuse(approver, &waiting, Outcome::Refused { reason }).await;
             }
             Decided::Yes(signature) => (signature, None),
             Decided::YesToSet(decision) => (None, Some(decision)),
@@ -230,37 +233,34 @@ impl Approvals {
             people = self.personal_signatures(&waiting, approver).await?;
         }
         self.keep_entry_text(&waiting).await?;
-        let claimed = self.store.approvals().claim(id, approver, comity_system::now()).await?;
-        let outcome = self.carry_out(&waiting, approver, people).await.map_err(|error| match error {
-            // A retry would fail again: the author must make a new request for the newer text.
-            AppError::Conflict { reason: reason @ Reason::VersionChanged, .. } => {
-                let problem =
-                    "what it is about has changed since it was requested; nothing was done: it must be requested again";
-                let problem = problem.to_owned();
-                AppError::Conflict { reason, problem }
-            }
-            error => error,
-        });
-        match outcome {
+        let (attempt, claimed) = self.claim(id, approver, BTreeSet::new()).await?;
+        match self.carry_out(&waiting, approver, people).await {
             Ok(outcome) => {
-                let done = self.store.approvals().finish(&claimed.id, outcome).await?;
-                self.view_after_change(approver, done, Depth::List).await
-            }
-            // The failure may be temporary. The approval stays pending, and approving it again submits the same
-            // command.
-            Err(error) if error.is_temporary() || error.reason().will_pass() => {
-                // INVARIANT: a command that other nodes may have received is not reported as refused.
-                let underway = matches!(error, AppError::NoQuorum(_)).then_some(Outcome::Submitted);
-                self.store.approvals().put_back(id, underway).await?;
-                Err(error)
+                let done = attempt.end(Ending::Over(outcome)).await.map_err(AppError::unsettled)?;
+                self.view_after_change(approver, done, Depth::List).await.map_err(AppError::unsettled)
             }
             Err(error) => {
-                let error = explain_lost_vote(&waiting.action, error);
-                let failed = Outcome::Failed { reason: Some(error.reason()), message: error.to_string() };
-                self.store.approvals().finish(id, failed).await?;
+                let (ending, error) = ending_after(&claimed, &waiting.action, error);
+                if let Err(unstored) = attempt.end(ending).await {
+                    tracing::error!(approval = id, error = %unstored, "an approval is still stored as running");
+                }
                 Err(error)
             }
         }
+    }
+
+    /// Ends a pending approval without carrying it out. Commands that it has submitted are no longer sent.
+    async fn refuse(&self, person: &SpiffeId, waiting: &ApprovalView, why: Outcome) -> Result<ApprovalView, AppError> {
+        // If they have committed already, the approval is done, and that is the answer.
+        if waiting.approval.state == ApprovalState::Pending && waiting.approval.may_be_submitted() {
+            self.settle(&waiting.approval).await?;
+        }
+        self.keep_entry_text(waiting).await?;
+        let refused = self.store.approvals().refuse(&waiting.approval.id, person, why, comity_system::now()).await?;
+        if refused.late_effect.is_some() {
+            self.ballots.stop_sending(waiting.action.commands()).await?;
+        }
+        self.view_after_change(person, refused, Depth::List).await
     }
 
     /// Withdraws a pending approval at its author's request.
@@ -276,30 +276,12 @@ impl Approvals {
                 problem: format!("{} requested it, and only they can withdraw it", waiting.approval.author),
             });
         }
-        self.keep_entry_text(&waiting).await?;
-        let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, comity_system::now()).await?;
-        self.view_after_change(author, withdrawn, Depth::List).await
+        self.refuse(author, &waiting, Outcome::Withdrawn).await
     }
 }
 
 fn read_action(approval: &Approval) -> Result<Action, InternalError> {
     approval.action().map_err(InternalError::Store)
-}
-
-/// Adds to the error of a refused vote that it does not count, and why. Other errors are unchanged.
-fn explain_lost_vote(action: &Action, error: AppError) -> AppError {
-    let (Action::Command(CommandAction::Vote { .. }), AppError::Refused(refusal)) = (action, &error) else {
-        return error;
-    };
-    let problem = match refusal {
-        Refusal::BallotClosed { .. } => format!("the vote came too late and does not count: {refusal}"),
-        Refusal::AlreadyVoted { member, choice, .. } => {
-            format!("the vote does not count: another one of {member} came first, {choice}")
-        }
-        Refusal::NothingToReplace(_) => "the vote does not count: another correction came first".into(),
-        _ => return error,
-    };
-    AppError::Precondition { reason: refusal.code(), problem }
 }
 
 fn is_a_set(id: &str) -> AppError {

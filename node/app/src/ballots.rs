@@ -79,6 +79,8 @@ pub struct Fields {
     delistings: Delistings,
     order: TablingOrder,
     last_comparison: LastComparison,
+    #[cfg(test)]
+    pub(crate) quorum: crate::test_quorum::TestQuorum,
 }
 
 /// The bytes from which a ballot's id is computed, so that a signer need not trust this node.
@@ -139,6 +141,8 @@ impl Ballots {
             delistings,
             order: TablingOrder::default(),
             last_comparison: LastComparison::default(),
+            #[cfg(test)]
+            quorum: Default::default(),
         }))
     }
 

@@ -52,6 +52,16 @@ pub enum AppError {
         /// Which limit, and what to do next.
         problem: String,
     },
+    /// An approval is tabling the record, so it cannot change.
+    #[error("{problem}")]
+    BeingTabled {
+        approval: String,
+        /// What to do next.
+        problem: String,
+    },
+    /// It has failed for this cause, and may have taken effect, or may still do so.
+    #[error("{0}")]
+    Unsettled(Box<AppError>),
     /// The other side belongs to another federation.
     #[error("{0}")]
     OtherFederation(String),
@@ -103,6 +113,8 @@ impl AppError {
             | Self::Exhausted { reason, .. } => *reason,
             Self::Refused(refusal) => refusal.code(),
             Self::NoQuorum(_) => Reason::NoQuorum,
+            Self::BeingTabled { .. } => Reason::BeingTabled,
+            Self::Unsettled(cause) => cause.reason(),
             Self::OtherFederation(_) => Reason::OtherFederation,
             Self::Internal(_) => Reason::Internal,
         }
@@ -115,6 +127,32 @@ impl AppError {
             Self::NoQuorum(_)
                 | Self::Exhausted { reason: Reason::TooBusy, .. }
                 | Self::Precondition { reason: Reason::KeyNotHere, .. }
+        )
+    }
+
+    /// The error of a step that comes after something may have taken effect.
+    pub(crate) fn unsettled(self) -> Self {
+        if matches!(self, Self::Unsettled(_)) { self } else { Self::Unsettled(Box::new(self)) }
+    }
+
+    /// The error of a step that writes or sends something. A refusal has no effect, but a failure may come after one.
+    pub(crate) fn unsettled_unless_refused(self) -> Self {
+        if matches!(self, Self::Internal(_) | Self::NoQuorum(_)) { self.unsettled() } else { self }
+    }
+
+    /// Whether the rules refuse a command for a reason that never ends, so that no copy of it can commit later.
+    pub(crate) const fn is_final_refusal(&self) -> bool {
+        matches!(
+            self,
+            Self::Refused(
+                Refusal::BallotClosed { .. }
+                    | Refusal::AlreadyVoted { .. }
+                    | Refusal::NothingToReplace(_)
+                    | Refusal::HoldSpent(_)
+                    | Refusal::MeasureIdUsed { .. }
+                    | Refusal::EntryOffTheList { .. }
+                    | Refusal::CommandIdSpent(_)
+            )
         )
     }
 

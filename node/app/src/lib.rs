@@ -36,6 +36,8 @@ mod room;
 mod tasks;
 #[cfg(test)]
 mod test_node;
+#[cfg(test)]
+mod test_quorum;
 mod upkeep;
 mod watchers;
 mod witness;

@@ -204,6 +204,7 @@ impl Node {
             Rooms {
                 members: members.clone(),
                 upkeep: upkeep.clone(),
+                access_log: access_log.clone(),
                 confirmation: confirmation.clone(),
                 policies: policies.clone(),
                 pins: pins.clone(),

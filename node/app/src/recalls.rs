@@ -174,7 +174,19 @@ impl Recalls {
         };
         let started = self.store.recalls().start(new).await?;
         self.notify_recalls();
-        Ok(Outcome::Recalled { record: recall.about, parties: started.parties.len(), recall: id })
+        let tabling = self.tabling_of(recall.about).await?;
+        Ok(Outcome::Recalled { record: recall.about, parties: started.parties.len(), recall: id, tabling })
+    }
+
+    /// The approval that is tabling a record. A recall cannot stop a command that other nodes hold.
+    pub(crate) async fn tabling_of(&self, record: RecordId) -> Result<Option<String>, AppError> {
+        let row = self.store.records().get(record).await;
+        match row {
+            Ok(row) => Ok(row.and_then(|row| row.tabling)),
+            // A damaged record must be recalled all the same.
+            Err(error) if error.is_damage() => Ok(None),
+            Err(error) => Err(InternalError::Store(error).into()),
+        }
     }
 
     /// The status of a recall, by its own id or by that of the record.

@@ -62,6 +62,20 @@ impl TestNode {
 
     /// Creates a node in a federation with this number of members.
     pub(crate) async fn among(members: usize, folder: TempDir, version: u32) -> Self {
+        Self::start(members, folder, version, None).await
+    }
+
+    /// Closes the store and opens it again. The members' log stays as it is. Only for a node [`Self::with_rules`].
+    pub(crate) async fn restart(self) -> Self {
+        let Self { node, store, folder } = self;
+        let consensus = node.agreed_list.consensus().clone();
+        let version = consensus.read(|list| list.rules_version());
+        store.close().await;
+        drop(node);
+        Self::start(3, folder, version, Some(consensus)).await
+    }
+
+    async fn start(members: usize, folder: TempDir, version: u32, consensus: Option<Consensus>) -> Self {
         let fr = member("FR");
         let federation = Federation::with(members, |document| {
             document.rules_version = version;
@@ -76,7 +90,10 @@ impl TestNode {
         let store = store.await.unwrap();
         let (policies, people) = load_policies(&store).await.unwrap();
         let cosigner = Cosigner::open(path, own.clone(), keys.node.clone()).await.unwrap();
-        let consensus = Consensus::start_alone(Arc::clone(&federation.genesis), fr).await.unwrap();
+        let consensus = match consensus {
+            Some(consensus) => consensus,
+            None => Consensus::start_alone(Arc::clone(&federation.genesis), fr).await.unwrap(),
+        };
         let node = Node::new(NodeParts {
             own,
             genesis: Arc::clone(&federation.genesis),

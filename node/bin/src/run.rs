@@ -314,6 +314,7 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
             stopping.run_until_cancelled(consensus.check_start_with_leader()).await;
         });
         let cosign_pause = Duration::from_millis(config.list.cosign_interval_ms);
+        tasks.spawn(node.approvals.clone().follow_submitted(shutdown.clone()));
         tasks.spawn(node.approvals.clone().follow_annulments(shutdown.clone()));
         tasks.spawn(node.agreed_list.clone().follow_erasures(shutdown.clone()));
         tasks.spawn(node.official_lists.clone().follow_imports(shutdown.clone()));

@@ -8,6 +8,7 @@ pub(crate) mod in_file;
 mod leaf;
 mod logged;
 mod tally;
+mod unfinished;
 mod watched;
 
 pub use self::access::{Access, InvalidAccess, Part, Touch};
@@ -22,6 +23,7 @@ pub use self::leaf::InvalidLeaf;
 pub(crate) use self::leaf::SentLeaf;
 pub use self::logged::{LoggedAccess, LoggedResource};
 pub use self::tally::{Seen, Tally};
+pub use self::unfinished::UnfinishedCalls;
 pub use self::watched::Watched;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -79,11 +81,33 @@ pub enum NotRead {
     Invalid(#[from] InvalidAccess),
 }
 
-/// Calls `take` for every access that matches, oldest first, up to the leaf that is the last one now.
+/// Calls `take` for every access that matches, oldest first, up to the leaf that is the last one now. Of the leaves that
+/// begin a call, it gets only those that nothing follows, after all others.
 ///
 /// # Errors
 /// The log was not read completely.
 pub async fn each(node: &Node, filter: &AccessFilter, mut take: impl FnMut(&Access)) -> Result<Unsearched, NotRead> {
+    let mut unfinished = UnfinishedCalls::default();
+    let take_if_counted = |access: &Access| {
+        if unfinished.take(access) {
+            take(access);
+        }
+    };
+    let unsearched = each_leaf(node, filter, take_if_counted).await?;
+    unfinished.look_for_ends(node).await?;
+    unfinished.into_accesses().iter().for_each(take);
+    Ok(unsearched)
+}
+
+/// Like [`each`], with every leaf that begins a call in its place.
+///
+/// # Errors
+/// The log was not read completely.
+pub async fn each_leaf(
+    node: &Node,
+    filter: &AccessFilter,
+    mut take: impl FnMut(&Access),
+) -> Result<Unsearched, NotRead> {
     let mut watch = AccessWatch::open(node, filter, WatchRange::ToPresent { from: 0 }).await?;
     let mut order = InOrder::default();
     let mut of_first_batch = None;

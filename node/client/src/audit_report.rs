@@ -13,6 +13,7 @@ mod tests;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use comity_core::access::certificate::names_certificate;
 use comity_core::access::review::SignOff;
 use comity_core::access::{AccessLeaf, DeclaredLoss, LostRange};
 use comity_core::anomaly::Rules;
@@ -27,7 +28,7 @@ pub use self::figures::{Figure, Section};
 pub use self::log_state::LogState;
 use self::sign_off::FORMAT;
 pub use self::sign_off::{NotSignable, last as last_sign_off, review_of, sign_off, with_findings};
-use crate::accesses::{Access, Tally};
+use crate::accesses::{Access, Tally, UnfinishedCalls};
 use crate::anomalies::{Anomalies, AnomalySearch, Start, thresholds};
 use crate::connection::Node;
 use crate::log_check::{LogCheck, LogFault};
@@ -113,6 +114,8 @@ pub struct Report {
     /// How many accesses are missing from the figures, because those would be too many.
     pub left_out: u64,
     pub losses: Vec<Loss>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unfinished: Vec<UnfinishedCall>,
     pub anomalies: Anomalies,
     #[serde(skip)]
     pub selection: Selection,
@@ -146,6 +149,26 @@ pub struct Loss {
     pub lost: Vec<LostRange>,
 }
 
+/// A call that was begun in the period, and whose end is not in the log up to the checkpoint. It may have taken effect.
+#[derive(Debug, Clone, Serialize)]
+pub struct UnfinishedCall {
+    pub leaf: u64,
+    pub at: Timestamp,
+    pub who: Option<SpiffeId>,
+    /// Such as `ApprovalService/DecideApproval`.
+    pub call: String,
+    /// The ids of what it was about. For a decision, the approval comes first.
+    pub about: Vec<String>,
+}
+
+impl From<Access> for UnfinishedCall {
+    fn from(Access { leaf, record }: Access) -> Self {
+        let call = record.begun_call().unwrap_or_default().to_owned();
+        let ids = record.touched.into_iter().map(|touched| touched.resource);
+        Self { leaf, at: record.at, who: record.who, call, about: ids.filter(|id| !names_certificate(id)).collect() }
+    }
+}
+
 /// What is counted while the log is read.
 #[derive(Debug)]
 struct Counting {
@@ -157,6 +180,7 @@ struct Counting {
     total: u64,
     leaves: BTreeMap<Figure, u64>,
     losses: Vec<Loss>,
+    unfinished: UnfinishedCalls,
     archived: Option<UnreadArchives>,
     late: u64,
     /// In seconds. A leaf with a later time is in the future.
@@ -186,6 +210,7 @@ impl Counting {
             total: 0,
             leaves: BTreeMap::new(),
             losses: Vec::new(),
+            unfinished: UnfinishedCalls::default(),
             archived: None,
             late: 0,
             ahead: 0,
@@ -214,8 +239,9 @@ impl Counting {
         }
         self.take_loss(&access);
         if !self.selection.contains(&access) {
-            return;
+            return self.unfinished.take_end(&access);
         }
+        self.unfinished.take(&access);
         self.late += u64::from(Some(at) < self.selection.start.since);
         self.total += 1;
         Figure::each(&access.record, &self.zone, |figure, _| {
@@ -282,7 +308,8 @@ impl Report {
         }
         let unread_archives = counting.unread_archives();
         let history_from = counting.archived.map(|archived| archived.before_leaf);
-        let Counting { mut selection, figures, losses, anomalies, late, ahead, total, leaves, .. } = counting;
+        let Counting { mut selection, figures, losses, unfinished, anomalies, late, ahead, total, leaves, .. } =
+            counting;
         let mut leaves = Vec::from_iter(leaves.into_iter().map(|(figure, count)| Counted { figure, count }));
         leaves.sort_by_key(|row| row.figure.subject.is_empty());
         // A search for the rows of a figure need not read earlier leaves then.
@@ -308,6 +335,7 @@ impl Report {
                 .map(|(figure, seen)| Counted { figure: figure.clone(), count: seen.times })
                 .collect(),
             losses,
+            unfinished: unfinished.into_accesses().into_iter().map(UnfinishedCall::from).collect(),
             anomalies: Anomalies { history_from, ..anomalies.finish() },
             selection,
             check,

@@ -8,8 +8,12 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use comity_core::rpc::Rpc;
 use comity_identity::FirstFailure;
+use tonic::Status;
 use tonic::codegen::{Service, StdError, http};
+
+use crate::refusal::unanswered;
 
 /// How long ago the node last knew that its list was up to date.
 const AGE_HEADER: &str = "comity-list-age-ms";
@@ -46,7 +50,8 @@ impl Freshness {
     }
 }
 
-/// Calls whose answers' age is noted. If TLS ended the connection, their errors say so.
+/// Calls whose answers' age is noted. Their errors say if TLS ended the connection, and if a change may have been
+/// made all the same.
 #[derive(Debug, Clone)]
 pub struct Observed<S> {
     calls: S,
@@ -80,10 +85,24 @@ where
 
     fn call(&mut self, request: http::Request<B>) -> Self::Future {
         let is_noted = request.extensions().get::<IgnoreAge>().is_none();
+        let name = request.uri().path().strip_prefix("/comity.v1.");
+        let can_change = name.and_then(Rpc::find).is_some_and(|rpc| !rpc.only_reads);
         let (answer, freshness) = (self.calls.call(request), self.freshness.clone());
         let first_failure = self.first_failure.clone();
         Box::pin(async move {
-            let response = answer.await.map_err(|error| first_failure.tls_error_or(error.into()))?;
+            let response = match answer.await.map_err(|error| first_failure.tls_error_or(error.into())) {
+                Ok(response) => response,
+                Err(error) if can_change => {
+                    let status = Status::from_error(error);
+                    return Err(unanswered(&status).unwrap_or(status).into());
+                }
+                Err(error) => return Err(error),
+            };
+            // The node's gRPC server enforces the caller's deadline, too.
+            let status = can_change.then(|| Status::from_header_map(response.headers())).flatten();
+            if let Some(status) = status.as_ref().and_then(unanswered) {
+                return Err(status.into());
+            }
             if is_noted {
                 freshness.note(response.headers());
             }

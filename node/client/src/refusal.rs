@@ -1,19 +1,21 @@
 //! Reads a gRPC status: the node refused the call, or the node was not reached.
 
+use std::collections::HashMap;
 use std::error::Error as StdError;
 use std::io;
 
+use comity_core::approval::ApprovalId;
 use comity_core::canonical::Hex32;
 use comity_core::code::{Code as _, RawCode};
 use comity_core::pins::FINGERPRINT;
-use comity_core::reason::Reason;
+use comity_core::reason::{APPROVAL_KEY, MAY_HAVE_TAKEN_EFFECT, MAY_HAVE_TAKEN_EFFECT_TEXT, Reason};
 use comity_core::violation;
 use comity_core::{FieldProblem, FieldViolation, Violations};
 use comity_identity::{
     ConnectError, causes, explain_tls_error, far_certificate_has_expired, own_certificate_was_revoked,
 };
 use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
+use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::coded::Coded;
 
@@ -76,6 +78,10 @@ pub struct Refusal {
     pub more: u64,
     /// The caller's key, if the pinned keys refused it.
     pub fingerprint: Option<Box<Hex32>>,
+    /// The approval that is tabling the record, if that is why it cannot change.
+    pub approval: Option<Box<ApprovalId>>,
+    /// Whether the call may have changed something although it has failed.
+    pub may_have_taken_effect: bool,
 }
 
 /// A field of a request that the node did not accept.
@@ -109,6 +115,8 @@ impl From<&Status> for Refusal {
             fields: fields.collect(),
             more: metadata.get(violation::MORE_VIOLATIONS).and_then(|more| more.parse().ok()).unwrap_or_default(),
             fingerprint: metadata.get(FINGERPRINT).and_then(|key| key.parse().ok()).map(Box::new),
+            approval: metadata.get(APPROVAL_KEY).and_then(|id| id.parse().ok()).map(Box::new),
+            may_have_taken_effect: metadata.contains_key(MAY_HAVE_TAKEN_EFFECT),
             reason: raw_reason.parse().ok(),
             raw_reason,
             message: match status.message() {
@@ -117,6 +125,21 @@ impl From<&Status> for Refusal {
             },
         }
     }
+}
+
+/// The error of a call that changes something, if gRPC itself has ended it after it was sent: its connection broke, or
+/// its deadline passed. `None` if the node has said why it failed, or was never reached.
+pub(crate) fn unanswered(status: &Status) -> Option<Status> {
+    let is_broken_off = matches!(
+        status.code(),
+        Code::Cancelled | Code::DeadlineExceeded | Code::Unavailable | Code::Unknown | Code::Internal
+    );
+    if !is_broken_off || !status.details().is_empty() || Unreachable::from_error(status).is_some() {
+        return None;
+    }
+    let metadata = HashMap::from([(MAY_HAVE_TAKEN_EFFECT.to_owned(), true.to_string())]);
+    let message = format!("no answer came ({}){MAY_HAVE_TAKEN_EFFECT_TEXT}", status.message());
+    Some(Status::with_error_details(status.code(), message, ErrorDetails::with_error_info("", "", metadata)))
 }
 
 /// The node was not reached, or has a wrong identity.
@@ -148,6 +171,8 @@ impl Unreachable {
         if let Some(message) = explain_tls_error(error) {
             let cause = if causes(error).any(is_cut_short) {
                 UnreachableCause::CutShort
+            } else if causes(error).any(is_timed_out) {
+                UnreachableCause::Network
             } else if far_certificate_has_expired(error) {
                 UnreachableCause::NodeCertificateEnded
             } else if own_certificate_was_revoked(error) {
@@ -162,6 +187,11 @@ impl Unreachable {
     }
 }
 
+/// Whether the other side has accepted the connection and never answered, as the machine of a node that hangs does.
+fn is_timed_out(cause: &(dyn StdError + 'static)) -> bool {
+    matches!(cause.downcast_ref(), Some(ConnectError::Tls { source, .. }) if source.kind() == io::ErrorKind::TimedOut)
+}
+
 /// Whether a handshake ended without an alert.
 fn is_cut_short(cause: &(dyn StdError + 'static)) -> bool {
     use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
@@ -171,8 +201,6 @@ fn is_cut_short(cause: &(dyn StdError + 'static)) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use tonic_types::ErrorDetails;
-
     use super::*;
 
     #[test]
@@ -205,6 +233,19 @@ mod tests {
             refusal.fields.into_iter().map(|field| field.problem.code).collect::<Vec<_>>(),
             [Some(FieldProblem::TooLong { max: 200 }), Some(FieldProblem::TooMany { max: 7 }), None]
         );
+    }
+
+    #[test]
+    fn only_a_call_that_was_sent_and_not_answered_may_have_taken_effect() {
+        let timed_out = Refusal::from(&unanswered(&Status::cancelled("Timeout expired")).unwrap());
+        assert!(timed_out.may_have_taken_effect);
+        assert_eq!(timed_out.reason, None);
+        let details = ErrorDetails::with_error_info("NO_QUORUM", "comity", HashMap::new());
+        assert!(unanswered(&Status::with_error_details(Code::Unavailable, "", details)).is_none());
+        assert!(unanswered(&Status::out_of_range("the message is too large")).is_none());
+        let source = io::Error::from(io::ErrorKind::ConnectionRefused);
+        let never_sent = io::Error::other(ConnectError::Tcp { address: "127.0.0.1:1".into(), source });
+        assert!(unanswered(&Status::from_error(Box::new(never_sent))).is_none());
     }
 
     #[test]

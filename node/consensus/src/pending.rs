@@ -1,8 +1,10 @@
 //! Sends the commands of the pool to the other nodes, and submits them again, until they are decided.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::WeakKnownSync;
+use comity_core::list::CommandId;
 use comity_proto::v1;
 use futures::StreamExt as _;
 use openraft::async_runtime::WatchReceiver as _;
@@ -24,6 +26,13 @@ impl Consensus {
     /// The undecided commands that this node knows.
     pub fn pending_commands(&self) -> Vec<PendingCommand> {
         self.part.as_ref().map(|part| part.pool.pending()).unwrap_or_default()
+    }
+
+    /// Stops sending these commands of this member. They can still commit if another node or the log has them.
+    pub fn stop_sending(&self, ids: &BTreeSet<CommandId>) {
+        if let Some(part) = &self.part {
+            part.pool.drop_own(ids);
+        }
     }
 }
 

@@ -4,12 +4,12 @@
 //! submits it again. So no leader can withhold a command, and no node attests that a deadline is over while it knows a command that arrived
 //! in time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{self, Checked, Choice, Submission};
+use comity_core::list::{self, Checked, Choice, CommandId, Submission};
 use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
 use openraft::EntryPayload;
@@ -254,6 +254,16 @@ impl Pool {
             if matches!(outcome, Outcome::Decided(_)) {
                 held.remove(command.leaf_hash());
             }
+        }
+    }
+
+    /// Drops the commands with these ids that were submitted here.
+    pub(crate) fn drop_own(&self, ids: &BTreeSet<CommandId>) {
+        let mut held = self.held();
+        let is_wanted = |pooled: &&Pooled| pooled.origin == Origin::Own && ids.contains(&pooled.checked.command().id());
+        let found: Vec<Hex32> = held.commands.values().filter(is_wanted).map(|it| it.checked.leaf_hash()).collect();
+        for leaf_hash in found {
+            held.remove(leaf_hash);
         }
     }
 

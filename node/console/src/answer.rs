@@ -157,7 +157,9 @@ async fn show(page: &'static Page, visit: Visit, frame: Frame) -> Response {
                 refused_page::record(&visit, page.path, &problem).await;
             }
             let typed = Some(&visit.typed).filter(|typed| !typed.is_empty());
-            frame.problem(visit.problem.as_ref().filter(|_| typed.is_none()).unwrap_or(&problem), typed)
+            // That the form may have taken effect matters more than why its page cannot be shown again.
+            let of_form = visit.problem.as_ref().filter(|sent| typed.is_none() || sent.may_have_taken_effect());
+            frame.problem(of_form.unwrap_or(&problem), typed)
         }
     }
 }

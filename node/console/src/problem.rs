@@ -76,7 +76,13 @@ texts! { struct Words {
     ended_next: "Ask your administrator for a new one.", "Demandez-en un nouveau à votre administrateur.";
     no_quorum_next: "Try again in a minute. Nothing will be done twice.", "Réessayez dans une minute, sans risque de doublon.";
     log_next: "Tell your administrator now: the service is unavailable until this is fixed.", "Prévenez immédiatement votre administrateur : le service est indisponible tant que le problème n’est pas résolu.";
-    changed_next: "Nothing was done. Check its current status.", "Rien n’a été fait. Vérifiez son statut actuel.";
+    changed_next: "This step was not carried out. Check its current status.", "Cette étape n’a pas été exécutée. Vérifiez son statut actuel.";
+    unsettled_next: "Your action may have taken effect all the same. To find out, open its page again in a minute. If \
+        the problem persists, tell your administrator.",
+        "Votre action a pu prendre effet malgré tout. Pour le savoir, rouvrez sa page dans une minute. Si le \
+        problème persiste, prévenez votre administrateur.";
+    tabling_next: "Wait until request {} has been carried out, or have it refused or withdrawn.",
+        "Attendez l’exécution de la demande {}, ou faites-la refuser ou retirer.";
     pin_next: "Give this fingerprint to your policy officer, in person or by telephone: {}",
         "Communiquez cette empreinte à votre responsable des politiques, en personne ou par téléphone : {}";
     forbidden_next: "Ask a colleague who is authorised to do this.", "Demandez à un collègue qui y est autorisé.";
@@ -150,9 +156,15 @@ impl Problem {
         }
     }
 
+    /// Whether a call has failed after it may have changed something.
+    pub(crate) fn may_have_taken_effect(&self) -> bool {
+        matches!(self, Self::Call(CallError::Refused(refusal)) if refusal.may_have_taken_effect)
+    }
+
     /// Whether it is certain that nothing was changed. Otherwise the same request is made again with the same id.
     pub(crate) fn is_nothing_done(&self) -> bool {
         match self {
+            _ if self.may_have_taken_effect() => false,
             Self::Call(CallError::Refused(refusal)) => !matches!(
                 refusal.code,
                 Code::Unavailable | Code::DeadlineExceeded | Code::Internal | Code::Unknown | Code::Cancelled
@@ -203,7 +215,12 @@ fn refused(language: Language, refusal: &Refusal) -> [String; 2] {
     if let (Some(Reason::KeyNotPinned), Some(key)) = (refusal.reason, &refusal.fingerprint) {
         return [what, fill(words.pin_next, &[&key.to_string()])];
     }
+    if let Some(approval) = &refusal.approval {
+        return [what, fill(words.tabling_next, &[approval.as_str()])];
+    }
     let next = match (refusal.code, refusal.reason) {
+        // INVARIANT: an error says that nothing was done only if that is known.
+        _ if refusal.may_have_taken_effect => words.unsettled_next,
         (_, Some(Reason::RoleNotAllowed)) => words.other_role_next,
         (_, Some(Reason::NotFound)) => words.missing_next,
         (_, Some(Reason::NoQuorum | Reason::TooBusy | Reason::TooSlow | Reason::NodeNotReady)) => words.no_quorum_next,
@@ -281,6 +298,8 @@ mod tests {
             fields: vec![InvalidField { field: "document.title".into(), problem }],
             more: 0,
             fingerprint: None,
+            approval: None,
+            may_have_taken_effect: false,
         }))
     }
 
@@ -299,6 +318,18 @@ mod tests {
     fn an_unknown_reason_shows_the_english_text() {
         let [unknown, _] = refusal(Code::Aborted, "OF_TOMORROW").explain(Language::French);
         assert!(unknown.ends_with("« from the node » (en anglais)"), "{unknown}");
+    }
+
+    #[test]
+    fn an_error_after_which_something_may_have_changed_says_so_and_does_not_deny_it() {
+        for (code, reason) in [(Code::Unavailable, "ACCESS_LOG_UNAVAILABLE"), (Code::Aborted, "VERSION_CHANGED")] {
+            let Problem::Call(CallError::Refused(known)) = refusal(code, reason) else { panic!("it is a refusal") };
+            let problem = Problem::Call(Refusal { may_have_taken_effect: true, ..known }.into());
+            let text = problem.explain(Language::English).join(" ").to_lowercase();
+            assert!(text.contains("may have taken effect"), "{text}");
+            assert!(!text.contains("done") && !text.contains("not carried out"), "{text}");
+            assert!(!problem.is_nothing_done());
+        }
     }
 
     #[test]

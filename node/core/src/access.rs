@@ -126,7 +126,12 @@ pub const TABLED: &str = "table before the members";
 pub const NOT_RELEASED: &str = "release";
 /// The action of a leaf with which the node says that it has carried out the approved erasure of a record.
 pub const RECORD_ERASED: &str = "erase record";
-/// In [`Touched::because`] of such a leaf, this is followed by the person who approved the erasure.
+/// The action of a leaf with which the node says that an approval has taken effect after its call had ended.
+pub const APPROVAL_SETTLED: &str = "settle approval";
+/// This and the name of a call are the action of the leaf that is written before the call can change anything. The
+/// leaf with the call's own name and the same request id says how it has ended.
+pub const BEGIN_PREFIX: &str = "begin ";
+/// In [`Touched::because`] of an erasure or a settled approval, this is followed by the person who approved it.
 pub const APPROVER_PREFIX: &str = "approver:";
 /// The reason there for a record that this member has withdrawn or recalled.
 pub const TAKEN_BACK: &str = "taken-back";
@@ -212,6 +217,11 @@ impl AccessRecord {
             archived: None,
             annex: None,
         }
+    }
+
+    /// The name of the call, if this leaf only says that it has begun.
+    pub fn begun_call(&self) -> Option<&str> {
+        self.action.strip_prefix(BEGIN_PREFIX)
     }
 }
 

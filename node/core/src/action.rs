@@ -16,7 +16,7 @@ mod records;
 mod set;
 mod set_kind;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -125,6 +125,19 @@ impl Action {
     /// The one thing that it is about, or a word for several.
     pub fn resource(&self) -> String {
         self.about().resource
+    }
+
+    /// The ids of all that it is about: records, ballots, entries, parties and policies.
+    pub fn resources(&self) -> Vec<String> {
+        let mut ids = BTreeSet::from([self.resource()]);
+        ids.extend(self.records().iter().map(ToString::to_string));
+        match self {
+            Self::Set(set) => ids = set.items().iter().map(|item| item.about().resource).collect(),
+            Self::Policy(action) => ids.extend(action.resources()),
+            Self::Command(action) => ids.extend(action.about().ballot.map(|ballot| ballot.to_string())),
+            Self::Record(_) | Self::Recall(_) | Self::Pins(_) | Self::Log(_) => {}
+        }
+        ids.into_iter().collect()
     }
 
     /// The records that it is about, this member's and partners'.

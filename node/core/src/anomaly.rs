@@ -76,6 +76,10 @@ impl Detector {
 
     /// Reads the next record. Returns the findings that end with it.
     pub fn take(&mut self, leaf: u64, record: &AccessRecord) -> Vec<Finding> {
+        // The leaf with which the call ends is the one that counts.
+        if record.begun_call().is_some() {
+            return Vec::new();
+        }
         // Every command connects anew, so such a leaf must not end a run of denials.
         if Port::of_action(&record.action).is_some() {
             self.readers.begin(record.at);

@@ -46,6 +46,16 @@ impl fmt::Display for ApprovalId {
     }
 }
 
+crate::words! {
+    /// What became of an earlier attempt at an action whose approval was then refused, was withdrawn, or failed.
+    pub enum LateEffect {
+        /// It may have taken effect, or may still do so.
+        Possible = "possible",
+        /// It has reached the members' log after all.
+        Happened = "happened",
+    }
+}
+
 /// What does not prevent an action, but may not be intended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ApprovalWarning {

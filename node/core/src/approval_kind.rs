@@ -41,3 +41,25 @@ crate::words! {
         Erase = "erase",
     }
 }
+
+impl ApprovalKind {
+    /// Whether its actions go to the members' log. Other nodes can then hold one that is not decided yet.
+    pub const fn goes_to_log(self) -> bool {
+        match self {
+            Self::Table
+            | Self::Vote
+            | Self::Withdraw
+            | Self::Motion
+            | Self::Hold
+            | Self::ExtendHold
+            | Self::LiftHold
+            | Self::Object
+            | Self::Measure
+            | Self::Review
+            | Self::Keys => true,
+            Self::Share | Self::Policy | Self::Grant | Self::Recall | Self::Restore | Self::Dossier | Self::Erase => {
+                false
+            }
+        }
+    }
+}

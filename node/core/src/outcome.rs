@@ -30,7 +30,7 @@ crate::code::codes! {
         Failed = "FAILED" { reason: Option<Reason>, message: String },
         /// The command was submitted, and may still take effect.
         Submitted = "SUBMITTED",
-        /// The node stopped while it carried the action out.
+        /// The node stopped or failed while it carried the action out.
         Interrupted = "INTERRUPTED",
 
         Shared = "SHARED" {
@@ -102,7 +102,8 @@ crate::code::codes! {
         /// Each item has an outcome of its own.
         SetCarriedOut = "SET_CARRIED_OUT" { done: usize, not_done: usize, struck: usize },
 
-        Recalled = "RECALLED" { record: RecordId, parties: usize, recall: RecordId },
+        /// `tabling` is the approval that was tabling the record at that moment.
+        Recalled = "RECALLED" { record: RecordId, parties: usize, recall: RecordId, tabling: Option<String> },
         LostRecordsRecalled = "LOST_RECORDS_RECALLED" { count: usize, has_more: bool },
         CopyRetained = "COPY_RETAINED" { record: RecordId },
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },

@@ -2,6 +2,13 @@
 
 use serde::Deserialize;
 
+/// An `ErrorInfo` has this key in its metadata if the call may have changed something although it has failed.
+pub const MAY_HAVE_TAKEN_EFFECT: &str = "may_have_taken_effect";
+/// The end of the message of such an error.
+pub const MAY_HAVE_TAKEN_EFFECT_TEXT: &str = ". It may have taken effect all the same: check that before you repeat it";
+/// With [`Reason::BeingTabled`], the metadata has the id of the approval under this key.
+pub const APPROVAL_KEY: &str = "approval";
+
 crate::words! {
     /// A released reason never changes. The commands choose the next step by it, and the console its sentence.
     ///
@@ -34,6 +41,8 @@ crate::words! {
         AuthorNotPinned = "AUTHOR_NOT_PINNED",
         /// `comity ballot show` says how it stands.
         BallotClosed = "BALLOT_CLOSED",
+        /// The message names the approval. Wait until it is done, or refuse it.
+        BeingTabled = "BEING_TABLED",
         /// The message names the limit. Stay below it.
         BoundReached = "BOUND_REACHED",
         CertificateLapsed = "CERTIFICATE_LAPSED",
@@ -221,6 +230,9 @@ crate::words! {
 impl Reason {
     /// Whether the obstacle ends when another approval is decided, or when more nodes answer.
     pub const fn will_pass(self) -> bool {
-        matches!(self, Self::NotReplaced | Self::CorrectionWaits | Self::TooFewHeard | Self::NodeKeyNeeded)
+        matches!(
+            self,
+            Self::NotReplaced | Self::CorrectionWaits | Self::BeingTabled | Self::TooFewHeard | Self::NodeKeyNeeded
+        )
     }
 }

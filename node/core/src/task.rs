@@ -34,9 +34,13 @@ crate::code::codes! {
         ConfirmPins = "CONFIRM_PINS" { at: Timestamp },
         #[error("switch key pinning on again, or apply the pinned keys unchanged to leave it off")]
         DecidePinning = "DECIDE_PINNING" { at: Timestamp },
-        /// Some of its items may be done. It does not expire, and cannot be refused.
+        /// Some of its items may be done. It does not expire.
         #[error("approve an interrupted set again, so that it continues")]
         ContinueSet = "CONTINUE_SET",
+        /// The request was submitted, then refused or withdrawn, and has reached the members' log all the same.
+        /// `ballot` is set if it concerns exactly one.
+        #[error("{}: its request was refused or withdrawn, and has taken effect all the same", remedy.in_words())]
+        UndoLateRequest = "UNDO_LATE_REQUEST" { approval: String, remedy: Remedy, ballot: Option<BallotId> },
         #[error("approve or refuse a request")]
         Approve = "APPROVE",
         /// It is the reader's own, and is no approver's task any more.
@@ -193,6 +197,7 @@ impl TaskKind {
     /// How it is ticked off, if it is done outside comity.
     pub const fn tick(&self) -> Option<Tick> {
         match self {
+            Self::UndoLateRequest { .. } => Some(Tick::LateRequestKept),
             Self::DestroyPrintouts { .. } => Some(Tick::PrintoutsDestroyed),
             Self::TellApplicant { .. } | Self::TellDelisted { .. } => Some(Tick::ApplicantTold),
             Self::TellAuthority { .. } => Some(Tick::AuthorityTold),
@@ -250,6 +255,29 @@ const fn what_closes(kind: GapKind) -> &'static str {
 }
 
 crate::words! {
+    /// How a request that has taken effect is undone.
+    #[derive(serde::Deserialize)]
+    pub enum Remedy {
+        /// For a tabling or a motion.
+        WithdrawBallot = "withdraw_ballot",
+        /// For a vote.
+        CorrectVote = "correct_vote",
+        /// For anything else, and for a ballot that has closed meanwhile.
+        Check = "check",
+    }
+}
+
+impl Remedy {
+    const fn in_words(self) -> &'static str {
+        match self {
+            Self::WithdrawBallot => "withdraw a ballot",
+            Self::CorrectVote => "correct a vote",
+            Self::Check => "check a decision, and undo it if need be",
+        }
+    }
+}
+
+crate::words! {
     /// A certificate that this member's administrator renews.
     #[derive(serde::Deserialize)]
     pub enum OwnCertificate {
@@ -285,6 +313,8 @@ crate::words! {
         ShareKept = "share_kept",
         /// A record that was not erased with others is to stay.
         NotErased = "not_erased",
+        /// What a refused or withdrawn request has done is to stay, or has been dealt with.
+        LateRequestKept = "late_request_kept",
     }
 }
 
@@ -298,6 +328,7 @@ impl Tick {
     pub const fn source(self) -> TaskSource {
         match self {
             Self::PrintoutsDestroyed | Self::NotErased => TaskSource::Recalls,
+            Self::LateRequestKept => TaskSource::Approvals,
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
             Self::AuthorityTold => TaskSource::Dossiers,
@@ -317,6 +348,7 @@ impl Tick {
             Self::LeftPaused => "decide_paused_share",
             Self::ShareKept => "take_back_again",
             Self::NotErased => "finish_erasure",
+            Self::LateRequestKept => "undo_late_request",
         }
     }
 }

@@ -9,6 +9,7 @@ mod items;
 mod listing;
 mod outcome;
 mod types;
+mod unsettled;
 
 use comity_core::action::{Action, RecordAction};
 use comity_core::canonical::{self, Hex32};
@@ -25,7 +26,7 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::judgements::{self, Judgement};
-use crate::records::rows;
+use crate::records::{rows, tabling};
 use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, query};
@@ -152,13 +153,11 @@ impl Approvals {
     /// There is no such approval, it is not running, or the database failed.
     #[boxed]
     pub async fn finish(&self, id: &str, outcome: Outcome) -> Result<Approval, ApprovalError> {
-        let has_failed = matches!(outcome, Outcome::Failed { .. } | Outcome::SetCarriedOut { done: 0, .. });
-        let state = if has_failed { ApprovalState::Failed } else { ApprovalState::Done };
-        self.end_running(id, state, Some(outcome)).await
+        self.end_running(id, state_after(&outcome), Some(outcome)).await
     }
 
     /// Makes a running action pending again: it could not be carried out now, and another approval may carry it out later. `underway` is
-    /// set if the action left this node before it failed. Nobody can refuse it then.
+    /// set if this attempt may have taken effect. Without it, what an earlier attempt has stored stays.
     ///
     /// # Errors
     /// There is no such approval, it is not running, or the database failed.
@@ -181,11 +180,11 @@ impl Approvals {
                     if found.state != ApprovalState::Running {
                         return Err(ApprovalError::NotRunning { id, state: found.state });
                     }
-                    let decided = match state {
-                        ApprovalState::Pending => None,
-                        _ => found.decided_by.as_ref().zip(found.decided),
-                    };
-                    decide(connection, &sealer, &id, state, decided, outcome).await?;
+                    // Only the rules can make a submitted command fail, and then it is known to have no effect.
+                    if state == ApprovalState::Failed && !found.kind.goes_to_log() {
+                        unsettled::keep_doubt(connection, &id).await?;
+                    }
+                    set_state(connection, &sealer, &id, state, outcome).await?;
                     require(connection, &sealer, &id).await
                 })
             })
@@ -199,12 +198,13 @@ impl Approvals {
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    let pending = query("SELECT id FROM approval WHERE state = 'pending' AND expires_at > $1");
+                    let pending = query(
+                        "SELECT id FROM approval WHERE state = 'pending' AND (expires_at > $1 OR outcome IS NOT NULL)",
+                    );
                     let rows = pending.bind(at.as_micros()).fetch_all(&mut *connection).await?;
                     for row in &rows {
-                        let (id, outcome) = (columns::text(row, "id")?, Some(Outcome::EndedByLoss));
-                        decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), outcome)
-                            .await?;
+                        let id = columns::text(row, "id")?;
+                        refuse(connection, &sealer, &id, (&approver, at), Outcome::EndedByLoss).await?;
                     }
                     Ok(rows.len())
                 })
@@ -254,7 +254,8 @@ impl Approvals {
     /// Refuses an action. The author may withdraw the request, even if it has expired.
     ///
     /// # Errors
-    /// There is no such approval, it was decided before, it is being carried out, or the database failed.
+    /// There is no such approval, it was decided before, it is being carried out or was interrupted, or the database
+    /// failed.
     #[boxed]
     pub async fn refuse(
         &self,
@@ -268,12 +269,11 @@ impl Approvals {
             .write(move |connection| {
                 Box::pin(async move {
                     let found = require_pending(connection, &sealer, &id).await?;
-                    // INVARIANT: an action that may still take effect is not shown as refused.
-                    if found.outcome.is_some() {
+                    // INVARIANT: an action that may have taken effect is refused only if the node would learn of that.
+                    if found.outcome.is_some() && !found.may_be_submitted() {
                         return Err(ApprovalError::Underway { id });
                     }
-                    decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), Some(outcome))
-                        .await?;
+                    refuse(connection, &sealer, &id, (&approver, at), outcome).await?;
                     require(connection, &sealer, &id).await
                 })
             })
@@ -286,7 +286,7 @@ pub(crate) async fn put_back_running(connection: &mut Connection, sealer: &Seale
     let rows = query("SELECT id FROM approval WHERE state = 'running'").fetch_all(&mut *connection).await?;
     for row in &rows {
         let id = columns::text(row, "id")?;
-        decide(connection, sealer, &id, ApprovalState::Pending, None, Some(Outcome::Interrupted)).await?;
+        set_state(connection, sealer, &id, ApprovalState::Pending, Some(Outcome::Interrupted)).await?;
     }
     Ok(())
 }
@@ -344,16 +344,50 @@ async fn claim(
     if found.author.is_same_person(approver) {
         return Err(ApprovalError::SamePerson { id });
     }
-    decide(connection, sealer, &id, ApprovalState::Running, Some((approver, at)), None).await?;
+    set_decider(connection, &id, (approver, at)).await?;
+    set_state(connection, sealer, &id, ApprovalState::Running, None).await?;
     require(connection, sealer, &id).await
 }
 
-async fn decide(
+async fn refuse(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: &str,
+    decider: (&SpiffeId, Timestamp),
+    outcome: Outcome,
+) -> Result<(), StoreError> {
+    unsettled::keep_doubt(connection, id).await?;
+    set_decider(connection, id, decider).await?;
+    set_state(connection, sealer, id, ApprovalState::Refused, Some(outcome)).await?;
+    // A damaged approval must be refused all the same.
+    let dropped = drop_waiting_text(connection, sealer, id).await;
+    sealer.unless_damaged(id, dropped).map(drop)
+}
+
+fn state_after(outcome: &Outcome) -> ApprovalState {
+    match outcome {
+        Outcome::Failed { .. } | Outcome::SetCarriedOut { done: 0, .. } => ApprovalState::Failed,
+        _ => ApprovalState::Done,
+    }
+}
+
+async fn set_decider(
+    connection: &mut Connection,
+    id: &str,
+    (who, at): (&SpiffeId, Timestamp),
+) -> Result<(), StoreError> {
+    let update = query("UPDATE approval SET decided_by = $2, decided_at = $3 WHERE id = $1");
+    update.bind(id).bind(who.to_string()).bind(at.as_micros()).execute(connection).await.map(drop)
+}
+
+/// Without an `outcome`, the stored one stays.
+///
+/// INVARIANT: a record is marked as being tabled only while its approval runs, or is pending and may still commit.
+async fn set_state(
     connection: &mut Connection,
     sealer: &Sealer,
     id: &str,
     state: ApprovalState,
-    decided: Option<(&SpiffeId, Timestamp)>,
     outcome: Option<Outcome>,
 ) -> Result<(), StoreError> {
     let outcome = match outcome {
@@ -362,20 +396,21 @@ async fn decide(
             Some(key_of(connection, sealer, id).await?.seal(OUTCOME, &StoredOutcome::from(&outcome).to_bytes())?)
         }
     };
-    query("UPDATE approval SET state = $2, decided_by = $3, decided_at = $4, outcome = $5 WHERE id = $1")
-        .bind(id)
-        .bind(state.as_str())
-        .bind(decided.map(|(who, _)| who.to_string()))
-        .bind(decided.map(|(_, at)| at.as_micros()))
-        .bind(outcome)
-        .execute(&mut *connection)
-        .await?;
-    if state == ApprovalState::Refused {
-        // A damaged approval must be refused all the same.
-        let dropped = drop_waiting_text(connection, sealer, id).await;
-        sealer.unless_damaged(id, dropped)?;
+    let update = "UPDATE approval SET state = $2, outcome = COALESCE($3, outcome) WHERE id = $1 RETURNING outcome";
+    let row = query(update).bind(id).bind(state.as_str()).bind(outcome).fetch_one(&mut *connection).await?;
+    let may_have_acted = columns::bytes_if_any(&row, OUTCOME)?.is_some();
+    match state {
+        ApprovalState::Running => Ok(()),
+        ApprovalState::Pending if may_have_acted => {
+            query("UPDATE approval SET decided_at = NULL WHERE id = $1").bind(id).execute(connection).await.map(drop)
+        }
+        ApprovalState::Pending => {
+            let update = query("UPDATE approval SET decided_by = NULL, decided_at = NULL WHERE id = $1");
+            update.bind(id).execute(&mut *connection).await?;
+            tabling::end(connection, id).await
+        }
+        ApprovalState::Done | ApprovalState::Refused | ApprovalState::Failed => tabling::end(connection, id).await,
     }
-    Ok(())
 }
 
 /// The text of a refused correction may name the wrong person. If it stayed, only the record's erasure would remove it.
@@ -442,6 +477,7 @@ fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
         decided_by: columns::parsed_if_any(row, "decided_by")?,
         decided: columns::instant_if_any(row, "decided_at")?,
         outcome: columns::bytes_if_any(row, OUTCOME)?.map(outcome).transpose()?,
+        late_effect: columns::parsed_if_any(row, "late_effect")?,
         entry_text: columns::digest_if_any(row, "entry_text")?,
     })
 }

@@ -1,4 +1,4 @@
-use comity_core::approval::ApprovalKind;
+use comity_core::approval::{ApprovalKind, LateEffect};
 use comity_core::canonical::Hex32;
 
 use super::*;
@@ -101,10 +101,15 @@ async fn requests_that_a_crash_interrupted_are_pending_again() {
     let refused = approvals.refuse("A-00000001", &second, refusal(), at(2)).await;
     assert!(matches!(refused, Err(ApprovalError::Underway { .. })), "{refused:?}");
     approvals.claim("A-00000001", &second, at(2)).await.unwrap();
-    approvals.put_back("A-00000001", Some(Outcome::Submitted)).await.unwrap();
+    // An attempt without an effect does not make the earlier one undone.
+    let back = approvals.put_back("A-00000001", None).await.unwrap();
+    assert_eq!(back.outcome, Some(StoredOutcome::from(&Outcome::Interrupted)));
     let refused = approvals.refuse("A-00000001", &second, refusal(), at(2)).await;
     assert!(matches!(refused, Err(ApprovalError::Underway { .. })), "{refused:?}");
-    approvals.refuse("A-00000003", &second, refusal(), at(2)).await.unwrap();
+    assert_eq!(approvals.refuse("A-00000003", &second, refusal(), at(2)).await.unwrap().late_effect, None);
+    approvals.claim("A-00000001", &second, at(3)).await.unwrap();
+    let failed = approvals.finish("A-00000001", failure()).await.unwrap();
+    assert_eq!(failed.late_effect, Some(LateEffect::Possible));
 }
 
 #[tokio::test]

@@ -57,6 +57,8 @@ pub(crate) struct Database {
     files: Option<Arc<DatabaseFiles>>,
     /// Whether a commit failed and [`Database::sync_after_failure`] was not called since.
     is_unsynced: Arc<AtomicBool>,
+    #[cfg(feature = "testing")]
+    pub(crate) write_faults: crate::write_faults::WriteFaults,
 }
 
 #[derive(Debug, Clone)]
@@ -121,6 +123,8 @@ impl Database {
             has_erased: watch::Sender::new(false),
             files: None,
             is_unsynced: Arc::default(),
+            #[cfg(feature = "testing")]
+            write_faults: Default::default(),
         }
     }
 
@@ -198,6 +202,8 @@ impl Database {
                 let done = work(writing.connection()?).await;
                 writing.end(done).await
             };
+            #[cfg(feature = "testing")]
+            let written = database.write_faults.apply(written);
             answer.send(written.await).ok();
         }));
         answered.await.unwrap_or_else(|_| Err(StoreError::Interrupted.into()))

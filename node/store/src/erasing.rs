@@ -37,8 +37,8 @@ impl Eraser {
     /// Erases a record in this version. Repeating the call changes nothing.
     ///
     /// # Errors
-    /// There is no such record, it has another version by now, a partner has got it and it is not recalled, or the
-    /// database failed.
+    /// There is no such record, it has another version by now, it is being tabled, a partner has got it and it is not
+    /// recalled, or the database failed.
     #[boxed]
     pub async fn erase(&self, erased: ErasedRecord, expected: VersionId, at: Timestamp) -> Result<(), RecordError> {
         let (Self { sealer, erasures, .. }, id) = (self.clone(), erased.record);
@@ -48,6 +48,7 @@ impl Eraser {
                     return Ok(());
                 }
                 let row = rows::require(connection, &sealer, id).await?;
+                row.expect_no_tabling(None)?;
                 // A partner may have fetched it since the caller looked.
                 let has_left = row.recalled.is_none() && !queue::ever_received(connection, id).await?.is_empty();
                 if row.version != expected || has_left {

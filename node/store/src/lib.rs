@@ -78,6 +78,8 @@ mod sql;
 mod taken_back;
 #[cfg(test)]
 mod test_store;
+#[cfg(feature = "testing")]
+pub mod write_faults;
 
 pub use access_log::{AccessLog, AccessLogError};
 pub use answered::AnsweredCalls;

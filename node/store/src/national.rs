@@ -231,6 +231,11 @@ impl NationalStore {
         self.inner.database.follow_changes()
     }
 
+    #[cfg(feature = "testing")]
+    pub fn write_faults(&self) -> &crate::write_faults::WriteFaults {
+        &self.inner.database.write_faults
+    }
+
     pub fn used_keys(&self) -> UsedKeys {
         UsedKeys::new(self.inner.database.clone())
     }

@@ -6,8 +6,8 @@ pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
 mod revising;
 pub(crate) mod rows;
-mod sets;
 mod sharing;
+pub(crate) mod tabling;
 pub(crate) mod types;
 pub mod untabled;
 
@@ -244,7 +244,7 @@ impl Records {
     /// Withdraws a record: every party that ever received it gets a retraction. Repeating the call changes nothing.
     ///
     /// # Errors
-    /// There is no such record, or the database failed.
+    /// There is no such record, it is being tabled, or the database failed.
     #[boxed]
     pub async fn withdraw(&self, id: RecordId, at: Timestamp) -> Result<StoredRecord, RecordError> {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
@@ -257,6 +257,7 @@ impl Records {
                     if found.state == RecordState::Withdrawn {
                         return Ok(found);
                     }
+                    found.expect_no_tabling(None)?;
                     taken_back::note(connection, &erasures, id, None).await?;
                     rows::set_state(connection, id, RecordState::Withdrawn, at).await?;
                     withheld::stop_withholding_record(connection, id, None).await?;

@@ -139,6 +139,10 @@ pub struct Approval {
     /// The last day, such as 2027-03-01, if that deadline is a day. `due_time` is then its end in UTC.
     #[prost(string, tag = "35")]
     pub due_day: ::prost::alloc::string::String,
+    /// Only if it was refused, was withdrawn or has failed after an attempt that may have taken effect: `possible`, or
+    /// `happened` once the members' log has what it submitted.
+    #[prost(string, tag = "36")]
+    pub late_effect: ::prost::alloc::string::String,
 }
 /// One step of what the rules would do. The steps come in order.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -243,7 +247,7 @@ pub struct Caution {
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
     /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
-    /// For a recall or a taking back: LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
+    /// For a recall or a taking back: BALLOT_MAY_OPEN (approval), LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
     /// For the admission of an expelled party: SHARES_RETURN (party).
     /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
     /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
@@ -568,6 +572,7 @@ pub mod approval_service_client {
         }
         /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than four seconds
         /// is answered as running and goes on: call GetApproval until it has another state. If it is pending again, approve it again.
+        /// An action that was submitted to the members' log can be refused, but may still take effect: see `late_effect`.
         pub async fn decide_approval(
             &mut self,
             request: impl tonic::IntoRequest<super::DecideApprovalRequest>,
@@ -663,6 +668,7 @@ pub mod approval_service_server {
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
         /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than four seconds
         /// is answered as running and goes on: call GetApproval until it has another state. If it is pending again, approve it again.
+        /// An action that was submitted to the members' log can be refused, but may still take effect: see `late_effect`.
         async fn decide_approval(
             &self,
             request: tonic::Request<super::DecideApprovalRequest>,
@@ -24987,7 +24993,7 @@ pub struct TasksIncomplete {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
-    /// court_told, records_kept, left_paused, share_kept or not_erased, which count for everybody.
+    /// court_told, records_kept, left_paused, share_kept, not_erased or late_request_kept, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.

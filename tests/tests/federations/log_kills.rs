@@ -1,9 +1,9 @@
 //! `kill -9` of a node while people read from it and a partner receives its pages. Every answered call is in the log,
-//! and the log is intact after each restart.
+//! the log is intact after each restart, and every share, ballot and erasure has a leaf with its approver.
 //!
 //! `COMITY_KILLS` is the number of kills, and `PROPTEST_RNG_SEED` chooses the run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -20,6 +20,7 @@ use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::seed::Seed;
 use comity_tests::staff::Staff;
 use comity_tests::stores;
+use serde_json::Value;
 use sqlx::Row as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 use tokio::task::JoinSet;
@@ -32,6 +33,8 @@ const READERS: usize = 8;
 /// The number of records that they read.
 const RECORDS: usize = 64;
 const POLICY: &str = r#"@id("all") permit (principal, action in [Action::"discover", Action::"read"], resource) when { resource.tier <= 4 };"#;
+const PROPOSAL: &str = r#"{"title":"A title","marking":{"tier":"restricted"},"involvement":["uses"],
+    "subject":{"kind":"person","names":[{"full":"DOE, Ada","kind":"primary"}]},"statement_of_case":"The case."}"#;
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n[access_log]\ncheckpoint_interval_s = 1\n";
 /// How long a reader waits after a call that got no answer.
 const PAUSE: Duration = Duration::from_millis(20);
@@ -65,7 +68,8 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
         let staff = Staff::of(&setup.federation, fr).unwrap();
         people.spawn(read(staff, Arc::clone(&answered), Arc::clone(&over)));
     }
-    people.spawn(share(Staff::of(&setup.federation, fr).unwrap(), de, Arc::clone(&over)));
+    let desks =
+        Act::ALL.map(|act| tokio::spawn(work(Staff::of(&setup.federation, fr).unwrap(), act, de, over.clone())));
     let mut longest = 0;
     for kill in 0..kills {
         tokio::time::sleep(Duration::from_millis(100 + random.below(500) as u64)).await;
@@ -86,8 +90,11 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
     setup.federation.start(PATIENCE).await.unwrap();
     over.store(true, Ordering::Relaxed);
     while people.join_next().await.transpose().unwrap().is_some() {}
+    let drafted = futures::future::try_join_all(desks).await.unwrap().concat();
     until_all_acknowledged(&setup.federation, fr, de).await;
     setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    let ballots = setup.ok("DE", Role::Operator, &["ballot", "list"]).await;
+    assert_unfinished_calls_are_shown(&mut setup).await;
     setup.federation.shut_down(Duration::from_secs(20)).await;
 
     let (sent, received) = (
@@ -101,6 +108,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
         let (reads, answers) = (reads.count() as u64, count.load(Ordering::SeqCst));
         assert!(reads >= answers, "{id}: {answers} answers, {reads} recorded");
     }
+    assert_approvers_are_named(&setup.federation, &sent, &drafted, &ballots).await;
     let pages = pages(&received, PAGE_RECEIVED);
     let left = self::pages(&sent, PAGE_SENT);
     for page in pages.keys() {
@@ -127,13 +135,79 @@ async fn read(staff: Staff, answered: Answered, over: Arc<AtomicBool>) {
     }
 }
 
-/// Shares one new record after the other with the partner.
-async fn share(staff: Staff, with: MemberId, over: Arc<AtomicBool>) {
+/// What two people do with a new record.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Act {
+    Share,
+    Table,
+    Erase,
+}
+
+impl Act {
+    const ALL: [Self; 3] = [Self::Share, Self::Table, Self::Erase];
+}
+
+/// Drafts one record after the other and acts on it, whatever happens to the node. Returns the records.
+async fn work(staff: Staff, act: Act, partner: MemberId, over: Arc<AtomicBool>) -> Vec<RecordId> {
+    let (kind, document) = match act {
+        Act::Table => (v1::RecordKind::Proposal, PROPOSAL.to_owned()),
+        Act::Share | Act::Erase => (v1::RecordKind::Incident, incident(Tier::Restricted, &[partner], "New.")),
+    };
+    let mut drafted = Vec::new();
     while !over.load(Ordering::Relaxed) {
-        if let Ok(drafted) = staff.draft(v1::RecordKind::Incident, &incident(Tier::Restricted, &[with], "New.")).await {
-            staff.share(&[drafted.id.parse().unwrap()], with).await.ok();
+        if let Ok(record) = staff.draft(kind, &document).await {
+            let id = record.id.parse().unwrap();
+            drafted.push(id);
+            match act {
+                Act::Share => staff.share(&[id], partner).await.ok(),
+                Act::Table => staff.table(id).await.ok(),
+                Act::Erase => staff.erase(id).await.ok(),
+            };
         }
         tokio::time::sleep(PAUSE).await;
+    }
+    drafted
+}
+
+async fn assert_approvers_are_named(
+    federation: &Federation,
+    log: &[AccessRecord],
+    drafted: &[RecordId],
+    ballots: &Value,
+) {
+    let is_by_approver = |leaf: &&AccessRecord| leaf.who.as_ref().is_some_and(|who| who.role() == Role::Approver);
+    let decisions = log.iter().filter(|leaf| leaf.begun_call() == Some("ApprovalService/DecideApproval"));
+    let named: BTreeSet<&str> =
+        decisions.filter(is_by_approver).flat_map(|leaf| &leaf.touched).map(|it| it.resource.as_str()).collect();
+    for ballot in ballots["ballots"].as_array().unwrap() {
+        assert!(named.contains(ballot["proposal"].as_str().unwrap()), "no approver is named for {ballot}");
+    }
+    let store = stores::open(federation, "FR".parse().unwrap()).await.unwrap();
+    for id in drafted {
+        // An erased record has no row.
+        let row = store.records().get(*id).await.unwrap();
+        let was_approved = row.is_none_or(|row| !row.shares.is_empty() || row.ballot.is_some());
+        assert!(!was_approved || named.contains(id.to_string().as_str()), "no approver is named for {id}");
+    }
+    store.close().await;
+}
+
+/// The report lists the calls that the kills have broken off, and no others. So does `who-saw` for their records.
+async fn assert_unfinished_calls_are_shown(setup: &mut Setup) {
+    let report = setup.ok("FR", Role::Auditor, &["audit", "report"]).await;
+    setup.federation.kill(FR);
+    let log = leaves_on_disk(&setup.federation).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    let log = &log[..usize::try_from(report["log"]["size"].as_u64().unwrap()).unwrap()];
+    let ended: BTreeSet<_> = log.iter().filter(|it| it.begun_call().is_none()).map(|it| &it.request_id).collect();
+    let unfinished = (0_u64..).zip(log).filter(|(_, it)| it.begun_call().is_some() && !ended.contains(&it.request_id));
+    let unfinished: Vec<_> = unfinished.collect();
+    let listed = report["unfinished"].as_array().into_iter().flatten().map(|call| call["leaf"].as_u64().unwrap());
+    assert_eq!(listed.collect::<Vec<_>>(), unfinished.iter().map(|(leaf, _)| *leaf).collect::<Vec<_>>());
+    let touched = unfinished.iter().flat_map(|(_, leaf)| &leaf.touched);
+    for record in touched.filter(|it| it.resource.parse::<RecordId>().is_ok()).take(3) {
+        let seen = setup.ok("FR", Role::Auditor, &["audit", "who-saw", &record.resource]).await;
+        assert_eq!(seen["unfinished"].as_array().map(Vec::len), Some(1), "{seen}");
     }
 }
 

@@ -46,9 +46,6 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     }
     let id = asked["id"].as_str().unwrap();
     setup.refused(Exit::NoQuorum, "FR", Approver, &["approve", "yes", id], &["NO_QUORUM"]).await;
-    // The submitted command may still be committed, so the approval cannot be refused any more.
-    let no = ["approve", "no", id, "--reason", "We changed our mind."];
-    setup.refused(Exit::Conflict, "FR", Approver, &no, &["APPROVAL_UNDERWAY", "may still take effect"]).await;
 
     // With a quorum again, the approval is still waiting, and is carried out once.
     for host in 2..4 {

@@ -18,8 +18,9 @@ use comity_proto::v1;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
-use crate::caller::{AccessScope, context};
+use crate::caller::{AccessScope, Caller, context};
 use crate::convert;
+use crate::layer::DECIDE_APPROVAL;
 use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
@@ -42,6 +43,18 @@ fn listed_already(ListedAlready { id, is_entry, name }: ListedAlready) -> v1::Li
 fn obstacles(reached: Reached) -> v1::ApprovalObstacles {
     let codes = reached.missing_codes.into_iter().map(convert::raw_code).collect();
     v1::ApprovalObstacles { codes, widens: reached.widens }
+}
+
+/// Records who is about to decide, with which key, and on what. Taking back "all" can need several leaves.
+async fn record_begin(node: &Node, caller: &Caller, scope: &AccessScope, id: &str) -> Result<(), Status> {
+    let resources = node.approvals.resources(&caller.peer.id, id).await.map_err(status::of)?;
+    for resources in resources.chunks(AccessScope::MAX_TOUCHED) {
+        let mut touched = vec![Touched::resource(id)];
+        touched.extend(resources.iter().map(Touched::resource));
+        touched.push(caller.peer.logged.touched_key());
+        caller.record_begin(node, DECIDE_APPROVAL, scope, touched).await?;
+    }
+    Ok(())
 }
 
 /// What a decision is about, each with the state of the approval. The items of an approved set have their own results, which
@@ -181,6 +194,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
                 return Err(status::not_serving(&state, Listener::Operator));
             }
         }
+        record_begin(&self.node, &caller, &scope, &id).await?;
         // Receives the decided approval, unless this call is a repetition.
         let (made, mut done) = oneshot::channel();
         let approval = id.clone();

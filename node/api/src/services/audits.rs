@@ -55,7 +55,8 @@ fn words(filter: &v1::AccessRecordFilter) -> String {
     fn only_if(is_id: bool, text: &str) -> &str {
         if is_id || text.is_empty() { text } else { "…" }
     }
-    let is_call = RPCS.iter().any(|rpc| rpc.name.starts_with(filter.action.trim_end_matches('*')));
+    let call = filter.action.strip_prefix(comity_core::access::BEGIN_PREFIX).unwrap_or(&filter.action);
+    let is_call = RPCS.iter().any(|rpc| rpc.name.starts_with(call.trim_end_matches('*')));
     let texts = [
         ("person", only_if(filter.who.parse::<SpiffeId>().is_ok(), &filter.who)),
         ("role", only_if(filter.role.parse::<Role>().is_ok(), &filter.role)),

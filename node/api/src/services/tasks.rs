@@ -85,6 +85,7 @@ impl v1::task_service_server::TaskService for Tasks {
                 }
                 _ => Err(status::field("ids", FieldProblem::invalid("expected an id such as A-7K3M9QXT/3F9A2C1D07"))),
             },
+            Tick::LateRequestKept => convert::parse("ids", text).map(|id: ApprovalId| id.to_string()),
             Tick::RecordsKept => convert::parse("ids", text).map(|party: MemberId| party.to_string()),
             Tick::PrintoutsDestroyed
             | Tick::ApplicantTold

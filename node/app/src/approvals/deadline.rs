@@ -26,8 +26,8 @@ impl Approvals {
         action: &Action,
     ) -> Result<Option<Deadline>, AppError> {
         let of_ballots = self.agreed_list.consensus().read(|list| ballot_due(list, action));
-        // An interrupted set never expires.
-        let expiry = approval.outcome.is_none().then_some(approval.expires);
+        // What may still commit never expires.
+        let expiry = (!approval.may_be_submitted()).then_some(approval.expires);
         let days = match action {
             Action::Record(_) => self.days_of_messages(person, action.records()).await?,
             Action::Command(_) | Action::Set(_) => self.days_of_requests_to_delist(person, action.commands()).await?,

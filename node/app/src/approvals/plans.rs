@@ -92,6 +92,9 @@ impl Approvals {
     }
 
     /// Plans an approved action, and commits that plan.
+    ///
+    /// # Errors
+    /// [`AppError::Unsettled`] unless it is known that this attempt has had no effect.
     #[boxed]
     pub(super) async fn carry_out(
         &self,
@@ -104,20 +107,21 @@ impl Approvals {
         match &view.action {
             Action::Command(action) => {
                 let plan = self.ballots.plan(occasion, action).await?;
-                self.ballots.commit(action, plan, people).await
+                self.ballots.commit(&view.approval.id, action, plan, people).await
             }
             Action::Record(action) => {
                 let plan = self.plan_on_records(occasion, action).await?;
-                self.records.commit(occasion, plan).await?;
+                self.records.commit(occasion, plan).await.map_err(AppError::unsettled_unless_refused)?;
                 // The text is a version of the record now, so the approval needs no copy of it.
                 if let RecordAction::Correction(_) = action {
                     self.store_action_as_shown(view).await?;
                 }
-                self.outcome_on_records(author, action).await
+                self.outcome_on_records(author, action).await.map_err(AppError::unsettled)
             }
             Action::Recall(action) => {
                 self.recalls.plan(occasion, action).await?;
-                let outcome = self.recalls.commit(action, author, approver).await?;
+                let committed = self.recalls.commit(action, author, approver).await;
+                let outcome = committed.map_err(AppError::unsettled_unless_refused)?;
                 // From now on the approval shows what was taken back, which may be less than was requested.
                 if let RecallAction::TakeBack(_) = action {
                     self.store_action_as_shown(view).await?;
@@ -127,29 +131,35 @@ impl Approvals {
             Action::Policy(action) => {
                 self.policies.plan(action).await?;
                 self.records.cap_hidden_evidence(approver, action).await?;
-                let applied = self.policies.commit(action, author, approver).await?;
-                self.confirm_applied(action).await.map(|()| applied)
+                let committed = self.policies.commit(action, author, approver).await;
+                let applied = committed.map_err(AppError::unsettled_unless_refused)?;
+                self.confirm_applied(action).await.map(|()| applied).map_err(AppError::unsettled)
             }
-            Action::Pins(action) => self.pins.commit(action, author, approver).await,
+            Action::Pins(action) => {
+                self.pins.commit(action, author, approver).await.map_err(AppError::unsettled_unless_refused)
+            }
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
                 let declared = match self.confirmation.plan_loss(occasion, lost, reason).await? {
                     LossPlan::Declare { lost } => {
                         self.pins.note_restored().await?;
-                        self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone()).await?
+                        self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone()).await
                     }
                     LossPlan::Declared { leaf, incarnation } => {
-                        self.confirmation.outcome_of_loss(leaf, incarnation, 0).await?
+                        self.confirmation.outcome_of_loss(leaf, incarnation, 0).await
                     }
                 };
-                self.warn_of_restored_policies().await.map(|()| declared)
+                let declared = declared.map_err(AppError::unsettled_unless_refused)?;
+                self.warn_of_restored_policies().await.map(|()| declared).map_err(AppError::unsettled)
             }
             Action::Set(_) => Err(is_a_set(&view.approval.id)),
         }
     }
 
-    async fn store_action_as_shown(&self, view: &ApprovalView) -> Result<(), InternalError> {
+    /// Comes after the action has been committed.
+    async fn store_action_as_shown(&self, view: &ApprovalView) -> Result<(), AppError> {
         let payload = comity_core::canonical::to_vec(&view.action);
-        self.store.approvals().replace_payload(&view.approval.id, payload).await.map_err(InternalError::Store)
+        let stored = self.store.approvals().replace_payload(&view.approval.id, payload).await;
+        stored.map_err(|error| AppError::from(InternalError::Store(error)).unsettled())
     }
 
     /// What a committed action has done.

@@ -42,6 +42,8 @@ impl Approvals {
         basis: Basis,
         depth: Depth,
     ) -> Result<ApprovalView, AppError> {
+        // What an earlier attempt has stored says nothing about the one that runs.
+        approval.outcome.take_if(|_| approval.state == ApprovalState::Running);
         let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
         // The stored one is replaced a moment after its text is gone.
         let without_name = self.summary_without_name(&action, &approval.summary).await?;
@@ -69,6 +71,10 @@ impl Approvals {
                     let others = self.recalls.remaining_records(person, &action.records()).await?;
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
                     Vec::new()
+                }
+                Action::Recall(RecallAction::Recall { recall, .. }) => {
+                    let tabling = self.recalls.tabling_of(recall.about).await?;
+                    tabling.into_iter().map(|approval| Attention::BallotMayOpen { approval }).collect()
                 }
                 Action::Recall(RecallAction::TakeBack(chosen)) => {
                     Vec::from_iter(self.recalls.caution_of_take_back(person, chosen).await?)
@@ -189,6 +195,16 @@ impl Approvals {
         }
     }
 
+    /// The ids of an approval's records, ballots, entries or policies, for the access log.
+    ///
+    /// # Errors
+    /// As [`Self::approval`].
+    #[boxed]
+    pub async fn resources(&self, person: &SpiffeId, id: &str) -> Result<Vec<String>, AppError> {
+        let (_, action, _) = self.find_visible(person, id).await?;
+        Ok(action.resources())
+    }
+
     /// Whether approving would only fail. One that was begun must be brought to its end, whatever that is.
     async fn is_dead(&self, person: &SpiffeId, approval: &Approval, action: &Action) -> Result<bool, AppError> {
         if approval.state != ApprovalState::Pending || approval.outcome.is_some() {
@@ -231,7 +247,11 @@ impl Approvals {
         self.view(person, approval, action, basis, Depth::Decision).await
     }
 
-    async fn find_visible(&self, person: &SpiffeId, id: &str) -> Result<(Approval, Action, Basis), AppError> {
+    pub(super) async fn find_visible(
+        &self,
+        person: &SpiffeId,
+        id: &str,
+    ) -> Result<(Approval, Action, Basis), AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
         let approval = found.ok_or(AppError::NotFound("approval"))?;
         let action = self.records.action_for(person, &approval).await?;

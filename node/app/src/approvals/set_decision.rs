@@ -11,6 +11,7 @@ use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
 
 use crate::approvals::Approvals;
+use crate::approvals::attempt::{Attempt, Ending};
 use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::set_view::counts;
 use crate::approvals::view::{ApprovalView, SetDecision};
@@ -53,12 +54,13 @@ impl Approvals {
             self.ensure_not_too_early(set, &decision).await?;
         }
         let people = self.signatures_of_items(approver, waiting, set, &decision).await?;
-        self.store.approvals().claim_set(id, approver, decision.struck, comity_system::now()).await?;
-        let work = tokio::spawn(self.clone().run(approver.clone(), id.clone(), set.clone(), people));
+        let (attempt, _) = self.claim(id, approver, decision.struck).await?;
+        let work = tokio::spawn(self.clone().run(attempt, approver.clone(), id.clone(), set.clone(), people));
         if let Ok(ended) = tokio::time::timeout(ANSWER_AFTER, work).await {
-            ended.map_err(|error| InternalError::Stopped(error.to_string()))??;
+            let ended = ended.unwrap_or_else(|error| Err(InternalError::Stopped(error.to_string()).into()));
+            ended.map_err(AppError::unsettled)?;
         }
-        self.approval(approver, id).await
+        self.approval(approver, id).await.map_err(AppError::unsettled)
     }
 
     /// Keeps a set pending if nothing of it can be done now, but something later. Otherwise it would fail for good.
@@ -73,35 +75,43 @@ impl Approvals {
     #[boxed]
     async fn run(
         self,
+        attempt: Attempt,
         approver: SpiffeId,
         id: String,
         set: SetAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
-        let ended = self.carry_out_and_finish(&approver, &id, &set, people).await;
-        if let Err(error) = &ended {
-            match error {
-                AppError::Internal(error) => tracing::error!(approval = id, %error, "a set is not finished"),
-                error => tracing::warn!(approval = id, reason = %error.reason(), "a set is not finished"),
-            }
-            // INVARIANT: a set whose commands other nodes may have received cannot be refused. Another approval continues it.
-            self.store.approvals().put_back(&id, Some(Outcome::Submitted)).await?;
+        let carried_out = self.carry_out_set(&approver, &id, &set, people).await;
+        match &carried_out {
+            Err(AppError::Internal(error)) => tracing::error!(approval = id, %error, "a set is not finished"),
+            Err(error) => tracing::warn!(approval = id, reason = %error.reason(), "a set is not finished"),
+            Ok(_) => {}
         }
-        ended
+        let ending = match &carried_out {
+            Ok((outcome, 0)) => Ending::Over(outcome.clone()),
+            // INVARIANT: a set with an item that may still commit is neither done nor failed.
+            Ok(_) | Err(_) => Ending::Pending(Some(Outcome::Submitted)),
+        };
+        attempt.end(ending).await?;
+        carried_out.map(drop)
     }
 
-    async fn carry_out_and_finish(
+    async fn carry_out_set(
         &self,
         approver: &SpiffeId,
         id: &str,
         set: &SetAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
-    ) -> Result<(), AppError> {
+    ) -> Result<(Outcome, usize), AppError> {
         self.mark_struck_drafts(approver, id, set).await?;
         self.ballots.carry_out_set(id, set, people).await?;
-        let SetCounts { done, not_done, struck, .. } = counts(set, &self.item_states(id).await?);
-        self.store.approvals().finish(id, Outcome::SetCarriedOut { done, not_done, struck }).await?;
-        Ok(())
+        self.outcome_of_set(id, set).await
+    }
+
+    /// What has become of the items so far, and how many have no result yet.
+    pub(super) async fn outcome_of_set(&self, id: &str, set: &SetAction) -> Result<(Outcome, usize), AppError> {
+        let SetCounts { items, done, not_done, struck } = counts(set, &self.item_states(id).await?);
+        Ok((Outcome::SetCarriedOut { done, not_done, struck }, items.saturating_sub(done + not_done + struck)))
     }
 
     async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &SetAction) -> Result<(), AppError> {

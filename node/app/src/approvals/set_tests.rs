@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use comity_core::action::CommandAction;
 use comity_core::approval::{Attention, Details, ItemState, SetCounts};
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
@@ -273,8 +274,6 @@ async fn after_a_crash_the_rest_is_done_once_and_submitted_items_cannot_be_struc
     stored.put_back(&id, Some(Outcome::Interrupted)).await.unwrap();
     edit(&node, ids[0]).await;
 
-    let refused = node.approvals.decide(&approver(), &id, Decided::No("no".to_owned())).await;
-    assert_eq!(refused.unwrap_err().reason(), Reason::ApprovalUnderway);
     assert_eq!(node.approve_with(&id, striking(&[2])).await.unwrap_err().reason(), Reason::ApprovalUnderway);
     let done = node.approve_with(&id, SetDecision::default()).await.unwrap();
     assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 3, not_done: 0, struck: 1 });
@@ -282,20 +281,20 @@ async fn after_a_crash_the_rest_is_done_once_and_submitted_items_cannot_be_struc
 }
 
 #[tokio::test]
-async fn a_submitted_draft_that_was_edited_may_still_take_effect_and_an_unsent_one_can_be_struck() {
+async fn a_set_stays_pending_while_an_item_that_cannot_be_submitted_again_may_still_commit() {
     let node = TestNode::new().await;
     let ids = drafts(&node, &NAMES[..3]).await;
     let (id, stored) = (waiting_tablings(&node, &ids).await, node.approvals.store.approvals());
     stored.claim_set(&id, &approver(), [].into(), comity_system::now()).await.unwrap();
-    stored.mark_submitted(&id, vec![1, 2]).await.unwrap();
-    stored.mark_unsent(&id, vec![2]).await.unwrap();
+    stored.mark_submitted(&id, vec![1]).await.unwrap();
     stored.put_back(&id, Some(Outcome::Submitted)).await.unwrap();
     edit(&node, ids[0]).await;
     assert_eq!(items(&node, &id).await[0].attention, [Attention::ChangedAndSubmitted]);
 
-    let set = node.approve_with(&id, striking(&[2])).await.unwrap().set.unwrap();
-    assert_eq!((set.counts, set.struck), (SetCounts { items: 3, done: 1, not_done: 1, struck: 1 }, [2].into()));
-    assert_eq!(items(&node, &id).await[0].outcome.as_ref().unwrap().code, Some(Outcome::Submitted.to_raw()));
+    let view = node.approve_with(&id, striking(&[2])).await.unwrap();
+    assert_eq!(view.approval.state, ApprovalState::Pending);
+    assert_eq!(view.set.unwrap().counts, SetCounts { items: 3, done: 1, not_done: 0, struck: 1 });
+    assert_eq!(items(&node, &id).await[0].state, ItemState::Submitted);
 }
 
 #[tokio::test]

@@ -1,13 +1,16 @@
 mod cases;
 mod events;
+mod failed_writes;
+mod late_commits;
 mod rows;
 mod table;
 
 use comity_core::RecordId;
+use comity_core::action::CommandAction;
 use comity_core::approval::Details;
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::Code as _;
-use comity_core::list::Choice;
+use comity_core::list::{Choice, Refusal};
 use comity_core::reason::Reason;
 use comity_core::testing::{command_id, member};
 
@@ -78,9 +81,9 @@ fn only_a_refused_vote_is_explained_as_one_that_does_not_count() {
     let (ballot, command_id) = (Hex32([1; 32]), command_id(1));
     let refused = || AppError::Refused(Refusal::NothingToReplace(command_id));
     let vote = CommandAction::Vote { ballot, choice: Choice::Yes, reason: None, replaces: None, command_id };
-    let explained = explain_lost_vote(&vote.into(), refused());
+    let explained = attempt::explain_failure(&vote.into(), refused());
     assert!(matches!(explained, AppError::Precondition { reason: Reason::NothingToReplace, .. }), "{explained:?}");
     assert!(explained.to_string().starts_with("the vote does not count"), "{explained}");
-    let other = explain_lost_vote(&CommandAction::LiftHold { ballot, command_id }.into(), refused());
+    let other = attempt::explain_failure(&CommandAction::LiftHold { ballot, command_id }.into(), refused());
     assert!(matches!(other, AppError::Refused(_)), "{other:?}");
 }

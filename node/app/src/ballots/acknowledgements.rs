@@ -65,6 +65,8 @@ impl Ballots {
             }
             results.push((id, name, lacking.err()));
         }
+        let unsigned: Vec<_> = commands.iter().map(|(_, prepared, _)| &prepared.command).collect();
+        self.get_ready_for(&unsigned).await?;
         let submitted = self.submit_all(commands).await;
         if let Some(error) = submitted.stopped {
             return Err(error);

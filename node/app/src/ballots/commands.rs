@@ -10,7 +10,7 @@ use comity_core::list::{
 };
 use comity_core::reason::Reason;
 use comity_core::view::{Views, commitment};
-use comity_core::{FieldProblem, KeyId, VersionId, Violations};
+use comity_core::{FieldProblem, KeyId, VersionId, Violations, sha256};
 use comity_store::records::StoredRecord;
 
 use crate::ballots::Ballots;
@@ -43,6 +43,11 @@ impl From<Command> for Prepared {
 }
 
 impl Prepared {
+    /// The hash of its payload. For a tabling, that is the id of the ballot.
+    pub(super) fn hash(&self) -> Hex32 {
+        Hex32(sha256(&self.command.to_payload()))
+    }
+
     /// Adds the signatures of the new keys and of the people after that of the decision key.
     fn complete(&self, mut envelope: Envelope, people: Vec<EnvelopeSignature>) -> Envelope {
         for signature in self.signatures.iter().cloned().chain(people) {
@@ -116,8 +121,7 @@ impl Ballots {
         let views = views.ok_or_else(|| changed(row.id))?;
         let public_part = proposal_of(row)?.public_part();
         let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&public_part) };
-        let commitments =
-            vec![commitment(views.read_salt, &views.read), commitment(views.read_sources_salt, &views.read_sources)];
+        let commitments = commitments_to(views);
         Ok(self.tabling(motion_of(row.id, amends), (text, public_part.document_version()), commitments, command_id))
     }
 
@@ -187,6 +191,8 @@ impl Ballots {
     ) -> Result<u64, AppError> {
         let envelope = prepared.complete(self.signed(&prepared.command).await?, people).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text.clone() };
+        #[cfg(test)]
+        self.quorum.hold_if_lost(&submission)?;
         let submitted = match company {
             Company::Alone => self.consensus.submit(submission).await,
             Company::Batch => self.consensus.submit_in_batch(submission).await,
@@ -241,6 +247,11 @@ impl Ballots {
         let signatures = vec![EnvelopeSignature { keyid: KeyId::of(&key.verifying_key()), sig }];
         Ok(Envelope { payload_type, payload, signatures })
     }
+}
+
+/// What a tabling says of the version that it comes from. No two versions have the same.
+pub(super) fn commitments_to(views: &Views) -> Vec<Hex32> {
+    vec![commitment(views.read_salt, &views.read), commitment(views.read_sources_salt, &views.read_sources)]
 }
 
 fn token_is_gone(why: &str) -> AppError {

@@ -19,23 +19,16 @@ pub(super) struct Submitted<K> {
     pub(super) decided: Vec<(K, Result<u64, AppError>)>,
     /// Why the others are not.
     pub(super) stopped: Option<AppError>,
-    /// Those of the others that were never begun.
-    pub(super) unsent: Vec<K>,
 }
 
 impl Ballots {
     /// Begins the commands in their order, but they can overtake each other. Overload slows them down, and does not
-    /// stop them. The same command is accepted only once.
+    /// stop them. The same command is accepted only once. [`Self::get_ready_for`] comes before it.
     pub(super) async fn submit_all<K: Send + Sync>(
         &self,
         mut open: Vec<(K, Prepared, Vec<EnvelopeSignature>)>,
     ) -> Submitted<K> {
-        let mut submitted = Submitted { decided: Vec::new(), stopped: None, unsent: Vec::new() };
-        let commands = Vec::from_iter(open.iter().map(|(_, prepared, _)| &prepared.command));
-        if let Err(error) = self.get_ready_for(&commands).await {
-            let unsent = open.into_iter().map(|(key, ..)| key).collect();
-            return Submitted { stopped: Some(error), unsent, ..submitted };
-        }
+        let mut submitted = Submitted { decided: Vec::new(), stopped: None };
         for _ in 0..BUSY_ATTEMPTS_MAX {
             let applied_before = self.agreed_list.commands_applied();
             let mut attempts = Vec::new();
@@ -63,6 +56,10 @@ impl Ballots {
     }
 
     async fn has_quorum(&self, applied_before: u64) -> bool {
+        #[cfg(test)]
+        if self.quorum.is_lost() {
+            return false;
+        }
         self.agreed_list.commands_applied() != applied_before || self.agreed_list.read_barrier_for_set().await.is_ok()
     }
 }

@@ -1,13 +1,14 @@
 //! Tabling motions that have no proposal, and withdrawing ballots.
 
 use comity_core::action::CommandAction;
-use comity_core::list::{Ballot, Motion, Statement};
-use comity_core::{FieldProblem, SpiffeId, Violations};
+use comity_core::list::{Ballot, Command, Motion, Statement};
+use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 
 use crate::action::Asked;
 use crate::ballots::Ballots;
+use crate::ballots::commands::commitments_to;
 use crate::boxed::boxed;
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::fresh;
 
 impl Ballots {
@@ -54,10 +55,29 @@ impl Ballots {
     pub async fn ask_withdraw(&self, author: &SpiffeId, ballot: &str) -> Result<Asked, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("withdraw: {}", self.about(&ballot).await?);
-        self.asked(author, withdrawal_of(&ballot)?, summary).await
+        self.asked(author, self.withdrawal_of(&ballot).await?, summary).await
     }
-}
 
-pub(super) fn withdrawal_of(ballot: &Ballot) -> Result<CommandAction, AppError> {
-    Ok(CommandAction::Withdraw { proposal: ballot.proposal(), ballot: ballot.id, command_id: fresh::command_id()? })
+    /// The withdrawal of a ballot also withdraws its proposal, unless that was edited or erased after its tabling had
+    /// been refused. The proposal is then no longer what the ballot is about.
+    pub(super) async fn withdrawal_of(&self, ballot: &Ballot) -> Result<CommandAction, AppError> {
+        let proposal = match ballot.proposal() {
+            Some(proposal) if self.has_tabled_version(ballot, proposal).await? => Some(proposal),
+            _ => None,
+        };
+        Ok(CommandAction::Withdraw { proposal, ballot: ballot.id, command_id: fresh::command_id()? })
+    }
+
+    async fn has_tabled_version(&self, ballot: &Ballot, proposal: RecordId) -> Result<bool, AppError> {
+        let row = self.store.records().get(proposal).await.map_err(InternalError::Store)?;
+        if row.is_some_and(|row| row.ballot == Some(ballot.id)) {
+            return Ok(true);
+        }
+        // A restored store can have the version without its ballot.
+        let views = self.store.outbox().views(&[proposal]).await.map_err(InternalError::Store)?.remove(&proposal);
+        Ok(match (self.own_command_at(ballot.leaf).await?, views) {
+            (Some((Command::Table(table), _)), Some(views)) => table.commitments == commitments_to(&views),
+            _ => false,
+        })
+    }
 }

@@ -19,11 +19,16 @@ use crate::plan::{ActionObstacle, Occasion, Planned};
 /// What approving a command would do.
 pub(crate) enum CommandPlan {
     Submit(Box<Prepared>),
-    /// An earlier attempt reached the log, at this leaf and with a payload of this hash. Only its result is not stored.
-    Accepted {
-        leaf: u64,
-        hash: Hex32,
-    },
+    /// An earlier attempt reached the log. Only its result is not stored.
+    Accepted(InLog),
+}
+
+/// Where the members' log has a command.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct InLog {
+    pub(crate) leaf: u64,
+    /// The hash of its payload. For a tabling, that is the id of the ballot.
+    pub(crate) hash: Hex32,
 }
 
 /// The proposal that a command tables, as it is now. A set reads those of its items together.
@@ -54,7 +59,11 @@ impl Ballots {
         }
         let draft = Draft { row: row.as_ref(), views: views.as_ref() };
         if occasion.is_open() {
-            return self.plan_open(action, draft).await;
+            let plan = self.plan_open(action, draft).await?;
+            if let (CommandPlan::Submit(_), Some(row)) = (&plan, &row) {
+                row.expect_no_tabling(occasion.approval().map(|approval| approval.id.as_str()))?;
+            }
+            return Ok(plan);
         }
         Ok(CommandPlan::Submit(Box::new(self.plan_anew(action, draft).await?)))
     }
@@ -62,7 +71,7 @@ impl Ballots {
     /// Plans a command of which an earlier attempt may have reached the log.
     pub(super) async fn plan_open(&self, action: &CommandAction, draft: Draft<'_>) -> Planned<CommandPlan> {
         if let Some(accepted) = self.accepted(action).await? {
-            return Ok(accepted);
+            return Ok(CommandPlan::Accepted(accepted));
         }
         let planned = self.plan_anew(action, draft).await.and_then(|prepared| {
             // A request is not checked like this, because it may build on another one that still waits.
@@ -72,7 +81,7 @@ impl Ballots {
         match planned {
             Ok(prepared) => Ok(CommandPlan::Submit(Box::new(prepared))),
             // The obstacle may be the command itself, if an earlier attempt reached the log just now.
-            Err(obstacle) => self.accepted(action).await?.ok_or(obstacle),
+            Err(obstacle) => self.accepted(action).await?.map(CommandPlan::Accepted).ok_or(obstacle),
         }
     }
 
@@ -146,19 +155,23 @@ impl Ballots {
     }
 
     /// Looks for a command in the log. A tabling is not built again for that, because its proposal may have changed.
-    async fn accepted(&self, action: &CommandAction) -> Result<Option<CommandPlan>, AppError> {
+    pub(crate) async fn accepted(&self, action: &CommandAction) -> Result<Option<InLog>, AppError> {
         let Some(id) = action.command_id() else {
             // An administrator has chosen the id of a command about keys, so its bytes must be the same, too.
-            let command = self.prepare(action).await?.command;
-            let hash = Hex32(sha256(&command.to_payload()));
-            return Ok(self.accepted_before(&command).await?.map(|leaf| CommandPlan::Accepted { leaf, hash }));
+            let prepared = self.prepare(action).await?;
+            let hash = prepared.hash();
+            return Ok(self.accepted_before(&prepared.command).await?.map(|leaf| InLog { leaf, hash }));
         };
         let Some(leaf) = self.consensus.read(|list| list.accepted_at(id)) else { return Ok(None) };
-        let envelope = self.consensus.envelope(leaf).await.map_err(InternalError::List)?;
-        let own = envelope.and_then(|bytes| Envelope::from_bytes(&bytes).ok()).filter(|envelope| {
-            let command = Command::from_payload(&envelope.payload_type, &envelope.payload).and_then(Result::ok);
-            command.is_some_and(|command| command.member() == self.members.member())
-        });
-        Ok(own.map(|envelope| CommandPlan::Accepted { leaf, hash: Hex32(sha256(&envelope.payload)) }))
+        Ok(self.own_command_at(leaf).await?.map(|(_, hash)| InLog { leaf, hash }))
+    }
+
+    /// The command at a leaf of the members' log and the hash of its payload, if it is this member's.
+    pub(super) async fn own_command_at(&self, leaf: u64) -> Result<Option<(Command, Hex32)>, AppError> {
+        let bytes = self.consensus.envelope(leaf).await.map_err(InternalError::List)?;
+        let Some(envelope) = bytes.and_then(|bytes| Envelope::from_bytes(&bytes).ok()) else { return Ok(None) };
+        let command = Command::from_payload(&envelope.payload_type, &envelope.payload).and_then(Result::ok);
+        let own = command.filter(|command| command.member() == self.members.member());
+        Ok(own.map(|command| (command, Hex32(sha256(&envelope.payload)))))
     }
 }

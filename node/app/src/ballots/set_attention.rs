@@ -63,7 +63,7 @@ impl Ballots {
                     cautions.next().into_iter().flatten().chain(found).chain(no_own_reasons(item)).collect()
                 }
                 Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],
-                Next::Planned(CommandPlan::Accepted { .. }) | Next::Nothing => Vec::new(),
+                Next::Planned(CommandPlan::Accepted(_)) | Next::Nothing => Vec::new(),
             };
             if !attention.is_empty() {
                 found.insert(item.number, attention);

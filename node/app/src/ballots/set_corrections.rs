@@ -8,7 +8,6 @@ use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::Ballots;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
-use crate::ballots::motions::withdrawal_of;
 use crate::ballots::set_items::ROWS_PER_STEP;
 use crate::ballots::set_requests::AskedSet;
 use crate::boxed::boxed;
@@ -33,12 +32,15 @@ impl Ballots {
             let proposals: Vec<RecordId> = found.iter().filter_map(|it| it.ballot.as_ref().ok()?.proposal()).collect();
             let visible = self.records.visible_rows(author, &proposals).await?;
             for named in found {
-                let checked = named.ballot.and_then(|ballot| {
-                    let item = withdrawal_of(&ballot)?;
+                let withdrawal = match named.ballot {
+                    Ok(ballot) => Ok((self.withdrawal_of(&ballot).await?, ballot)),
+                    Err(error) => Err(error),
+                };
+                let checked = withdrawal.and_then(|(item, ballot)| {
                     self.check_on_list(&item)?;
                     ensure_class(&ballot, class)?;
                     // Only who may see all of its proposals sees a set.
-                    let is_visible = ballot.proposal().is_none_or(|id| visible.contains_key(&id));
+                    let is_visible = item.about().records.iter().all(|id| visible.contains_key(id));
                     is_visible.then_some(item).ok_or(AppError::NotFound("proposal"))
                 });
                 match checked {

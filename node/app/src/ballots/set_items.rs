@@ -43,7 +43,7 @@ pub(crate) struct SetItem {
 pub(crate) enum Next {
     Planned(CommandPlan),
     Fail(ActionObstacle),
-    /// An earlier attempt may still reach the log, and its command cannot be built again.
+    /// An earlier attempt may still reach the log, and it cannot be submitted again.
     Unconfirmed,
     /// It is struck, has its result, or was not asked about.
     Nothing,
@@ -58,13 +58,14 @@ impl SetItem {
         if let Next::Planned(CommandPlan::Submit(prepared)) = &self.next { Some(prepared) } else { None }
     }
 
-    /// INVARIANT: a tabling that was submitted is not reported as failed. The other nodes know nothing of what became of its draft.
-    fn next_after(&self, obstacle: ActionObstacle) -> Next {
-        match (self.state, &self.action) {
-            (ItemState::Submitted, CommandAction::Table { .. }) => Next::Unconfirmed,
-            _ => Next::Fail(obstacle),
-        }
+    pub(super) fn next_after(&self, obstacle: ActionObstacle) -> Next {
+        if may_still_commit(self.state, &obstacle.error) { Next::Unconfirmed } else { Next::Fail(obstacle) }
     }
+}
+
+/// INVARIANT: an item that other nodes may hold is not reported as failed. They know nothing of this node's obstacles.
+pub(super) fn may_still_commit(state: ItemState, obstacle: &AppError) -> bool {
+    state == ItemState::Submitted && !obstacle.is_final_refusal()
 }
 
 /// What was read for the items of one step.

@@ -1,19 +1,17 @@
 //! Carries out the approved items of a set.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::approval::ItemState;
-use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::BallotId;
 use comity_core::outcome::Outcome;
-use comity_core::{RecordId, VersionId, sha256};
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;
-use crate::ballots::plans::CommandPlan;
-use crate::ballots::set_items::{Next, SetItem};
+use crate::ballots::carried_out::tabling;
+use crate::ballots::plans::{CommandPlan, InLog};
+use crate::ballots::set_items::{Next, SetItem, may_still_commit};
 use crate::error::{AppError, InternalError};
 
 /// How many items are checked, recorded, submitted and stored together.
@@ -43,65 +41,83 @@ impl Ballots {
     async fn carry_out_items(
         &self,
         approval: &str,
-        items: Vec<SetItem>,
+        mut items: Vec<SetItem>,
         people: &mut BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
-        let (mut commands, mut decided, mut sent) = (Vec::new(), Vec::new(), Vec::new());
-        let waited: BTreeSet<usize> =
-            items.iter().filter(|item| item.state == ItemState::Waiting).map(|item| item.number).collect();
-        let mut results = Vec::new();
-        for SetItem { number, action, next, .. } in items {
-            match next {
-                Next::Planned(CommandPlan::Submit(prepared)) => {
-                    let hash = Hex32(sha256(&prepared.command.to_payload()));
-                    sent.extend(tabling(&action, hash));
-                    commands.push(((number, action, hash), *prepared, people.remove(&number).unwrap_or_default()));
-                }
-                Next::Planned(CommandPlan::Accepted { leaf, hash }) => decided.push(((number, action, hash), Ok(leaf))),
-                Next::Fail(obstacle) => decided.push(((number, action, Hex32([0; 32])), Err(obstacle.error))),
-                Next::Unconfirmed => results.push(ItemResult { number, outcome: Outcome::Submitted }),
-                Next::Nothing => {}
+        let commands: Vec<_> = items.iter().filter_map(|item| Some(&item.prepared()?.command)).collect();
+        self.get_ready_for(&commands).await?;
+        let tablings = items.iter().filter_map(|item| tabling(&item.action, item.prepared()?.hash())).collect();
+        let mut refused = self.begin_tablings(approval, tablings).await?;
+        for item in &mut items {
+            if let CommandAction::Table { proposal, .. } = &item.action
+                && let Some(error) = refused.remove(proposal)
+            {
+                item.next = item.next_after(error.into());
             }
         }
-        if !sent.is_empty() {
-            self.record_tabled(&sent).await?;
+
+        let mut to_submit = Vec::new();
+        let mut committed = Vec::new();
+        let mut failed = Vec::new();
+        for SetItem { number, action, state, next, .. } in items {
+            match next {
+                Next::Planned(CommandPlan::Submit(prepared)) => {
+                    let signatures = people.remove(&number).unwrap_or_default();
+                    to_submit.push(((number, action, state, prepared.hash()), *prepared, signatures));
+                }
+                Next::Planned(CommandPlan::Accepted(in_log)) => committed.push((number, action, in_log)),
+                Next::Fail(obstacle) => failed.push(failure(number, &obstacle.error)),
+                Next::Unconfirmed | Next::Nothing => {}
+            }
         }
         // INVARIANT: an item is marked before its command leaves, so that nobody strikes it after a crash.
-        let numbers = commands.iter().map(|((number, ..), ..)| *number).collect();
+        let numbers = to_submit.iter().map(|((number, ..), ..)| *number).collect();
         self.store.approvals().mark_submitted(approval, numbers).await.map_err(InternalError::Store)?;
-        let submitted = self.submit_all(commands).await;
-        decided.extend(submitted.decided);
-        // An item that an earlier attempt submitted stays so.
-        let unsent: Vec<usize> =
-            submitted.unsent.into_iter().map(|(number, ..)| number).filter(|number| waited.contains(number)).collect();
-        if !unsent.is_empty() {
-            self.store.approvals().mark_unsent(approval, unsent).await.map_err(InternalError::Store)?;
+        let submitted = self.submit_all(to_submit).await;
+        for ((number, action, state_before, hash), result) in submitted.decided {
+            match result {
+                Ok(leaf) => committed.push((number, action, InLog { leaf, hash })),
+                Err(error) if may_still_commit(state_before, &error) => {}
+                Err(error) => failed.push(failure(number, &error)),
+            }
         }
+        self.finish_items(approval, &committed, failed).await?;
+        submitted.stopped.map_or(Ok(()), Err)
+    }
 
-        let mut tabled = Vec::new();
-        for ((number, action, hash), result) in decided {
-            let outcome = match result {
-                Ok(leaf) => {
-                    if let CommandAction::Withdraw { proposal: Some(proposal), .. } = action {
-                        self.store.records().withdraw(proposal, comity_system::now()).await?;
-                    }
-                    tabled.extend(tabling(&action, hash));
-                    self.outcome_of(&action, hash, leaf)
-                }
-                Err(error) => Outcome::Failed { reason: Some(error.reason()), message: error.to_string() },
-            };
-            results.push(ItemResult { number, outcome });
+    /// Stores the results of the submitted items that the log has by now.
+    pub(crate) async fn settle_items(&self, approval: &str, set: &SetAction) -> Result<(), AppError> {
+        let states = self.store.approvals().item_states(approval).await.map_err(InternalError::Store)?;
+        let mut committed = Vec::new();
+        for (number, action) in set.numbered() {
+            if states.get(&number) == Some(&ItemState::Submitted)
+                && let Some(in_log) = self.accepted(action).await?
+            {
+                committed.push((number, action.clone(), in_log));
+            }
+        }
+        if committed.is_empty() {
+            return Ok(());
+        }
+        self.finish_items(approval, &committed, Vec::new()).await
+    }
+
+    async fn finish_items(
+        &self,
+        approval: &str,
+        committed: &[(usize, CommandAction, InLog)],
+        mut results: Vec<ItemResult>,
+    ) -> Result<(), AppError> {
+        let actions: Vec<_> = committed.iter().map(|(_, action, in_log)| (action, *in_log)).collect();
+        self.update_records(&actions).await?;
+        for (number, action, in_log) in committed {
+            results.push(ItemResult { number: *number, outcome: self.outcome_of(action, *in_log) });
         }
         // The results come last: an item that has one is not looked at again.
-        if !tabled.is_empty() {
-            self.store.records().mark_all_tabled(tabled, comity_system::now()).await.map_err(InternalError::Store)?;
-        }
-        self.store.approvals().finish_items(approval, results).await.map_err(InternalError::Store)?;
-        submitted.stopped.map_or(Ok(()), Err)
+        Ok(self.store.approvals().finish_items(approval, results).await.map_err(InternalError::Store)?)
     }
 }
 
-fn tabling(action: &CommandAction, ballot: BallotId) -> Option<(RecordId, VersionId, BallotId)> {
-    let CommandAction::Table { proposal, version, .. } = action else { return None };
-    Some((*proposal, *version, ballot))
+fn failure(number: usize, error: &AppError) -> ItemResult {
+    ItemResult { number, outcome: Outcome::Failed { reason: Some(error.reason()), message: error.to_string() } }
 }

@@ -85,6 +85,7 @@ impl Ballots {
         amends: Option<EntryId>,
     ) -> Result<StoredRecord, AppError> {
         self.plan_tabling(&row, row.version, amends.as_ref()).await?;
+        row.expect_no_tabling(None)?;
         // Without a known base, the approval is checked against the text of the request.
         if let Some(entry) = &amends
             && self.records.note::<Base>(row.id).await?.is_none_or(|base| base.entry != *entry)

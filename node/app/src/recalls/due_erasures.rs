@@ -203,8 +203,8 @@ impl Recalls {
             Step::Erase => {
                 let erased = self.store.eraser().erase(self.with_ballots(record), due.version, comity_system::now());
                 match erased.await {
-                    // The record was edited or fetched just now. The next step deals with that.
-                    Err(RecordError::Conflict { .. }) => return Ok(()),
+                    // The record was edited, fetched or tabled just now. The next step deals with that.
+                    Err(RecordError::Conflict { .. } | RecordError::BeingTabled { .. }) => return Ok(()),
                     erased => erased?,
                 }
                 let because = vec![format!("{APPROVER_PREFIX}{}", due.approver)];

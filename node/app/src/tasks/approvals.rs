@@ -1,9 +1,10 @@
-//! The tasks that approvals give: to decide them, or to withdraw those that were overtaken.
+//! The tasks that approvals give: to decide them, to withdraw those that were overtaken, and to undo those that
+//! took effect after their refusal.
 
-use comity_core::Role;
 use comity_core::action::{Action, CommandAction, RecallAction};
-use comity_core::list::EntryId;
-use comity_core::task::TaskKind;
+use comity_core::list::{BallotId, BallotState, EntryId, ListState};
+use comity_core::task::{Remedy, TaskKind, Tick};
+use comity_core::{MemberId, Role};
 use comity_store::approvals::ApprovalState;
 
 use crate::approvals::view::Undecided;
@@ -31,7 +32,28 @@ impl Rooms {
         for undecided in of.pending.dead.iter().filter(|undecided| is_requested_by(undecided, of) == is_own) {
             items.push(self.item_of(TaskKind::WithdrawRequest, undecided, of).await?.notified("overtaken"));
         }
+        if is_own && of.person.role() == Role::Operator {
+            items.extend(self.late_requests(of).await?);
+        }
         Ok(items)
+    }
+
+    async fn late_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let mut items = Vec::new();
+        for (refused, commands) in self.approvals.late_requests(of.person).await? {
+            let mut to_undo = Vec::new();
+            for command in &commands {
+                let Some(in_log) = self.ballots.accepted(command).await? else { continue };
+                to_undo.extend(self.agreed_list.consensus().read(|list| remedy(list, of.own, command, in_log.hash)));
+            }
+            let Some(&(remedy, first)) = to_undo.first() else { continue };
+            let approval = refused.approval.id.clone();
+            // More items of a set can commit after a tick.
+            let key = format!("{approval}/{}", commands.len());
+            let kind = TaskKind::UndoLateRequest { approval, remedy, ballot: first.filter(|_| to_undo.len() == 1) };
+            items.push(Item { keys: vec![format!("late/{key}")], tick_keys: vec![key], ..item(kind, &refused) });
+        }
+        self.with_ticks(Tick::LateRequestKept, of, items).await
     }
 
     async fn item_to_decide(&self, undecided: &Undecided, of: &Asking<'_>) -> Result<Item, AppError> {
@@ -59,6 +81,28 @@ impl Rooms {
             _ => Ok(item),
         }
     }
+}
+
+/// How a committed command with this hash is undone, and on which ballot. `None` if it has no effect any more.
+fn remedy(
+    list: &ListState,
+    member: MemberId,
+    command: &CommandAction,
+    hash: BallotId,
+) -> Option<(Remedy, Option<BallotId>)> {
+    let (remedy, id) = match command {
+        CommandAction::Table { .. } | CommandAction::Motion { .. } => (Remedy::WithdrawBallot, hash),
+        CommandAction::Vote { ballot, .. } => (Remedy::CorrectVote, *ballot),
+        _ => return Some((Remedy::Check, command.about().ballot)),
+    };
+    let ballot = list.ballot(&id)?;
+    let is_undone = match remedy {
+        Remedy::CorrectVote => ballot.votes.get(&member).map(|vote| vote.command) != command.command_id(),
+        _ => matches!(ballot.state, BallotState::Withdrawn | BallotState::Rejected(_)),
+    };
+    // A ballot that has closed is beyond both remedies, and people must know all the more.
+    let remedy = if ballot.state == BallotState::Open { remedy } else { Remedy::Check };
+    (!is_undone).then_some((remedy, Some(id)))
 }
 
 /// Nobody approves their own requests.

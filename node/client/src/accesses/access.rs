@@ -50,7 +50,9 @@ impl Access {
 
     /// What the access did to one of the things that it touched.
     pub(crate) fn touch_of(&self, thing: Option<&Touched>) -> Touch {
-        self.touch(thing.map(key).unwrap_or_default())
+        let touch = self.touch(thing.map(key).unwrap_or_default());
+        // The rows of a report's figure have every beginning, whether or not its call has ended.
+        if touch.part == Part::Unfinished { Touch { part: Part::Person, ..touch } } else { touch }
     }
 
     /// Whether a thing with this view was refused, although the call was answered.
@@ -67,6 +69,7 @@ impl Access {
     fn touch(&self, (resource, version, view, policies): Thing) -> Touch {
         let record = &self.record;
         let part = match (record.outcome, record.action.as_str(), &record.who) {
+            _ if record.begun_call().is_some() => Part::Unfinished,
             // Nobody saw what was withheld.
             (Outcome::Denied | Outcome::Failed | Outcome::Withheld, ..) => Part::Refused,
             _ if self.refuses(&view) => Part::Refused,
@@ -150,6 +153,8 @@ pub enum Part {
     Other,
     /// It was refused, it failed, or its answer was withheld.
     Refused,
+    /// One of this member's people began a call, and no leaf says how it ended.
+    Unfinished,
 }
 
 /// What one access did to one thing. Equal ones are counted together.

@@ -5,7 +5,7 @@ mod counts;
 
 use comity_core::action::{Act, ActKind, Action, RecallAction, TakeBack};
 use comity_core::approval::Attention;
-use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details};
+use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details, LateEffect};
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
@@ -80,6 +80,9 @@ pub struct Approval {
     pub decide_time: Option<Timestamp>,
     #[serde(serialize_with = "english_or_empty")]
     pub outcome: Option<Coded<Outcome>>,
+    /// Set if it was refused, was withdrawn or has failed after an attempt that may have taken effect.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub late_effect: Option<LateEffect>,
     /// Everything that an approver needs to see. `None` in lists, and if [`Self::has_unknown_details`].
     #[serde(skip)]
     pub details: Option<Details>,
@@ -176,6 +179,16 @@ impl Approval {
     /// Whether this person requested it, in any role.
     pub fn is_by(&self, person: &SpiffeId) -> bool {
         self.author.is_same_person(person)
+    }
+
+    /// Whether it waits again, and other nodes may hold what an earlier attempt has sent to the members' log.
+    pub fn may_be_submitted(&self) -> bool {
+        self.state == ApprovalState::Pending && self.outcome.is_some() && self.goes_to_log()
+    }
+
+    /// See [`ApprovalKind::goes_to_log`].
+    pub fn goes_to_log(&self) -> bool {
+        self.kind.is_some_and(ApprovalKind::goes_to_log)
     }
 
     /// Whether the author withdrew the request.
@@ -287,6 +300,7 @@ impl TryFrom<v1::Approval> for Approval {
             due_day: parse_optional("due_day", &approval.due_day)?,
             expire_time: instant(approval.expire_time.as_ref()),
             decided_by: parse_optional("decided_by", &approval.decided_by)?,
+            late_effect: parse_optional("late_effect", &approval.late_effect)?,
             decide_time: instant(approval.decide_time.as_ref()),
             outcome: has_outcome.then(|| Coded::read(approval.outcome_code, approval.outcome)),
             details_json: embedded(&approval.details),

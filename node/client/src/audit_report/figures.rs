@@ -1,8 +1,8 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
 
 use comity_core::access::{
-    APPROVER_PREFIX, AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, RECORD_ERASED, SEGMENT_ARCHIVED,
-    TABLED, Touched,
+    APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT,
+    RECORD_ERASED, SEGMENT_ARCHIVED, TABLED, Touched,
 };
 use comity_core::clearance::changes::ClearanceEvent;
 use comity_core::dossier::AUTHORITY_PREFIX;
@@ -127,6 +127,9 @@ impl Figure {
         });
         let row = match explained_by {
             Some(section) => Self::new(Section::Leaves, section.as_str(), "", ""),
+            None if record.begun_call().is_some() => {
+                Self::new(Section::Leaves, "", record.outcome.as_str(), BEGIN_PREFIX.trim_end())
+            }
             None if record.action == NOT_RELEASED => {
                 Self::new(Section::Leaves, "", Outcome::Allowed.as_str(), "share ended")
             }
@@ -199,7 +202,7 @@ impl Figure {
             (_, "recall") => {
                 things.for_each(|(it, _, view)| count(S::RecallsReceived, party, "", view.unwrap_or_default(), it));
             }
-            (_, DECIDE) => {
+            (_, DECIDE | APPROVAL_SETTLED) => {
                 let erased = things.clone().filter(|(.., view)| *view == Some("erased"));
                 erased.for_each(|(it, ..)| count(S::Exports, &name(), "", "records_erased", it));
                 for (it, thing, view) in things.clone() {

@@ -219,6 +219,11 @@ crate::code::codes! {
         #[error("{party} may hold records that this node's store has lost. They are not taken back: recall them")]
         LostRecordsStay = "LOST_RECORDS_STAY" { party: MemberId },
         #[error(
+            "approval {approval} is tabling it, so its ballot may open, with the public part: refuse that approval, \
+             or withdraw the ballot"
+        )]
+        BallotMayOpen = "BALLOT_MAY_OPEN" { approval: String },
+        #[error(
             "this member is suspended, expelled or cut off. While that lasts, no partner's node learns of this: ask \
              the partners in another way"
         )]

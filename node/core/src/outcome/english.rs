@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::approval::Attention;
 use crate::count::counted;
 use crate::list::BallotId;
 use crate::member::MemberId;
@@ -19,8 +20,12 @@ impl fmt::Display for Outcome {
             Self::EndedByLoss => f.write_str(
                 "ended when a loss was declared: it may have been approved or refused after the backup. Check that before you request it again",
             ),
-            Self::Submitted => f.write_str("submitted, and not decided yet: approve it again to see the result"),
-            Self::Interrupted => f.write_str("it was under way when this node stopped: approve it again to be sure"),
+            Self::Submitted => f.write_str(
+                "submitted, and not confirmed yet: it may still take effect. Approving it again submits it again",
+            ),
+            Self::Interrupted => f.write_str(
+                "it was interrupted, and may have taken effect. Approving it again carries out what is left",
+            ),
             Self::Shared { record, count, parties, partly, denied, causes, held_back } => {
                 write!(f, "{} ", records_are(*record, *count))?;
                 match parties.as_slice() {
@@ -102,8 +107,12 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             }
             Self::Reviewed { entry } => write!(f, "recorded the review of {entry}"),
             Self::KeysChanged { leaf } => write!(f, "command {leaf} of the log changed this member's keys or people"),
-            Self::Recalled { record, parties, recall } => {
-                write!(f, "{record} is recalled from {} by {recall}", counted(parties, "party"))
+            Self::Recalled { record, parties, recall, tabling } => {
+                write!(f, "{record} is recalled from {} by {recall}", counted(parties, "party"))?;
+                match tabling.clone() {
+                    Some(approval) => write!(f, "; {}", Attention::BallotMayOpen { approval }),
+                    None => Ok(()),
+                }
             }
             Self::LostRecordsRecalled { count, has_more } => {
                 let records = if *count == 1 { "record is" } else { "records are" };

@@ -75,7 +75,7 @@ impl Outcome {
             Self::Reviewed { entry },
             Self::KeysChanged { leaf: 7 },
             Self::SetCarriedOut { done: 397, not_done: 2, struck: 1 },
-            Self::Recalled { record, parties: 2, recall: record },
+            Self::Recalled { record, parties: 2, recall: record, tabling: Some("A-7K3M9QXT".to_owned()) },
             Self::LostRecordsRecalled { count: 1, has_more: true },
             Self::CopyRetained { record },
             Self::CopyNoLongerRetained { record },

@@ -40,6 +40,7 @@ impl TaskKind {
                 entries.chain(proposal).chain([ballot.to_string()]).collect()
             }
             Self::TellAuthority { approval, .. } => vec![approval.clone()],
+            Self::UndoLateRequest { ballot, .. } => ballot.iter().map(ToString::to_string).collect(),
             Self::Approve
             | Self::ContinueSet
             | Self::WithdrawRequest
@@ -89,7 +90,7 @@ mod tests {
         let of_others = json!({
             "who": person, "port": "operator", "key": "a", "newer": "b", "at": time, "party": "DE", "records": 1,
             "is_expelled": false, "list": "un-sc", "imported": time, "kind": "missing_detail", "lists": [],
-            "group": "@eu", "quarter": "2026-Q1", "certificate": "node",
+            "group": "@eu", "quarter": "2026-Q1", "certificate": "node", "remedy": "check",
         });
         let arguments = [&ids, &of_cases, &of_others].into_iter().flat_map(|group| group.as_object().unwrap());
         for code in TaskKind::CODES {

@@ -80,26 +80,6 @@ impl Approvals {
             .await
     }
 
-    /// Undoes [`Self::mark_submitted`] for items whose commands never left this node.
-    #[boxed]
-    pub async fn mark_unsent(&self, id: &str, numbers: Vec<usize>) -> Result<(), StoreError> {
-        let id = id.to_owned();
-        self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    for number in numbers {
-                        query("DELETE FROM approval_item WHERE approval = $1 AND number = $2 AND state = 'submitted'")
-                            .bind(id.clone())
-                            .bind(sql_int(number as u64))
-                            .execute(&mut *connection)
-                            .await?;
-                    }
-                    Ok(())
-                })
-            })
-            .await
-    }
-
     /// Stores how items ended, in one transaction.
     #[boxed]
     pub async fn finish_items(&self, id: &str, results: Vec<ItemResult>) -> Result<(), StoreError> {
@@ -110,7 +90,7 @@ impl Approvals {
                     let key = key_of(connection, &sealer, &id).await?;
                     let mut rows = Vec::with_capacity(results.len());
                     for ItemResult { number, outcome } in results {
-                        let has_failed = matches!(outcome, Outcome::Failed { .. } | Outcome::VoteNotCounted { .. } | Outcome::Submitted);
+                        let has_failed = matches!(outcome, Outcome::Failed { .. } | Outcome::VoteNotCounted { .. });
                         let state = if has_failed { ItemState::NotDone } else { ItemState::Done };
                         let sealed = key.seal(ITEM_OUTCOME, &StoredOutcome::from(&outcome).to_bytes())?;
                         rows.push(item_row(&id, number, state, Some(sealed)));

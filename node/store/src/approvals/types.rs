@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use comity_core::action::Action;
-use comity_core::approval::ApprovalKind;
+use comity_core::approval::{ApprovalKind, LateEffect};
 use comity_core::canonical::Hex32;
 use comity_core::outcome::Outcome;
 use comity_core::{KeyId, SpiffeId, Timestamp, VersionId, canonical};
@@ -96,11 +96,14 @@ pub struct Approval {
     pub created: Timestamp,
     /// Nobody can approve it after this time.
     pub expires: Timestamp,
-    /// The person who approved or refused it.
+    /// The person who approved or refused it. One that is pending again keeps the person who approved it last.
     pub decided_by: Option<SpiffeId>,
     pub decided: Option<Timestamp>,
-    /// The result or the error of the action, or the reason for refusing it.
+    /// The result or the error of the action, or the reason for refusing it. One that is pending or running has an
+    /// outcome only if an earlier attempt may have taken effect.
     pub outcome: Option<StoredOutcome>,
+    /// Set if it was refused, was withdrawn or has failed after such an attempt.
+    pub late_effect: Option<LateEffect>,
     /// The digest of the text that its entry had at the decision. Versions before 0.5.0 stored none.
     pub entry_text: Option<Hex32>,
 }
@@ -116,10 +119,15 @@ impl Approval {
         self.decided.or_else(|| self.has_expired(now).then_some(self.expires))
     }
 
-    /// Whether it is too late to approve it. A set that was begun cannot be refused, so it can always be continued.
+    /// Whether it is too late to approve it. What other nodes may hold does not expire, since it may still commit.
     pub fn has_expired(&self, at: Timestamp) -> bool {
-        let is_set = || matches!(self.action(), Ok(Action::Set(_)));
-        at >= self.expires && !(self.outcome.is_some() && is_set())
+        at >= self.expires && !self.may_be_submitted()
+    }
+
+    /// Whether it is undecided, and an earlier attempt may have sent its commands to other nodes.
+    pub fn may_be_submitted(&self) -> bool {
+        let is_undecided = matches!(self.state, ApprovalState::Pending | ApprovalState::Running);
+        is_undecided && self.outcome.is_some() && self.kind.goes_to_log()
     }
 }
 
@@ -159,7 +167,8 @@ pub enum ApprovalError {
     #[error("approval {id} is {state} already{}", by(decided_by))]
     NotPending { id: String, state: ApprovalState, decided_by: Option<SpiffeId> },
     #[error(
-        "approval {id}: it was already submitted and may still take effect, so it cannot be refused: approve it again to learn the outcome"
+        "approval {id} was interrupted and may have taken effect, so it cannot be refused. Approving it again carries \
+         out what is left; then undo it with a new request"
     )]
     Underway { id: String },
     #[error("approval {id}: item {number} was already submitted and may have taken effect, so it cannot be struck")]

@@ -62,7 +62,10 @@ async fn a_recall_reaches_everybody_who_ever_received_it_and_nobody_else() {
     }
     let records = test.store.records();
     records.mark_all_tabled(vec![(id, version(1), comity_core::canonical::Hex32([1; 32]))], at(9)).await.unwrap();
-    assert_eq!(records.get(id).await.unwrap().unwrap().ballot, None);
+    // A ballot can open after the recall, which stays in force.
+    let tabled = records.get(id).await.unwrap().unwrap();
+    assert!(tabled.ballot.is_some());
+    assert!(tabled.recalled.is_some());
 
     let told = recalls.to_send(member("DE"), 0, 10, at(10)).await.unwrap();
     assert_eq!(told.iter().map(|t| (t.recall, t.record)).collect::<Vec<_>>(), [(started.recall, id)]);

@@ -131,21 +131,6 @@ pub(super) async fn set_state(
     Ok(())
 }
 
-pub(super) async fn set_tabled(
-    connection: &mut Connection,
-    id: RecordId,
-    ballot: Hex32,
-    at: Timestamp,
-) -> Result<(), StoreError> {
-    query("UPDATE record SET state = 'tabled', ballot = $2, updated_at = $3 WHERE id = $1")
-        .bind(id.to_string())
-        .bind(ballot.0.to_vec())
-        .bind(at.as_micros())
-        .execute(connection)
-        .await?;
-    Ok(())
-}
-
 pub(crate) async fn set_recalled(connection: &mut Connection, id: RecordId, at: Timestamp) -> Result<(), StoreError> {
     query("UPDATE record SET recalled_at = $2, updated_at = $2 WHERE id = $1")
         .bind(id.to_string())
@@ -241,7 +226,7 @@ pub(super) async fn load_all(
     let rows = select_in(
         connection,
         "SELECT r.id, r.position, r.state, r.version, r.author, r.seal_key, r.written_at, r.created_at, r.updated_at, r.ballot,
-             r.recalled_at, r.in_doubt, v.ordinal, v.document, v.document_kind
+             r.tabling, r.recalled_at, r.in_doubt, v.ordinal, v.document, v.document_kind
          FROM record r JOIN record_version v ON v.record = r.id AND v.version = r.version WHERE r.id IN ",
         None,
         &keys,
@@ -282,6 +267,7 @@ fn read(
         updated: columns::instant(row, "updated_at")?,
         shares,
         ballot: columns::digest_if_any(row, "ballot")?,
+        tabling: row.get("tabling")?,
         recalled: columns::instant_if_any(row, "recalled_at")?,
         lost_version,
     })

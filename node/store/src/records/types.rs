@@ -134,6 +134,8 @@ pub struct StoredRecord {
     pub shares: BTreeMap<MemberId, StoredShare>,
     /// The ballot that decides on it.
     pub ballot: Option<Hex32>,
+    /// The approval that is tabling it: its ballot may open at any moment.
+    pub tabling: Option<String>,
     /// When it was recalled.
     pub recalled: Option<Timestamp>,
     /// Set from when a restore is known to have lost a change of it, until it is shared again.
@@ -153,10 +155,24 @@ impl StoredRecord {
     /// Checks that a new version can follow the one that is expected.
     ///
     /// # Errors
-    /// The record is tabled, withdrawn or recalled, or has another version.
+    /// The record is tabled, being tabled, withdrawn or recalled, or has another version.
     pub fn expect_revisable(&self, expected: VersionId) -> Result<(), RecordError> {
         self.expect_state(&[RecordState::Draft, RecordState::Shared])?;
+        self.expect_no_tabling(None)?;
         self.expect_version(expected)
+    }
+
+    /// INVARIANT: a proposal does not change while its ballot may open, so the two never have different texts.
+    ///
+    /// # Errors
+    /// An approval other than `own` is tabling the record.
+    pub fn expect_no_tabling(&self, own: Option<&str>) -> Result<(), RecordError> {
+        match &self.tabling {
+            Some(approval) if own != Some(approval) => {
+                Err(RecordError::BeingTabled { id: self.id, approval: approval.clone() })
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Also checks that this document can be the record's next version. `closed` is a ballot that has not adopted the
@@ -173,6 +189,7 @@ impl StoredRecord {
         let id = self.id;
         if closed.is_some() && self.ballot == closed {
             self.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
+            self.expect_no_tabling(None)?;
             self.expect_version(expected)?;
         } else {
             self.expect_revisable(expected)?;
@@ -230,6 +247,8 @@ pub enum RecordError {
     Conflict { id: RecordId, current: VersionId },
     #[error("{id} is {state}: expected {}", one_of(wanted))]
     WrongState { id: RecordId, state: RecordState, wanted: &'static [RecordState] },
+    #[error("{id} is being tabled by approval {approval}: wait until that is done, or refuse or withdraw it")]
+    BeingTabled { id: RecordId, approval: String },
     #[error("{id} was recalled on {at}: what is to be shown again is drafted anew")]
     Recalled { id: RecordId, at: Timestamp },
     #[error("{id} was withdrawn or recalled after the restored backup was made: make a new draft")]

@@ -13,6 +13,7 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     until: "Decision due by", "Décision attendue avant le";
+    earlier_attempt: "Earlier attempt", "Tentative antérieure";
     decided_by: "Decided by", "Décidé par";
     decided: "Decided", "Décidé le";
     why_not: "Reason for refusal", "Motif du refus";
@@ -74,5 +75,6 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
         | ApprovalState::Unknown => words.outcome,
     };
     about.extend(Fact::several(label, outcome::of(language, approval).filter(|text| !text.is_empty())));
+    about.extend(Fact::several(words.earlier_attempt, outcome::late_effect(language, approval)));
     about
 }

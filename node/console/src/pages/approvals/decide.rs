@@ -18,6 +18,10 @@ texts! { struct Words {
     changed: "The request has changed since you opened it. Nothing was signed and nothing was done. Read it again below.", "La demande a changé depuis que vous l’avez ouverte. Rien n’a été signé ni exécuté. Relisez-la ci-dessous.";
     approved: "Approved and carried out: {}", "Approuvé et exécuté : {}";
     refused: "Refused. Nothing was done: {}", "Refusé. Rien n’a été fait : {}";
+    stopped: "Your node no longer sends this request, but it may take effect all the same, as explained below: {}",
+        "Votre nœud n’envoie plus cette demande, mais elle peut prendre effet malgré tout, comme indiqué ci-dessous : {}";
+    recalled_while_tabled: "Approved and carried out, but a ballot on it may open, as explained below: {}",
+        "Approuvé et exécuté, mais un scrutin à son sujet peut s’ouvrir, comme indiqué ci-dessous : {}";
     withdrawn: "Request withdrawn: {}", "Demande retirée : {}";
     failed: "Approved, but it could not be carried out: {}", "Approuvé, mais l’exécution a échoué : {}";
     undecided: "The decision has not been confirmed yet: {}", "La décision n’est pas encore confirmée : {}";
@@ -32,7 +36,9 @@ pub(super) const WITHDRAW: &str = "take_back";
 
 async fn withdraw(visit: &Visit) -> Result<Done, Problem> {
     let approval = Approval::withdraw(visit.node(), &visit.parsed_id("id")?).await?;
-    let message = fill(Words::of(visit.language).withdrawn, &[&visit.approval(&approval).await]);
+    let words = Words::of(visit.language);
+    let text = if approval.late_effect.is_some() { words.stopped } else { words.withdrawn };
+    let message = fill(text, &[&visit.approval(&approval).await]);
     Ok(Done::new(format!("/approvals/{}", approval.id), message).marked(&approval.banner))
 }
 
@@ -70,7 +76,11 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
         ApprovalState::Running if approval.set.is_some() => (own, words.set_running),
         ApprovalState::Done if is_blocked => (own, words.blocked),
         ApprovalState::Done if has_no_effect => (own, words.no_effect),
+        ApprovalState::Done if matches!(outcome, Some(Outcome::Recalled { tabling: Some(_), .. })) => {
+            (own, words.recalled_while_tabled)
+        }
         ApprovalState::Done => (start, words.approved),
+        ApprovalState::Refused if approval.late_effect.is_some() => (own, words.stopped),
         ApprovalState::Refused => (start, words.refused),
         ApprovalState::Failed => (own, words.failed),
         ApprovalState::Pending | ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => {

@@ -18,6 +18,12 @@ texts! { struct Words {
     yes: "Approve", "Approuver";
     no: "Refuse", "Refuser";
     no_note: "Nothing is carried out. Your colleague will see your reason.", "Rien n’est exécuté. Votre collègue verra votre motif.";
+    no_note_submitted: "Your node stops sending it. Other nodes may hold it, so it may still take effect.",
+        "Votre nœud cesse de l’envoyer. D’autres nœuds peuvent la détenir : elle peut encore prendre effet.";
+    no_note_interrupted: "This is no longer possible, since it may have taken effect.",
+        "Ce n’est plus possible, car la demande a pu prendre effet.";
+    withdraw_submitted: "your node stops sending the request. Other nodes may hold it, so it may still take effect.",
+        "votre nœud cesse d’envoyer la demande. D’autres nœuds peuvent la détenir : elle peut encore prendre effet.";
     reason: "Reason for refusing", "Motif du refus";
     reason_hint: "Required only if you refuse. Your colleague sees it, and it is kept with the request. The access log \
         records only that you refused.",
@@ -81,7 +87,13 @@ impl Decision {
         match approval.state {
             ApprovalState::Pending | ApprovalState::Expired if approval.is_by(visit.node().caller()) => {
                 let is_correction = approval.act.as_ref().is_some_and(|act| act.kind == ActKind::Correction);
-                let sentence = if is_correction { words.withdraw_correction } else { words.withdraw };
+                let sentence = if approval.may_be_submitted() {
+                    words.withdraw_submitted
+                } else if is_correction {
+                    words.withdraw_correction
+                } else {
+                    words.withdraw
+                };
                 let confirm = Confirm::new(language, sentence, words.withdraw_button);
                 Self::Withdraw(
                     words.own,
@@ -96,9 +108,14 @@ impl Decision {
                 Self::Sign(words.no_key, format!("comity approve yes {}{}", approval.id, offer.options))
             }
             ApprovalState::Pending => {
+                let no_note = match &approval.outcome {
+                    None => words.no_note,
+                    Some(_) if approval.may_be_submitted() => words.no_note_submitted,
+                    Some(_) => words.no_note_interrupted,
+                };
                 let choices = vec![
                     Choice::new("yes", words.yes).note(effect(language, approval, &offer)),
-                    Choice::new("no", words.no).note(words.no_note),
+                    Choice::new("no", words.no).note(no_note),
                 ];
                 let mut sentence = match offer.is_futile {
                     true => words.in_vain.to_owned(),

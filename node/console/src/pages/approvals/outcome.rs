@@ -1,6 +1,7 @@
 //! Says what an approved action did, or why nothing was done.
 
 use comity_client::answer::{Approval, ApprovalState};
+use comity_core::approval::LateEffect;
 use comity_core::list::Choice;
 use comity_core::no_access::NoAccess;
 use comity_core::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
@@ -16,7 +17,24 @@ texts! { struct Words {
         poursuite.";
     withdrawn: "The request was withdrawn by its author.", "La demande a été retirée par son auteur.";
     expired: "The request expired before a decision was taken.", "La demande a expiré avant qu’une décision soit prise.";
-    uncertain: "It was approved, but it is not certain that it was carried out. Approve it again to be sure: nothing will be done twice.", "La demande a été approuvée, mais son exécution n’est pas confirmée. Approuvez-la de nouveau : rien ne sera exécuté deux fois.";
+    uncertain: "It was approved and then interrupted, so it may have taken effect. Approving it again carries out \
+        what is left: nothing is done twice.",
+        "La demande a été approuvée puis interrompue : elle a pu prendre effet. Une nouvelle approbation exécute ce \
+        qui reste, sans rien faire deux fois.";
+    submitted: "It was approved and sent to the other states, and may still take effect. Approving it again sends it \
+        again. Refusing or withdrawing it stops your node from sending it.",
+        "La demande a été approuvée et envoyée aux autres États : elle peut encore prendre effet. Une nouvelle \
+        approbation la renvoie. Un refus ou un retrait met fin à son envoi par votre nœud.";
+    may_commit: "It had been sent to the other states. Their nodes may still hold it, so it may still take effect. \
+        Your ministry then gets a task to undo it.",
+        "La demande avait été envoyée aux autres États. Leurs nœuds peuvent encore la détenir : elle peut donc \
+        prendre effet. Votre ministère recevra alors une tâche pour y remédier.";
+    committed: "It had been sent to the other states, and has taken effect all the same.",
+        "La demande avait été envoyée aux autres États, et a pris effet malgré tout.";
+    earlier_attempt: "An earlier attempt was interrupted, and may have taken effect.",
+        "Une tentative antérieure a été interrompue, et a pu prendre effet.";
+    ballot_may_open: "Request {} is tabling it, so its ballot may open: have that refused, or withdraw the ballot.",
+        "La demande {} le dépose : son scrutin peut s’ouvrir. Faites-la refuser, ou retirez le scrutin.";
     shared: "Shared with {}, as far as your policies allow.", "Partagé avec {}, dans la mesure où vos politiques le permettent.";
     shared_with_nobody: "No partner has received it yet.", "Aucun partenaire ne l’a encore reçu.";
     partly: "Withheld from {}: {}.", "Documents non communiqués pour {} : {}.";
@@ -95,6 +113,16 @@ texts! { struct Words {
     erased: "{} has been erased.", "{} a été effacé.";
 } }
 
+/// What an earlier attempt has done or may do, if the approval has ended without an effect of its own.
+pub(super) fn late_effect(language: Language, approval: &Approval) -> Option<&'static str> {
+    let words = Words::of(language);
+    Some(match approval.late_effect? {
+        LateEffect::Happened => words.committed,
+        LateEffect::Possible if approval.goes_to_log() => words.may_commit,
+        LateEffect::Possible => words.earlier_attempt,
+    })
+}
+
 /// `None` while there is no outcome.
 pub(crate) fn of(language: Language, approval: &Approval) -> Option<String> {
     let (words, outcome) = (Words::of(language), approval.outcome.as_ref()?);
@@ -141,7 +169,8 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
             vec![language.with_detail(language.reason(*reason), message)]
         }
         Outcome::Failed { reason: None, message } => vec![language.in_english(message)],
-        Outcome::Submitted | Outcome::Interrupted => one(words.uncertain, &[]),
+        Outcome::Submitted => one(words.submitted, &[]),
+        Outcome::Interrupted => one(words.uncertain, &[]),
         Outcome::Shared { parties, partly, denied, causes, held_back, .. } => {
             let shared = of_parties(words.shared, parties).unwrap_or_else(|| words.shared_with_nobody.to_owned());
             let partly = partly.iter().map(|hidden| partly_hidden(language, hidden));
@@ -200,7 +229,11 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::Reviewed { entry } => one(words.reviewed, &[&entry.to_string()]),
         Outcome::KeysChanged { .. } => one(words.keys_changed, &[]),
-        Outcome::Recalled { record, parties, .. } => one(words.recalled, &[&record.to_string(), &parties.to_string()]),
+        Outcome::Recalled { record, parties, tabling, .. } => {
+            let mut sentences = one(words.recalled, &[&record.to_string(), &parties.to_string()]);
+            sentences.extend(tabling.iter().map(|approval| fill(words.ballot_may_open, &[approval])));
+            sentences
+        }
         Outcome::LostRecordsRecalled { count, has_more } => {
             let more = has_more.then(|| words.more_lost.to_owned());
             one(words.lost_recalled, &[&count.to_string()]).into_iter().chain(more).collect()

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use askama::Template;
-use comity_client::accesses::{Seen, Tally, Touch, Unsearched, each};
+use comity_client::accesses::{Access, Seen, Tally, Touch, Unsearched, each, each_leaf};
 use comity_client::answer::Titles;
 use comity_core::RecordId;
 
@@ -183,11 +183,15 @@ async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>,
     for filter in question.filters() {
         // Several searches can find one entry.
         let is_its = |row: &Touch| question.watched.is_none() || filter.resource.as_ref() == Some(&row.resource);
-        let search = each(visit.node(), &filter, |access| {
+        let take = |access: &Access| {
             let times = if question.counts_entries() { 1 } else { access.record.count };
             question.rows(access).into_iter().filter(is_its).for_each(|row| tally.add_times(row, access, times));
-        });
-        unsearched = search.await.map_err(|error| unverified::not_read(visit.language, error))?;
+        };
+        let search = match question.counts_entries() {
+            true => each_leaf(visit.node(), &filter, take).await,
+            false => each(visit.node(), &filter, take).await,
+        };
+        unsearched = search.map_err(|error| unverified::not_read(visit.language, error))?;
     }
     let mut rows: Vec<(Touch, Seen)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
     rows.sort_by_key(|(_, seen)| seen.first_leaf);

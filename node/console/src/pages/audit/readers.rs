@@ -36,6 +36,8 @@ pub(super) struct Reader {
     /// Whether the last thing that a partner was sent is the withdrawal.
     pub(super) has_lost_it: bool,
     pub(super) was_refused: bool,
+    /// Whether they also began a call of which the log has no end.
+    pub(super) has_unfinished_call: bool,
 }
 
 impl Reader {
@@ -60,6 +62,8 @@ impl Reader {
             rows: [most, rows.first()?, last].map(Clone::clone),
             times: rows.iter().fold(0, |sum, (_, seen)| seen.times.saturating_add(sum)),
             has_lost_it: last_sent.is_some_and(|(touch, _)| touch.part == Part::Withdrawn),
+            has_unfinished_call: most.0.part != Part::Unfinished
+                && rows.iter().any(|(touch, _)| touch.part == Part::Unfinished),
             was_refused: most.0.part != Part::Refused && rows.iter().any(|(touch, _)| touch.part == Part::Refused),
             key,
         })

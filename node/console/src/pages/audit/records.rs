@@ -97,7 +97,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 fn count(accessed: &mut Accessed, access: &Access) {
     let record = &access.record;
     // A refused call may name a record that does not exist.
-    if record.outcome != Outcome::Allowed || record.action == OWN_CALL {
+    if record.outcome != Outcome::Allowed || record.action == OWN_CALL || record.begun_call().is_some() {
         return;
     }
     let is_shown = |view: &str| view != "no_title" && !access.refuses(view);

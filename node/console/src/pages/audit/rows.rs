@@ -25,6 +25,9 @@ texts! { struct Words {
     in_dossier: "got it in a dossier", "réception dans un dossier";
     written_by: "written by {}", "établi par {}";
     lost_since: "has lost access to it since", "accès retiré depuis";
+    began: "Beginning of the action “{}”", "Début de l’action « {} »";
+    unfinished: "No recorded end: it may have taken effect", "Fin non consignée : l’action a pu prendre effet";
+    also_unfinished: "also began an action with no recorded end", "a aussi commencé une action dont la fin n’est pas consignée";
     also_refused: "was also refused", "a aussi essuyé un refus";
     whole: "all of it", "l’intégralité";
     hash: "A checksum or a ballot number in the request", "Empreinte ou numéro de scrutin cité dans la demande";
@@ -118,7 +121,11 @@ pub(super) fn readers(names: &Names<'_>, caption: &str, readers: &[Reader], deta
             _ if reader.has_read_all() => words.whole.to_owned(),
             view => in_words(language, "view", view),
         };
-        let notes = [reader.has_lost_it.then_some(words.lost_since), reader.was_refused.then_some(words.also_refused)];
+        let notes = [
+            reader.has_lost_it.then_some(words.lost_since),
+            reader.was_refused.then_some(words.also_refused),
+            reader.has_unfinished_call.then_some(words.also_unfinished),
+        ];
         let sees = Cell::from(sees).note(Vec::from_iter(notes.into_iter().flatten()).join("; "));
         let [times, first, last] = when(language, &reader.seen());
         vec![who, sees, done, times, first, last, Cell::link(words.each_access, details(&reader.key))]
@@ -205,6 +212,9 @@ pub(super) fn action(language: Language, action: &str) -> Cell {
             Language::French => rpc.french.into(),
         };
     }
+    if let Some(call) = action.strip_prefix(comity_core::access::BEGIN_PREFIX) {
+        return fill(Words::of(language).began, &[&self::action(language, call).text]).into();
+    }
     if let Some(page) = action.strip_prefix("console page ") {
         return fill(Words::of(language).page, &[page]).into();
     }
@@ -219,6 +229,7 @@ fn done(language: Language, touch: &Touch) -> Cell {
         Part::Sent => words.received.into(),
         Part::Withdrawn => words.withdrawn.into(),
         Part::Refused => Cell::tag(words.refused, Tone::Alarm).note(action(language, &touch.action).text),
+        Part::Unfinished => Cell::tag(words.unfinished, Tone::Alarm).note(action(language, &touch.action).text),
         Part::Person | Part::Received | Part::Other => action(language, &touch.action),
     }
 }

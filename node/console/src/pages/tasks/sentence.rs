@@ -9,7 +9,7 @@ use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
 use comity_core::subject::Slug;
-use comity_core::task::TaskKind;
+use comity_core::task::{Remedy, TaskKind};
 
 use super::words::Words;
 use crate::language::Language;
@@ -92,6 +92,15 @@ impl Describing<'_> {
                 .say("{}", &[&self.act], format!("/approvals/{}", task.about))
                 .note(&self.author)
                 .button(words.decide),
+            TaskKind::UndoLateRequest { approval, remedy, ballot } => {
+                let text = match remedy {
+                    Remedy::WithdrawBallot => words.late_ballot,
+                    Remedy::CorrectVote => words.late_vote,
+                    Remedy::Check => words.late_other,
+                };
+                let to = ballot.map_or_else(|| format!("/approvals/{approval}"), |id| format!("/ballots/{id}"));
+                self.say(text, &[&self.act], to).note(words.late_note)
+            }
             TaskKind::ContinueSet => {
                 let sentence = self.say(words.interrupted, &[&self.act], format!("/approvals/{}", task.about));
                 sentence.note(words.interrupted_note).button(words.decide)

@@ -21,6 +21,7 @@ texts! { struct Words {
     paused: "Leave it paused", "Laisser en pause";
     share_kept: "Keep the share", "Maintenir le partage";
     not_erased: "Keep the record", "Conserver le document";
+    late_request_kept: "Let it stand", "Ne rien y changer";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -53,6 +54,7 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::LeftPaused => words.paused,
         Tick::ShareKept => words.share_kept,
         Tick::NotErased => words.not_erased,
+        Tick::LateRequestKept => words.late_request_kept,
     }
 }
 

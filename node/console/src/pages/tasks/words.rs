@@ -6,6 +6,11 @@ texts! { pub(super) struct Words {
     open: "Open the task", "Ouvrir la tâche";
     and_others: "{} and others", "{} et d’autres";
     decide: "Review and decide", "Examiner la demande";
+    late_ballot: "Withdraw the ballot: {}", "Retirer le scrutin : {}";
+    late_vote: "Correct the vote: {}", "Corriger le vote : {}";
+    late_other: "Check, and undo if need be: {}", "Vérifier, et annuler s’il y a lieu : {}";
+    late_note: "This request was refused or withdrawn after it had been sent, and has taken effect all the same.",
+        "Cette demande a été refusée ou retirée après son envoi, et a pris effet malgré tout.";
     interrupted: "Continue the interrupted batch: {}", "Reprendre le lot interrompu : {}";
     interrupted_note: "Some of its items may be done. Approve it again to carry out the others.",
         "Certains de ses éléments peuvent être exécutés. Approuvez-le de nouveau pour exécuter les autres.";

@@ -239,6 +239,9 @@ impl Writer {
             A::LostRecordsStay { party } => {
                 say(words.lost_records, words.recall_them, &[&language.away_from([party.as_str()])])
             }
+            A::BallotMayOpen { approval } => {
+                say(words.ballot_may_open, words.stop_tabling, &[]).see(See::Approval(approval.clone()))
+            }
             A::NotFetched => say(words.not_fetched, words.another_way, &[]),
             A::RosterUnconfirmed { since, or_earlier } => {
                 let time = language.time(Some(since.to_jiff()));

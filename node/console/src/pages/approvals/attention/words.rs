@@ -193,6 +193,9 @@ texts! { pub(super) struct Words {
     lost_records: "The partner may hold records that your node has lost",
         "Le partenaire peut détenir des documents que votre nœud a perdus";
     recall_them: "They are not taken back {}: recall them.", "Ils ne sont pas repris {} : rappelez-les.";
+    ballot_may_open: "It is being tabled, so its ballot may open", "Son dépôt est en cours : son scrutin peut s’ouvrir";
+    stop_tabling: "All states would then have its public part. Have the tabling refused, or withdraw the ballot.",
+        "Tous les États auraient alors sa partie publique. Faites refuser le dépôt, ou retirez le scrutin.";
     not_fetched: "Your state is suspended, expelled or cut off", "Votre État est suspendu, exclu ou isolé";
     another_way: "While that lasts, no partner’s node learns of this: ask the partners in another way.",
         "Tant que cela dure, aucun nœud partenaire n’en est informé : contactez les partenaires autrement.";

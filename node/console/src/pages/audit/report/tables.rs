@@ -27,6 +27,8 @@ texts! { struct Words {
     changes: "Changes of policies, people and keys", "Modifications des politiques, du personnel et des clés";
     new_keys: "Keys that were used for the first time", "Clés utilisées pour la première fois";
     losses: "Declared losses", "Pertes déclarées";
+    unfinished: "Actions with no recorded end, which may have taken effect",
+        "Actions dont la fin n’est pas consignée, et qui ont pu prendre effet";
     anomalies: "Anomalies, which are not accusations", "Anomalies, qui ne sont pas des accusations";
     exports: "Exports, erasures and archiving", "Exportations, effacements et archivage";
     drafts_exported: "Drafts exported", "Projets exportés";
@@ -136,6 +138,11 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
         let to = figure::link(&Figure::losses(), &report.selection);
         vec![Cell::link(time(loss.at), to), by.into(), loss.reason.as_str().into()]
     });
+    let unfinished = report.unfinished.iter().map(|call| {
+        let person = call.who.as_ref().map(ToString::to_string).unwrap_or_default();
+        let action = rows::action(language, &call.call).note(call.about.first().cloned().unwrap_or_default());
+        vec![time(call.at).into(), who(visit, &person, ""), action]
+    });
     let (listed, new_readers) = report.anomalies.for_report();
     let findings = listed.into_iter().map(|it| {
         let texts = it.texts.filter(|_| it.rests_on_titles()).map(|texts| fill(words.by_title, &[&texts.to_string()]));
@@ -161,6 +168,7 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
         table(words.changes, &[words.who, words.what, words.change, words.times], changes.collect()),
         table(words.new_keys, &[words.who, words.keys], keys.collect()),
         table(words.losses, &[words.when, words.who, words.why], losses.collect()),
+        table(words.unfinished, &[words.when, words.who, words.action], unfinished.collect()),
         (anomalies, note),
         (super::rules::table(language, &report.anomalies.rules), String::new()),
         (leaves, if report.complete { "" } else { words.partial }.to_owned()),
