@@ -19,6 +19,7 @@ use comity_testkit::{Need, need, wait_until};
 use comity_tests::failing_disk::Injected;
 use comity_tests::federation::{certificate, dial, plan};
 use serde_json::Value;
+use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 use tonic::transport::{Channel, Endpoint};
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
@@ -354,48 +355,43 @@ async fn until_answered(setup: &Setup) {
 /// An action is carried out outside the store whose disk fails. Its answer is withheld, but its access record is not
 /// lost.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs strace"]
+#[ignore = "slow"]
 async fn an_action_whose_answer_was_withheld_is_recorded_later() {
-    need(Need::Program("strace"));
     let silence = [(BallotKind::List, "no_objection(period=10,notice=5,presence=2/3)")];
     let setup = Setup::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &silence).await;
-    let process = setup.federation.process_id(FR).unwrap();
-    let log = store_of(&setup).with_extension("db-wal");
-    for attempt in 0.. {
+    let store = SqlitePool::connect_with(SqliteConnectOptions::new().filename(store_of(&setup))).await.unwrap();
+    // First the leaf that begins the call cannot be written, and then only the one that ends it.
+    for (number, (action, is_done)) in
+        [("begin BallotService/", false), ("BallotService/", true)].into_iter().enumerate()
+    {
         let proposal = setup.draft("DE", &[]).await;
         let ballot = setup.table("DE", &proposal).await;
         setup.ballot("FR", &ballot, |_| true).await;
-        // Only one call may meet the fault. The connection's own leaf is written before, with its first call.
+        let trigger = format!(
+            "CREATE TRIGGER fails BEFORE INSERT ON access_leaf
+             WHEN instr(CAST(NEW.record AS TEXT), '\"{action}AcknowledgeBallot') BEGIN SELECT RAISE(ABORT, 'full'); END"
+        );
+        sqlx::query(sqlx::AssertSqlSafe(trigger)).execute(&store).await.unwrap();
         let mut ballots = BallotServiceClient::new(channel(&setup, Role::Operator, "desk-1").await);
-        ballots.list_ballots(v1::ListBallotsRequest::default()).await.unwrap();
-        let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
         let request = v1::AcknowledgeBallotRequest { ballot: ballot.clone(), ..Default::default() };
         let told = ballots.acknowledge_ballot(request).await.unwrap_err();
         assert!(told.message().contains("access log cannot be written"), "{told}");
-        let refused = setup.run("FR", Role::Approver, &["proposal", "list"]).await;
-        assert_eq!(refused.exit, Exit::Error, "{}", refused.out);
-        drop(injected);
+        assert_eq!(told.message().contains("may have taken effect"), is_done, "{told}");
+        sqlx::query("DROP TRIGGER fails").execute(&store).await.unwrap();
         until_answered(&setup).await;
         let shown = setup.ok("DE", Role::Operator, &["ballot", "show", &ballot]).await;
-        let is_done = shown["silence"]["acknowledged"].to_string().contains("FR");
+        assert_eq!(shown["silence"]["acknowledged"].to_string().contains("FR"), is_done, "{shown}");
         // The record is written as soon as possible, which may be a moment later.
         let acknowledged = wait_until("the record of the withheld answer", async || {
             let found = records(&setup, &["--action", "BallotService/AcknowledgeBallot"]).await;
-            if found.len() > attempt { Ok(found[0].clone()) } else { Err(format!("{told}\n{}", tail(&setup))) }
+            if found.len() > number { Ok(found[0].clone()) } else { Err(format!("{told}\n{}", tail(&setup))) }
         })
         .await;
         assert!(acknowledged["who"].as_str().unwrap().ends_with("operator/desk-1"), "{acknowledged}");
         assert_eq!(acknowledged["reason"], "ACCESS_LOG_UNAVAILABLE", "{acknowledged}");
-        assert_eq!(is_done, acknowledged["outcome"] == "withheld", "{acknowledged} {shown}");
-        if is_done {
-            assert!(acknowledged["touched"].to_string().contains(&ballot), "{acknowledged}");
-            break;
-        }
-        // Another write noticed the failure first, so the call was refused before it was carried out. Try again.
-        assert!(attempt < 5, "never let in");
+        assert_eq!(acknowledged["outcome"], if is_done { "withheld" } else { "failed" }, "{acknowledged}");
+        assert!(acknowledged["touched"].to_string().contains(&ballot), "{acknowledged}");
     }
-    let refused = records(&setup, &["--person", "approver/desk-2", "--action", "RecordService/ListRecords"]).await;
-    assert!(refused.iter().any(|record| record["outcome"] == "failed"), "{refused:?}");
     setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 

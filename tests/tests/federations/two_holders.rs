@@ -38,7 +38,10 @@ async fn a_second_certificate_in_a_name_shows_in_the_log_and_its_first_holder_is
     // The newest first.
     let by_second = setup.ok("FR", Auditor, &["audit", "log", "--record", &format!("key/{second_key}")]).await;
     let actions = Vec::from_iter(by_second["records"].as_array().unwrap().iter().map(|it| &it["action"]));
-    assert_eq!(actions, ["ApprovalService/DecideApproval", "connection operator"]);
+    assert_eq!(
+        actions,
+        ["ApprovalService/DecideApproval", "begin ApprovalService/DecideApproval", "connection operator"]
+    );
     let (findings, new_keys) = older_keys().await;
     assert!(findings.is_empty() && new_keys.contains(&second_key), "{findings:?} {new_keys}");
 

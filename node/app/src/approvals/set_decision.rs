@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use comity_core::action::{CommandAction, SetAction};
-use comity_core::approval::{ItemState, SetCounts};
+use comity_core::approval::ItemState;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 use comity_core::{FieldProblem, SpiffeId, Violations};
@@ -13,7 +13,6 @@ use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
 use crate::approvals::Approvals;
 use crate::approvals::attempt::{Attempt, Ending};
 use crate::approvals::set_signing::ensure_items_exist;
-use crate::approvals::set_view::counts;
 use crate::approvals::view::{ApprovalView, SetDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -106,12 +105,6 @@ impl Approvals {
         self.mark_struck_drafts(approver, id, set).await?;
         self.ballots.carry_out_set(id, set, people).await?;
         self.outcome_of_set(id, set).await
-    }
-
-    /// What has become of the items so far, and how many have no result yet.
-    pub(super) async fn outcome_of_set(&self, id: &str, set: &SetAction) -> Result<(Outcome, usize), AppError> {
-        let SetCounts { items, done, not_done, struck } = counts(set, &self.item_states(id).await?);
-        Ok((Outcome::SetCarriedOut { done, not_done, struck }, items.saturating_sub(done + not_done + struck)))
     }
 
     async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &SetAction) -> Result<(), AppError> {

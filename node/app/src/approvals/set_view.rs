@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::SpiffeId;
 use comity_core::action::{Action, SetAction};
 use comity_core::approval::{Attention, ItemState, SetCounts};
+use comity_core::outcome::Outcome;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
@@ -62,6 +63,12 @@ impl Approvals {
         let (items, comparison) = self.ballots.compared_items(set, &states, &view.basis.newest, asked).await?;
         let attention = self.ballots.attention((person, &view.approval.author), &items, &comparison, gaps).await?;
         Ok((items, attention))
+    }
+
+    /// What has become of the items so far, and how many have no result yet.
+    pub(super) async fn outcome_of_set(&self, id: &str, set: &SetAction) -> Result<(Outcome, usize), AppError> {
+        let SetCounts { items, done, not_done, struck } = counts(set, &self.item_states(id).await?);
+        Ok((Outcome::SetCarriedOut { done, not_done, struck }, items.saturating_sub(done + not_done + struck)))
     }
 
     pub(super) async fn item_states(&self, id: &str) -> Result<BTreeMap<usize, ItemState>, AppError> {
