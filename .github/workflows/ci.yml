@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 90
     # .ci/run installs its tools as root on Debian. Some tests mount a small disk or make a network namespace.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --privileged --shm-size 1g
     steps:
       - uses: actions/checkout@v4
@@ -27,5 +27,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: rustup component add clippy rustfmt
       - run: .ci/run

@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 180
     # The package runs on the Debian on which it is built, and on later ones.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
     steps:
       - uses: actions/checkout@v4
         with:
@@ -67,8 +67,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: rustup toolchain install 1.95.0 --profile minimal
-      - run: cargo +1.95.0 build --release --locked -p comity --no-default-features
+      - run: rustup toolchain install 1.100.1 --profile minimal
+      - run: cargo +1.100.1 build --release --locked -p comity --no-default-features
       - run: mkdir dist && cp target/release/${{ matrix.built }} dist/${{ matrix.name }}
       - uses: actions/download-artifact@v4
         with:

@@ -267,6 +267,8 @@ fn options() -> Options {
             max_replay_stack_depth: 8,
         },
         merge_keys: MergeKeyPolicy::Error,
+        // Programs that write YAML often put numbers in quotes.
+        coerce_quoted_scalars: true,
         with_snippet: false,
     }
 }

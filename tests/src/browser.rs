@@ -1,6 +1,5 @@
 //! Drives Chromium without a window, through a pipe with the protocol of its developer tools. The pages are opened with their own headers,
 //! and nothing is added to them.
-#![expect(clippy::indexing_slicing, reason = "a JSON value answers null where there is nothing")]
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;

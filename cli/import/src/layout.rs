@@ -19,7 +19,7 @@ const HEADER_MAX_ROWS: usize = 20;
 /// The header is within this many bytes.
 const START_BYTES: usize = 32 * 1024;
 /// The separators of cells. Semicolons are usual where commas are decimal points.
-pub(crate) const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+pub(crate) const SEPARATORS: [u8; 4] = *b",;\t|";
 
 /// Lines that may follow the last row: the end-of-file mark of DOS, and the end of a Markdown code block.
 pub(crate) const ENDS: [&str; 2] = ["\u{1A}", "```"];

@@ -87,8 +87,8 @@ impl Part {
         // From the empty list to the first position, from there to the second, and so on.
         let from = std::iter::once(0).chain(positions.iter().copied());
         let deltas = (1..).zip(from.zip(positions.iter().copied())).map(|(number, span)| Self::Delta(number, span));
-        let contacts = Some(&CONTACTS_FILE).filter(|_| !proven.contacts().is_empty());
-        let links = Some(&LINKS_FILE).filter(|_| proven.edition() >= Edition::Seventh);
+        let contacts = (!proven.contacts().is_empty()).then_some(&CONTACTS_FILE);
+        let links = (proven.edition() >= Edition::Seventh).then_some(&LINKS_FILE);
         FILES.iter().chain(links).chain(contacts).map(Self::File).chain(deltas).collect()
     }
 

@@ -5,7 +5,7 @@ use std::str::FromStr;
 use comity_core::canonical::{self, Hex32};
 use comity_core::subject::{NOTED_SCHEME, SourceRecord};
 use comity_names::Customer;
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde::Serialize;
 use sha2::Sha256;
 

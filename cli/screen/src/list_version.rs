@@ -12,7 +12,6 @@ use comity_core::list::EntryId;
 use comity_import::ImportError;
 use comity_system::fs::{self, File};
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 
 /// A list as a receipt names it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,10 +36,8 @@ impl Content {
     /// Hashes files that were just read. They had these times `before`.
     pub(crate) fn of_files(format: impl ToString, files: &[PathBuf], before: &FileTimes) -> Result<Self, ImportError> {
         let digest = |file: &PathBuf| {
-            let mut hasher = Sha256::new();
-            let read = File::open(file).and_then(|mut file| io::copy(&mut file, &mut hasher));
-            read.map(|_| Hex32(hasher.finalize().into()))
-                .map_err(|source| ImportError::Read { file: file.clone(), source })
+            let read = File::open(file).and_then(comity_core::sha256_of_reader);
+            read.map(Hex32).map_err(|source| ImportError::Read { file: file.clone(), source })
         };
         let sha256 = files.iter().filter(|file| fs::is_file(file)).map(digest).collect::<Result<_, _>>()?;
         if let Some(file) = files.first().filter(|_| FileTimes::of(files) != *before) {

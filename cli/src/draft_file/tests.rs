@@ -86,7 +86,7 @@ fn errors_name_the_line_and_the_field() {
         ("title: ~\n".to_owned(), "draft.yaml: line 1, column 8: title: is empty"),
         (
             "marking: {tier: pub}\n".to_owned(),
-            "draft.yaml: line 1, column 17: marking.tier: unknown variant `pub`, expected one of public",
+            "draft.yaml: line 1, column 17: marking.tier: unknown variant `pub`, expected one of `public`",
         ),
         ("marking: {<<: {tier: public}}\n".to_owned(), "draft.yaml: line 1, column 11: marking: `<<` is not allowed"),
         (

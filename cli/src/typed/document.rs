@@ -140,7 +140,7 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
         let field = match open.last_mut() {
             Some(Open::Mapping { key, .. }) => key.take(),
             Some(Open::Sequence { field, items }) => {
-                *items += usize::from(matches!(event, Event::Scalar(..) | Event::MappingStart(..)));
+                *items += usize::from(matches!(event, Event::Scalar { .. } | Event::MappingStart { .. }));
                 if *items > LongList::MAX_ITEMS {
                     return Err(LongList { path: path_of(&open) });
                 }
@@ -149,7 +149,7 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
             None => None,
         };
         match event {
-            Event::Scalar(value, style, ..) => {
+            Event::Scalar { value, style, .. } => {
                 // Values over several lines stay unchanged, to keep the line numbers.
                 let is_line = |range: &Range<usize>| document.get(range.clone()).is_some_and(|it| !it.contains('\n'));
                 let range = span.byte_range().filter(is_line);
@@ -157,13 +157,13 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
                     (Some(Open::Mapping { key, .. }), None) => {
                         let name = field_name(&value);
                         if let (Cow::Owned(name), Some(range)) = (&name, range) {
-                            let is_plain = matches!(style, ScalarStyle::Plain);
+                            let is_plain = matches!(style, ScalarStyle::Plain { .. });
                             found.push((range, if is_plain { name.clone() } else { quoted(name) }));
                         }
                         // The name is copied for each item of its list.
                         *key = Some(if name.len() > FIELD_MAX_BYTES { String::new() } else { name.into_owned() });
                     }
-                    (_, Some(field)) if !matches!(style, ScalarStyle::Literal | ScalarStyle::Folded) => {
+                    (_, Some(field)) if !matches!(style, ScalarStyle::Literal { .. } | ScalarStyle::Folded { .. }) => {
                         if let (Cow::Owned(meant), Some(range)) = (normalized_value(&field, &value), range) {
                             found.push((range, quoted(&meant)));
                         }
@@ -171,13 +171,13 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
                     _ => {}
                 }
             }
-            Event::MappingStart(..) => {
+            Event::MappingStart { .. } => {
                 let is_item = matches!(open.last(), Some(Open::Sequence { .. }));
                 open.push(Open::Mapping { field: field.filter(|_| !is_item).unwrap_or_default(), key: None });
             }
-            Event::SequenceStart(..) => open.push(Open::Sequence { field: field.unwrap_or_default(), items: 0 }),
-            Event::MappingEnd | Event::SequenceEnd => drop(open.pop()),
-            Event::Alias(..) => {}
+            Event::SequenceStart { .. } => open.push(Open::Sequence { field: field.unwrap_or_default(), items: 0 }),
+            Event::MappingEnd { .. } | Event::SequenceEnd { .. } => drop(open.pop()),
+            Event::Alias { .. } => {}
             // This event is not a value, so the key still waits for one.
             _ => {
                 if let (Some(Open::Mapping { key, .. }), Some(field)) = (open.last_mut(), field) {

@@ -31,17 +31,21 @@ impl PartyList {
                 use Event::{Alias, MappingEnd, MappingStart, Scalar, SequenceEnd, SequenceStart};
                 matches!(
                     event,
-                    Scalar(..) | Alias(..) | MappingStart(..) | MappingEnd | SequenceStart(..) | SequenceEnd
+                    Scalar { .. }
+                        | Alias { .. }
+                        | MappingStart { .. }
+                        | MappingEnd { .. }
+                        | SequenceStart { .. }
+                        | SequenceEnd { .. }
                 )
             })
             .map(|(event, span)| (event, span.byte_range().unwrap_or_default()));
         let (mut found, mut is_after_key) = (Vec::new(), false);
         while let Some((event, range)) = events.next() {
-            if is_after_key && matches!(event, Event::SequenceStart(..)) {
+            if is_after_key && matches!(event, Event::SequenceStart { .. }) {
                 found.extend(Self::read(document, range.start, &mut events));
             }
-            is_after_key =
-                matches!(&event, Event::Scalar(key, ..) if key.to_lowercase().replace(' ', "_") == "releasable_to");
+            is_after_key = matches!(&event, Event::Scalar { value: key, .. } if key.to_lowercase().replace(' ', "_") == "releasable_to");
         }
         found.retain(|list: &Self| list.items.iter().any(|item| item.starts_with('@')));
         found
@@ -56,12 +60,12 @@ impl PartyList {
         let (mut items, mut places) = (Vec::new(), Vec::new());
         let end = loop {
             match events.next()? {
-                (Event::Scalar(value, ..), range) => {
+                (Event::Scalar { value, .. }, range) => {
                     let is_group = document.get(range.clone())?.trim_start_matches(['"', '\'']).starts_with('@');
                     items.push(if is_group { value.replacen('_', "@", 1) } else { value.to_string() });
                     places.push(range);
                 }
-                (Event::SequenceEnd, range) => break range.end,
+                (Event::SequenceEnd { .. }, range) => break range.end,
                 _ => return None,
             }
         };

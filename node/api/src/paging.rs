@@ -82,7 +82,7 @@ where
                 return Ok((page, after));
             }
             after = Some(key(&item));
-            page.extend(Some(item).filter(|_| is_wanted));
+            page.extend(is_wanted.then_some(item));
         }
         if is_last {
             return Ok((page, None));

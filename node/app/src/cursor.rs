@@ -2,7 +2,7 @@
 //! can make them.
 
 use comity_core::{MemberId, Timestamp};
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
 use zeroize::Zeroizing;
 

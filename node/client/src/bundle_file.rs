@@ -5,7 +5,6 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use comity_core::canonical::Hex32;
-use sha2::{Digest as _, Sha256};
 
 /// The bytes of the bundle in a file, whatever its name.
 pub(crate) fn open(path: &Path) -> io::Result<Box<dyn Read>> {
@@ -17,9 +16,7 @@ pub(crate) fn open(path: &Path) -> io::Result<Box<dyn Read>> {
 /// # Errors
 /// The file cannot be read.
 pub fn digest(path: &Path) -> io::Result<Hex32> {
-    let mut digest = Sha256::new();
-    io::copy(&mut File::open(path)?, &mut digest)?;
-    Ok(Hex32(digest.finalize().into()))
+    comity_core::sha256_of_reader(File::open(path)?).map(Hex32)
 }
 
 /// The bundles in a folder, in the order of their names. For archives that is the order of their leaves.

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
 
 /// A random key, from which the other values are derived.
@@ -41,7 +41,7 @@ impl Secrets {
         for (to, from) in key.iter_mut().zip(self.key) {
             *to = from;
         }
-        let mut mac = <Hmac<Sha256> as hmac::Mac>::new(&key.into());
+        let mut mac = Hmac::<Sha256>::new(&key.into());
         for part in parts {
             mac.update(&part.len().to_be_bytes());
             mac.update(part.as_bytes());

@@ -9,6 +9,17 @@ pub fn sha256(bytes: &[u8]) -> [u8; 32] {
     sha256_of([bytes])
 }
 
+/// SHA-256 of everything that is left in a reader.
+///
+/// # Errors
+/// Those of the reader.
+pub fn sha256_of_reader(mut reader: impl std::io::Read) -> std::io::Result<[u8; 32]> {
+    use sha2::Digest as _;
+    let mut hasher = digest_io::IoWrapper(sha2::Sha256::new());
+    std::io::copy(&mut reader, &mut hasher)?;
+    Ok(hasher.0.finalize().into())
+}
+
 /// SHA-256 of byte strings that follow each other. They are not copied together.
 #[cfg(feature = "aws-lc")]
 pub(crate) fn sha256_of<'a>(pieces: impl IntoIterator<Item = &'a [u8]>) -> [u8; 32] {

@@ -94,7 +94,7 @@ pub mod words;
 mod hostile_tests;
 
 pub use count::counted;
-pub use digest::sha256;
+pub use digest::{sha256, sha256_of_reader};
 pub use dsse::{Envelope, KeyId};
 pub use known_sync::{KnownSync, WeakKnownSync};
 pub use marking::{Marking, Tier};

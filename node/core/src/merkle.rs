@@ -260,7 +260,7 @@ mod tests {
 
     #[test]
     fn roots_are_those_of_an_independent_implementation() {
-        let mut other = MemoryBackedTree::<sha2_next::Sha256, Vec<u8>>::new();
+        let mut other = MemoryBackedTree::<sha2::Sha256, Vec<u8>>::new();
         let mut log = MerkleLog::default();
         assert_eq!(log.root().to_string(), "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
         for n in 0_u64..70 {

@@ -4,8 +4,8 @@
 /// type of what the `read` view shows. A new kind takes the letter of the kind as which policies are to decide it
 /// ([`crate::RecordKind::base`]).
 macro_rules! record_kinds {
-    ($write:ident) => {
-        $write! {
+    ($receiver:ident) => {
+        $receiver! {
             /// A member's reasons for designating a subject.
             Proposal, "proposal", "P", Box<Proposal>, Box<ProposalRead>;
             /// A partner's answer to a shared proposal. It has no legal effect.

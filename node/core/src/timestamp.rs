@@ -17,17 +17,18 @@ pub struct Timestamp {
 pub struct InvalidTimestamp;
 
 impl Timestamp {
-    /// The latest possible time, for what has no end: the last whole microsecond that jiff can convert.
+    /// The latest possible time, for what has no end: the last whole second that jiff can convert.
     pub const MAX: Self = Self { micros: 253_402_207_200_000_000 };
 
-    /// `None` if the year is outside the range of jiff.
+    /// `None` if the year is outside the range of jiff, or the time is after [`Self::MAX`].
     pub fn from_micros(micros: i64) -> Option<Self> {
-        jiff::Timestamp::from_microsecond(micros).ok().map(|_| Self { micros })
+        let is_valid = micros <= Self::MAX.micros && jiff::Timestamp::from_microsecond(micros).is_ok();
+        is_valid.then_some(Self { micros })
     }
 
     /// Removes fractions of a microsecond.
     pub fn from_jiff(instant: jiff::Timestamp) -> Self {
-        // jiff accepts times in its last second that it cannot convert back.
+        // INVARIANT: every release has the same last time, although jiff has a fraction of a second more.
         Self { micros: instant.as_microsecond().min(Self::MAX.micros) }
     }
 

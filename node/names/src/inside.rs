@@ -168,7 +168,7 @@ fn plain(words: &[Token]) -> Vec<Token> {
 impl Piece<'_> {
     /// `alike` are the words of the text that are like one of the listed name.
     fn best_run(&mut self, place: Place, listed: &Name, alike: Places) -> Option<Inside> {
-        let length = Some(listed.core().count_ones()).filter(|_| listed.all().count_ones() <= NAME_WORDS_MAX)?;
+        let length = (listed.all().count_ones() <= NAME_WORDS_MAX).then(|| listed.core().count_ones())?;
         let is_alike = |at: &usize| alike & (1 << at) != 0;
         let mut best: Option<Inside> = None;
         for first in (0..self.words.len()).filter(is_alike) {

@@ -73,8 +73,10 @@ impl Cluster {
         let certificates = Certificates::make(folder.path())?;
         let ports = free_ports(MEMBERS * 2)?;
         let addresses: Vec<(String, String)> = ports
-            .chunks_exact(2)
-            .filter_map(|pair| Some((format!("127.0.0.1:{}", pair.first()?), format!("127.0.0.1:{}", pair.last()?))))
+            .as_chunks()
+            .0
+            .iter()
+            .map(|[first, second]| (format!("127.0.0.1:{first}"), format!("127.0.0.1:{second}")))
             .collect();
         let members: Vec<String> =
             addresses.iter().enumerate().map(|(n, (_, peer))| format!("node-{n}=https://{peer}")).collect();

@@ -21,7 +21,7 @@ async fn each_ballot_that_matches_a_filter_is_on_exactly_one_page() {
     for (name, is_wanted) in [("ROE, Rita", true), ("DOE, Ada", false), ("ROE, Max", true), ("DOE, Bo", false)] {
         let proposal = setup.draft_of("FR", name, "The case for publication.").await;
         let ballot = setup.table("FR", &proposal).await;
-        wanted.extend(Some(ballot).filter(|_| is_wanted));
+        wanted.extend(is_wanted.then_some(ballot));
     }
     let (mut ballots, mut found) = (BallotServiceClient::new(channel(&setup)), Vec::new());
     let mut request = v1::ListBallotsRequest { page_size: 1, name: "roe".to_owned(), ..Default::default() };

@@ -29,7 +29,7 @@ pub(super) fn stream(file: &[u8], name: &str) -> Option<Vec<u8>> {
     let sectors = Sectors { bytes: file.get(sector_bytes..)?, size: sector_bytes, next: Vec::new() };
     let sectors = Sectors { next: table(file, &sectors)?, ..sectors };
     let entries = sectors.chain(u32_at(file, 48)?, file.len())?;
-    let entry = |fits: &dyn Fn(&[u8]) -> bool| entries.chunks_exact(ENTRY_BYTES).find(|entry| fits(entry));
+    let entry = |fits: &dyn Fn(&[u8]) -> bool| entries.as_chunks::<ENTRY_BYTES>().0.iter().find(|entry| fits(*entry));
     let place = |entry: &[u8]| Some((u32_at(entry, 116)?, usize::try_from(u32_at(entry, 120)?).ok()?));
     let (start, bytes) = place(entry(&|entry| entry.get(66) == Some(&STREAM) && has_name(entry, name))?)?;
     if bytes >= SMALL_BELOW_BYTES {
@@ -96,7 +96,7 @@ fn has_name(entry: &[u8], name: &str) -> bool {
 }
 
 fn numbers(bytes: &[u8]) -> impl Iterator<Item = u32> {
-    bytes.chunks_exact(4).filter_map(|number| u32_at(number, 0))
+    bytes.as_chunks().0.iter().copied().map(u32::from_le_bytes)
 }
 
 pub(super) fn u16_at(bytes: &[u8], at: usize) -> Option<u16> {

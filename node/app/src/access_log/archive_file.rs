@@ -11,7 +11,6 @@ use comity_system::file::{self, NewFile};
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
-use sha2::{Digest as _, Sha256};
 
 /// How much of a file is read back at one time.
 const PIECE_BYTES: usize = 256 * 1024;
@@ -111,7 +110,5 @@ impl ArchiveFile {
 }
 
 pub(super) fn digest_of(path: &Path) -> io::Result<Hex32> {
-    let (mut file, mut digest) = (File::open(path)?, Sha256::new());
-    io::copy(&mut file, &mut digest)?;
-    Ok(Hex32(digest.finalize().into()))
+    comity_core::sha256_of_reader(File::open(path)?).map(Hex32)
 }

@@ -142,7 +142,7 @@ mod tests {
         }
 
         fn sign(&self, message: &[u8]) -> Result<[u8; 64], String> {
-            let fails = self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1)).is_ok();
+            let fails = self.0.try_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1)).is_ok();
             if fails || message.len() > 100 { Err("no".to_owned()) } else { Ok([1; 64]) }
         }
     }

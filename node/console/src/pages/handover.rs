@@ -98,7 +98,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         items.push(visit.choices("hash_checked", words.check, vec![Choice::new("yes", words.checked)]).many().into());
     }
     let form = CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send));
-    let page = Custody { words, table, form: Some(form).filter(|_| !record.is_withdrawn_or_recalled()) };
+    let page = Custody { words, table, form: (!record.is_withdrawn_or_recalled()).then_some(form) };
     let content = PageContent::new(words.title, HighestMarking::of([record.banner.as_str()]), &page)?;
     let content = content.breadcrumbs(vec![(evidence.title, format!("/evidence/{}", record.id))]);
     content.with_undecided(visit, &record.id).await

@@ -21,7 +21,7 @@ impl NextPage {
     pub(crate) fn new(language: Language, path: &str, query: &Fields, token: &str) -> Self {
         let to = |token: &str| {
             let others = query.iter().filter(|(name, _)| *name != Self::TOKEN);
-            address(path, others.chain(Some((Self::TOKEN, token)).filter(|_| !token.is_empty())))
+            address(path, others.chain((!token.is_empty()).then_some((Self::TOKEN, token))))
         };
         let first = if query.get(Self::TOKEN).is_empty() { String::new() } else { to("") };
         let next = if token.is_empty() { String::new() } else { to(token) };

@@ -331,7 +331,7 @@ impl Writer {
 
     fn craft(&mut self, subject: &Subject) {
         let Some(craft) = &subject.craft else { return };
-        let of_ship = |property| Some(property).filter(|_| subject.kind == SubjectKind::Vessel);
+        let of_ship = |property| (subject.kind == SubjectKind::Vessel).then_some(property);
         for (property, what, value) in [
             (of_ship("callSign"), "call sign", &craft.call_sign),
             (is_craft(subject.kind).then_some("type"), "type", &craft.craft_type),

@@ -32,7 +32,7 @@ pub(crate) fn tokens(mut text: &str) -> Vec<&str> {
             after(text, 1, "'")
         } else {
             let length = if text.starts_with("::") { 2 } else { word.max(first.len_utf8()) };
-            found.extend(Some(&text[..length]).filter(|_| !first.is_whitespace()));
+            found.extend((!first.is_whitespace()).then_some(&text[..length]));
             length
         };
         text = &text[length..];

@@ -6,7 +6,7 @@ use base64::engine::general_purpose::STANDARD;
 use ct_merkle::mem_backed_tree::MemoryBackedTree;
 use ct_merkle::{ConsistencyProof, InclusionProof, RootHash};
 use ed25519_dalek::{Signature, Verifier as _, VerifyingKey};
-use sha2_next::{Digest as _, Sha256};
+use sha2::{Digest as _, Sha256};
 
 const GENESIS: &[u8] = include_bytes!("../vectors/genesis.json");
 const RANGE: &[u8] = include_bytes!("../vectors/range.bundle");

@@ -367,8 +367,8 @@ fn check_annex(leaf: LeafBytes<'_>, with_annex: bool) -> Result<(), InvalidBundl
 }
 
 fn extend(frontier: &mut Frontier, subtrees: &[Subtree], hashes: &[u8]) {
-    for (subtree, hash) in subtrees.iter().zip(hashes.chunks_exact(32)) {
-        frontier.push_subtree(subtree.level, hash_of(hash));
+    for (subtree, hash) in subtrees.iter().zip(hashes.as_chunks().0) {
+        frontier.push_subtree(subtree.level, Hex32(*hash));
     }
 }
 
@@ -377,5 +377,5 @@ fn hash_of(bytes: &[u8]) -> Hex32 {
 }
 
 fn hashes_of(bytes: &[u8]) -> Vec<Hex32> {
-    bytes.chunks_exact(32).map(hash_of).collect()
+    bytes.as_chunks().0.iter().copied().map(Hex32).collect()
 }

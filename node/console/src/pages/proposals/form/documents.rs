@@ -148,7 +148,8 @@ mod tests {
         let read = |value: &str, stored: &[Identifier]| {
             let typed = format!("{LIST}[0].kind=passport&{LIST}[0].value={value}&{LIST}[0].country=Syrie");
             let mut reader = Reader::new(Language::English, Fields::read(typed.as_bytes()));
-            Some(read(&mut reader, stored)).filter(|_| reader.check().is_ok())
+            let document = read(&mut reader, stored);
+            reader.check().is_ok().then_some(document)
         };
         let mut stored = read("N٠٠١٢", &[]).unwrap();
         assert_eq!((stored[0].value.as_str(), stored[0].country), ("N0012", "SY".parse().ok()));
