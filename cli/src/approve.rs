@@ -11,6 +11,7 @@ mod set_decision;
 mod set_page;
 mod set_signing;
 mod shown_items;
+mod staff;
 mod status;
 mod strike;
 mod summary;
@@ -250,7 +251,7 @@ async fn show(
         status::show(&mut page, &view);
         page.fields("marking", Some(&view.banner).filter(|banner| !banner.is_empty()));
         if let Some(over) = &over {
-            page.heading(if must_wait { "Cannot be approved yet" } else { "Cannot be approved any more" });
+            page.heading(if must_wait { "Cannot be approved yet" } else { "Can no longer be approved" });
             page.prose(over);
         }
         status::show_review_reasons(&mut page, &view);
@@ -270,7 +271,13 @@ async fn show(
                 }
                 dossier::show(&mut page, details, &view.omissions);
                 taken_back.iter().for_each(|records| records.show(&mut page));
-                let rest = change::show(&mut page, details, is_pending);
+                let mut details = details.clone();
+                if let Some(effects) = details.staff_effects(node.row().ceiling) {
+                    staff::show(&mut page, &effects);
+                    // A difference of the two tables would call a removed entry "nothing".
+                    details.change = None;
+                }
+                let rest = change::show(&mut page, &details, is_pending);
                 page.heading("Details");
                 page.json(&rest);
             }

@@ -41,6 +41,9 @@ impl Asked {
         let tag = if raw_reason.is_empty() { String::new() } else { format!(" [{raw_reason}]") };
         let next = reason.and_then(next_for_reason).or_else(|| fields.iter().find_map(next_for_field));
         let next = match (approval, next) {
+            (Some(approval), _) if reason == Some(Reason::RequestWaits) => {
+                format!("comity approve show {approval}; its author runs  comity approve withdraw {approval}")
+            }
             (Some(approval), _) => format!("comity approve show {approval}"),
             (None, Some(next)) if may_have_taken_effect => format!("{}; if that fails too: {next}", self.look),
             (None, _) if may_have_taken_effect => self.look.clone(),
@@ -117,7 +120,9 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::ImportsOnly | Reason::ReadOnly | Reason::DraftsOnly => {
             "comity context list, then repeat this with --context NAME of a person"
         }
-        Reason::AuthorNotPinned => "comity approve no APPROVAL --reason TEXT",
+        Reason::AuthorNotPinned | Reason::AuthorRevoked | Reason::AuthorNotCleared => {
+            "comity approve no APPROVAL --reason TEXT"
+        }
         Reason::KeyTooNew => "repeat this with the context of an auditor whose key was pinned, or wait until then",
         Reason::WouldLockOut => {
             "call with a key from  comity pki request, and have that in the file; a renewal may replace any other key"

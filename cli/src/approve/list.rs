@@ -88,7 +88,7 @@ pub(super) async fn run(session: &mut Session<'_>, wanted: &Filter, limit: usize
         let rows = view.approvals.iter().map(|a| {
             let author = wire::short_id(&a.author.to_string());
             let due = a.due_day.map_or_else(|| when::local(a.deadline(&zone)), |day| day.to_string());
-            vec![a.id.to_string(), a.state.to_string(), a.kind_name.clone(), author, due, summary::of(a)]
+            vec![a.id.to_string(), super::status::in_words(a), a.kind_name.clone(), author, due, summary::of(a)]
         });
         table(style, &["ID", "STATUS", "KIND", "AUTHOR", "DUE", "WHAT"], rows.collect())
     })?;

@@ -101,6 +101,8 @@ pub(super) async fn show(
         session
             .output
             .note(&format!("page {number} of {last}\nnext:  comity approve show {id} --page {next}, or --all"));
+    } else if approval.has_lapsed() {
+        session.output.note(&format!("next:  comity approve no {id} --reason TEXT"));
     } else if approval.state == ApprovalState::Pending {
         session.output.note(&format!(
             "next:  comity approve yes {id}, with --strike N,N to leave items out, or  comity approve no {id} --reason TEXT"

@@ -12,11 +12,20 @@ use super::{outcome, summary};
 use crate::session::Session;
 use crate::{consequences, when};
 
+/// The state, or that a pending approval has lapsed, and why.
+pub(super) fn in_words(view: &Approval) -> String {
+    if view.has_lapsed() {
+        format!("can no longer be approved [{}]", view.lapse_reason)
+    } else {
+        view.state.to_string()
+    }
+}
+
 /// The beginning of an approval's page.
 pub(super) fn show(page: &mut Page, view: &Approval) {
     page.heading(&format!("{}  {}", view.id, summary::of(view)));
     page.field("kind", &view.kind_name);
-    page.field("status", view.state.as_str());
+    page.field("status", in_words(view));
     if view.set.is_none() {
         page.field("about", &view.resource);
     }

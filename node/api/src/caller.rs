@@ -5,10 +5,11 @@ use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use comity_app::Node;
+use comity_app::{Author, Node};
 use comity_core::access::certificate::Port;
 use comity_core::access::{AccessRecord, BEGIN_PREFIX, Touched};
 use comity_identity::peer::Peer;
+use comity_identity::revocation::CertificateId;
 use tokio::sync::OnceCell;
 use tonic::Status;
 
@@ -33,6 +34,11 @@ pub struct Caller {
 }
 
 impl Caller {
+    /// The caller as the author of a request.
+    pub(crate) fn author(&self) -> Author {
+        Author { id: self.peer.id.clone(), chain: CertificateId::chain_to_text(&self.peer.chain) }
+    }
+
     /// INVARIANT: a connection's certificate has a leaf before any other leaf names one of its calls. Counted calls
     /// need none, so an idle log does not grow by it.
     pub(crate) async fn record_connection(&self, node: &Node) {

@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use comity_app::{AnsweredBefore, AppError, ApprovalView, Asked, AskedSet, CallStart, Node};
+use comity_app::{AnsweredBefore, AppError, ApprovalView, Asked, AskedSet, Author, CallStart, Node};
 use comity_core::approval::LeftOut;
 use comity_core::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId};
@@ -19,7 +19,7 @@ const REQUEST_ID_MAX_CHARS: usize = 64;
 /// withholds the answer otherwise.
 pub(crate) struct Repeatable {
     node: Arc<Node>,
-    author: SpiffeId,
+    author: Author,
     scope: AccessScope,
     /// `None` if the caller gave none.
     request_id: Option<RequestId>,
@@ -50,7 +50,7 @@ impl Repeatable {
             text: request_id.to_owned(),
             digest: Hex32(comity_core::sha256(&message.encode_to_vec())),
         });
-        Ok(Self { node: Arc::clone(node), author: caller.peer.id.clone(), scope, request_id })
+        Ok(Self { node: Arc::clone(node), author: caller.author(), scope, request_id })
     }
 
     /// Creates an approval, or returns the one that the same request created.
@@ -81,7 +81,7 @@ impl Repeatable {
         F: Future<Output = Result<A, Status>> + Send + 'static,
     {
         self.scope.note_request_id_used();
-        let Self { node, author, request_id, .. } = self;
+        let Self { node, author: Author { id: author, .. }, request_id, .. } = self;
         run_to_completion(async move {
             let Some(RequestId { text, digest }) = request_id else { return act(node, author).await };
             let start = node.begin_call(&author, text).await.map_err(status::of)?;

@@ -49,9 +49,9 @@ pub fn of(error: AppError) -> Status {
     let code = match error {
         AppError::Invalid(violations) => return invalid(&violations),
         AppError::Unsettled(cause) => return may_have_taken_effect(of(*cause)),
-        AppError::BeingTabled { approval, problem } => {
+        AppError::OtherApproval { reason, approval, problem } => {
             let metadata = HashMap::from([(APPROVAL_KEY.to_owned(), approval)]);
-            let details = ErrorDetails::with_error_info(Reason::BeingTabled.as_str(), DOMAIN, metadata);
+            let details = ErrorDetails::with_error_info(reason.as_str(), DOMAIN, metadata);
             return Status::with_error_details(Code::FailedPrecondition, problem, details);
         }
         AppError::NotFound(_) => Code::NotFound,

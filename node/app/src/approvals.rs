@@ -4,18 +4,21 @@ mod act;
 mod after_annulment;
 pub(crate) mod annulled;
 mod attempt;
+mod author;
 mod change;
 mod conditions;
 mod deadline;
 mod deciding;
 pub(crate) mod details;
 mod futility;
+pub(crate) mod keys;
 mod lost_versions;
 mod node_key;
 mod plans;
 mod reaches;
 mod reading;
 mod repeated;
+mod requesting;
 mod restored_policies;
 pub(crate) mod review_reasons;
 mod set_decision;
@@ -31,27 +34,24 @@ pub(crate) mod view;
 mod warnings;
 
 use std::ops::Deref;
+use std::sync::OnceLock;
 
+use comity_core::KnownSync;
 use comity_core::action::Action;
 use comity_core::reason::Reason;
-use comity_core::{KnownSync, Timestamp};
 use comity_store::NationalStore;
-use comity_store::approvals::{Approval, ApprovalError, NewApproval};
-use comity_store::request_id::RequestId;
-use tokio::sync::Notify;
+use comity_store::approvals::{Approval, ApprovalError};
+use tokio::sync::{Mutex, Notify};
 
 use crate::access_log::AccessLog;
-use crate::action::Asked;
+use crate::action::RevocationTest;
 use crate::agreed_list::AgreedList;
-use crate::approvals::view::{ApprovalView, Depth};
 use crate::ballots::Ballots;
-use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
 use crate::cursor::Tokens;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::inquiries::Inquiries;
 use crate::members::Members;
 use crate::onward::OnwardReleases;
@@ -62,8 +62,6 @@ use crate::records::Records;
 use crate::room::room;
 use crate::upkeep::Upkeep;
 
-/// How long something waits for approval, in seconds: two weeks.
-const APPROVAL_SECONDS: i64 = 14 * 24 * 3_600;
 /// How many rows are read in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
 
@@ -78,6 +76,9 @@ pub struct Fields {
     tokens: Tokens,
     /// Notified when an approval becomes pending again.
     to_settle: Notify,
+    /// Held from the look at the waiting requests until a new one is stored.
+    requesting: Mutex<()>,
+    revocation_test: OnceLock<Box<dyn RevocationTest>>,
     rooms: Rooms,
 }
 
@@ -110,42 +111,14 @@ impl Deref for Fields {
 impl Approvals {
     pub(crate) fn new(store: NationalStore, rooms: Rooms) -> Self {
         let tokens = Tokens::new(rooms.members.keys().node.as_bytes());
-        Self(KnownSync::new(Fields { store, tokens, to_settle: Notify::new(), rooms }))
-    }
-
-    /// Stores a requested action until a second person decides.
-    ///
-    /// # Errors
-    /// The command is malformed, or too many approvals are pending.
-    #[boxed]
-    pub async fn ask(&self, asked: Asked) -> Result<ApprovalView, AppError> {
-        self.ask_as(asked, None).await
-    }
-
-    #[boxed]
-    async fn ask_as(&self, asked: Asked, request: Option<RequestId>) -> Result<ApprovalView, AppError> {
-        let Asked { author, action, summary, version, reasons } = asked;
-        if let Action::Command(command) = &action {
-            self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
-        }
-        self.ensure_node_key_is_free(&action).await?;
-        let about = action.about();
-        let now = comity_system::now();
-        let expires = now.as_micros().saturating_add(APPROVAL_SECONDS * 1_000_000);
-        let new = NewApproval {
-            id: fresh::approval_id()?,
-            kind: about.kind,
-            author,
-            payload: comity_core::canonical::to_vec(&action),
-            summary,
-            resource: about.resource,
-            resource_version: version,
-            created: now,
-            expires: Timestamp::from_micros(expires).unwrap_or(now),
-        };
-        let notes = reasons.map(|reasons| reasons.to_notes(&new.id, &new.author)).unwrap_or_default();
-        let approval = self.store.approvals().create_for(new, request, notes).await?;
-        self.view_after_change(&approval.author.clone(), approval, Depth::Whole).await
+        Self(KnownSync::new(Fields {
+            store,
+            tokens,
+            to_settle: Notify::new(),
+            requesting: Mutex::new(()),
+            revocation_test: OnceLock::new(),
+            rooms,
+        }))
     }
 }
 

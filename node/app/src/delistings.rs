@@ -1,8 +1,4 @@
 //! Requests for delisting. The member that receives one registers it, and the member that proposed the entry answers.
-//!
-//! Each request and refusal is one record. Its form is chosen when it is written, by the version that the other member
-//! reads, and never changes. It is not written again while it is held back from that member. So nobody gets it in two
-//! forms.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -12,7 +8,7 @@ use std::collections::BTreeMap;
 
 use comity_consensus::Consensus;
 use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
-use comity_core::document::Document;
+use comity_core::document::{Document, ReadBody};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
@@ -184,14 +180,29 @@ impl Delistings {
         let request = requests.into_iter().find(|it| it.id == id && it.proposer == self.members.member());
         let request = request.ok_or(AppError::NotFound("request"))?;
         if request.state != DelistingState::Waiting {
-            return Err(AppError::Conflict {
-                reason: Reason::AlreadyAnswered,
-                problem: format!("{id} was answered already"),
-            });
+            return Err(answered_already(id));
         }
         let to = id.originator();
         let refusal = DelistingRefusal { marking: self.marking_for(to), about: request.proposal, request: id, reason };
         self.store_and_ask_share(author, Document::DelistingRefusal(refusal), to, String::new()).await
+    }
+
+    /// Checks the refusals among some messages that are to be sent.
+    ///
+    /// INVARIANT: a request gets one answer. A refusal is sent only while its request waits, or if it is that answer.
+    pub(crate) async fn ensure_refused_requests_wait(
+        &self,
+        author: &SpiffeId,
+        messages: &[(RecordId, ReadBody)],
+    ) -> Result<(), AppError> {
+        for (id, message) in messages {
+            let ReadBody::DelistingRefusal(refusal) = message else { continue };
+            let request = self.delisting_requests(author).await?.into_iter().find(|it| it.id == refusal.request);
+            if !request.is_some_and(|it| it.state == DelistingState::Waiting || it.refusal == Some(*id)) {
+                return Err(answered_already(refusal.request));
+            }
+        }
+        Ok(())
     }
 
     fn marking_for(&self, to: MemberId) -> Marking {
@@ -239,6 +250,11 @@ impl Delistings {
             other => AppError::Exhausted { reason: Reason::TooManyRequests, problem: other.to_string() },
         })
     }
+}
+
+fn answered_already(request: RecordId) -> AppError {
+    let problem = format!("{request} was answered already, or no longer waits for an answer");
+    AppError::Conflict { reason: Reason::AlreadyAnswered, problem }
 }
 
 impl NewDelistingRequest {

@@ -52,9 +52,10 @@ pub enum AppError {
         /// Which limit, and what to do next.
         problem: String,
     },
-    /// An approval is tabling the record, so it cannot change.
+    /// Another approval is in the way.
     #[error("{problem}")]
-    BeingTabled {
+    OtherApproval {
+        reason: Reason,
         approval: String,
         /// What to do next.
         problem: String,
@@ -110,10 +111,10 @@ impl AppError {
             Self::Conflict { reason, .. }
             | Self::Precondition { reason, .. }
             | Self::Forbidden { reason, .. }
+            | Self::OtherApproval { reason, .. }
             | Self::Exhausted { reason, .. } => *reason,
             Self::Refused(refusal) => refusal.code(),
             Self::NoQuorum(_) => Reason::NoQuorum,
-            Self::BeingTabled { .. } => Reason::BeingTabled,
             Self::Unsettled(cause) => cause.reason(),
             Self::OtherFederation(_) => Reason::OtherFederation,
             Self::Internal(_) => Reason::Internal,

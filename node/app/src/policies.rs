@@ -39,7 +39,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::plan::{ActionObstacle, Planned};
+use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::room::room;
 
@@ -131,8 +131,8 @@ impl Policies {
         }
     }
 
-    /// Asks that a policy be applied. It must be valid already. If `replaces` names a version, that must be in force now
-    /// and at the approval; 0 stands for none.
+    /// Asks that a policy be applied. It must be valid already. The version that it `replaces` must be in force now
+    /// and at the approval; 0 stands for none. By default it is the one in force now.
     ///
     /// # Errors
     /// It is invalid, another version is in force, or too many approvals are pending.
@@ -146,14 +146,20 @@ impl Policies {
     ) -> Result<Asked, AppError> {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
         let summary = format!("apply the policy for {party}: {}", counted(policy.ids().len(), "policy"));
-        let action = PolicyAction::Policy { party, text, replaces };
-        self.plan(&action).await?;
+        let action = PolicyAction::Policy { party, text, replaces: Some(self.or_in_force(replaces, party).await?) };
+        self.plan(Occasion::Request(author), &action).await?;
         Ok(Asked::new(author, action, summary, None))
     }
 
+    /// The version that the author has named, or else the one in force.
+    async fn or_in_force(&self, named: Option<u64>, party: MemberId) -> Result<u64, AppError> {
+        let in_force = self.versions_in_force().await?.get(&party).map_or(0, |current| current.ordinal);
+        Ok(named.unwrap_or(in_force))
+    }
+
     /// An action says all that it writes, so its plan is only that nothing prevents it. Its text is checked at the request.
-    pub(crate) async fn plan(&self, action: &PolicyAction) -> Planned<()> {
-        let changed = self.replaced_unseen(action).await?;
+    pub(crate) async fn plan(&self, occasion: Occasion<'_>, action: &PolicyAction) -> Planned<()> {
+        let changed = self.replaced_unseen(occasion, action).await?;
         if !changed.is_empty() {
             let problem =
                 "another version is in force than the one that you changed: take the one in force, and change it again";
@@ -170,18 +176,24 @@ impl Policies {
     }
 
     /// The policies of which an action would undo a version that its author has not seen.
-    async fn replaced_unseen(&self, action: &PolicyAction) -> Result<Vec<String>, AppError> {
-        let (text, replaces): (_, Vec<(MemberId, u64)>) = match action {
-            PolicyAction::Policy { party, text, replaces } => (text, replaces.iter().map(|it| (*party, *it)).collect()),
-            PolicyAction::Policies(shared) => (&shared.text, shared.replaces.clone().into_iter().collect()),
-            PolicyAction::People { document, replaces } => {
-                (document, replaces.iter().map(|it| (self.members.member(), *it)).collect())
+    async fn replaced_unseen(&self, occasion: Occasion<'_>, action: &PolicyAction) -> Result<Vec<String>, AppError> {
+        let (text, replaces): (_, Vec<(MemberId, Option<u64>)>) = match action {
+            PolicyAction::Policy { party, text, replaces } => (text, vec![(*party, *replaces)]),
+            PolicyAction::Policies(shared) => {
+                (&shared.text, shared.replaces.iter().map(|(party, ordinal)| (*party, Some(*ordinal))).collect())
             }
+            PolicyAction::People { document, replaces } => (document, vec![(self.members.member(), *replaces)]),
         };
         let in_force = self.versions_in_force().await?;
-        // The same text undoes nothing. So an action can be carried out again after a crash.
-        let is_changed = |(party, replaces): (MemberId, u64)| {
-            in_force.get(&party).map_or(replaces != 0, |current| current.ordinal != replaces && current.text != *text)
+        let is_changed = |(party, replaces): (MemberId, Option<u64>)| match (in_force.get(&party), replaces) {
+            (None, replaces) => replaces.is_some_and(|replaces| replaces != 0),
+            // The same text undoes nothing. So an action can be carried out again after a crash.
+            (Some(current), _) if current.text == *text => false,
+            (Some(current), Some(replaces)) => current.ordinal != replaces,
+            // A request of 0.8.0 may name no version.
+            (Some(current), None) => {
+                occasion.is_open() && occasion.approval().is_some_and(|approval| current.at >= approval.created)
+            }
         };
         let resources = action.resources().into_iter().zip(replaces);
         Ok(resources.filter_map(|(resource, replaced)| is_changed(replaced).then_some(resource)).collect())
@@ -287,8 +299,9 @@ impl Policies {
         let summary = format!("put the clearances of {} people into force", people.people.len());
         // INVARIANT: what `to_vec` writes is UTF-8.
         let document = String::from_utf8_lossy(&comity_core::canonical::to_vec(&people)).into_owned();
+        let replaces = Some(self.or_in_force(replaces, self.members.member()).await?);
         let action = PolicyAction::People { document, replaces };
-        self.plan(&action).await?;
+        self.plan(Occasion::Request(author), &action).await?;
         Ok(Asked::new(author, action, summary, None))
     }
 
@@ -382,12 +395,13 @@ impl Policies {
     /// Carries out an action. It is planned again under the lock, because another may have come first.
     pub(crate) async fn commit(
         &self,
+        occasion: Occasion<'_>,
         action: &PolicyAction,
-        author: &SpiffeId,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {
         let _guard = self.apply_lock.lock().await;
-        self.plan(action).await?;
+        self.plan(occasion, action).await?;
+        let author = occasion.author();
         match action {
             PolicyAction::Policy { party, text, .. } => self.apply_policy(*party, text.clone(), author, approver).await,
             PolicyAction::Policies(shared) => self.apply_policies(shared, author, approver).await,

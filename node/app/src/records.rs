@@ -323,7 +323,9 @@ impl From<RecordError> for AppError {
             RecordError::WrongState { .. } | RecordError::Kind { .. } | RecordError::WithdrawnAfterBackup { .. } => {
                 Self::Precondition { reason: Reason::RecordState, problem }
             }
-            RecordError::BeingTabled { approval, .. } => Self::BeingTabled { approval, problem },
+            RecordError::BeingTabled { approval, .. } => {
+                Self::OtherApproval { reason: Reason::BeingTabled, approval, problem }
+            }
             RecordError::Recalled { .. } => Self::Precondition { reason: Reason::RecordRecalled, problem },
             RecordError::VersionLost { .. } => Self::Precondition { reason: Reason::VersionLost, problem },
             RecordError::TakenBackSince { .. } | RecordError::OtherTermsSince { .. } => {

@@ -193,8 +193,8 @@ impl TestNode {
 fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>) -> Change {
     // Requests for assistance and for a delisting have the id of an opinion.
     let read = |kind| Document::from_json(kind, json.as_bytes());
-    let request = read(RecordKind::Inquiry).or_else(|_| read(RecordKind::DelistingRequest));
-    let document = request.or_else(|_| read(record.kind())).unwrap();
+    let kinds = [RecordKind::Inquiry, RecordKind::DelistingRequest, RecordKind::DelistingRefusal];
+    let document = kinds.into_iter().find_map(|kind| read(kind).ok()).unwrap_or_else(|| read(record.kind()).unwrap());
     let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
     Change::Upsert(views.up_to(View::Read, document.marking(), terms, document.links().to_vec()))
 }

@@ -35,6 +35,7 @@ mod reload;
 mod renewal;
 mod restore;
 mod retention;
+mod revoked_authors;
 mod run;
 mod seal;
 mod sealed_keys;

@@ -28,6 +28,7 @@ use crate::metrics::MetricsPort;
 use crate::open::{Opened, create_private, open_with_progress};
 use crate::ports::Ports;
 use crate::reload::{self, InForce};
+use crate::revoked_authors::RevokedAuthors;
 use crate::start_error::StartError;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state};
 use crate::{
@@ -95,6 +96,11 @@ pub(crate) async fn run(
         node.upkeep.note_setting("timing", Some(warning));
     }
     let revocations = Revocations::new(Arc::clone(&node), stored_revocations(&config, &materials.trust).await?);
+    node.approvals.judge_authors_by(Box::new(RevokedAuthors {
+        member: node.members.member(),
+        trust: materials.trust.clone(),
+        cards: console_files.as_ref().and_then(|files| files.cards.clone()),
+    }));
     let shutdown = CancellationToken::new();
     let listeners = ListenerParts {
         node: Arc::clone(&node),

@@ -78,7 +78,7 @@ pub struct Refusal {
     pub more: u64,
     /// The caller's key, if the pinned keys refused it.
     pub fingerprint: Option<Box<Hex32>>,
-    /// The approval that is tabling the record, if that is why it cannot change.
+    /// The approval that is in the way, if one is.
     pub approval: Option<Box<ApprovalId>>,
     /// Whether the call may have changed something although it has failed.
     pub may_have_taken_effect: bool,

@@ -77,8 +77,8 @@ texts! { struct Words {
     some_opinion: "an opinion, a delisting request or an answer ({})", "un avis, une demande de radiation ou une réponse ({})";
     some_request: "a request for onward release ({})", "une demande de transmission à un tiers ({})";
     send_delisting: "Send a request to delist {} {}", "Transmettre une demande de radiation de {} {}";
-    refuse_delisting: "Refuse a delisting request, and send this answer {}",
-        "Rejeter une demande de radiation et envoyer cette réponse {}";
+    refuse_delisting: "Refuse a delisting request ({}), and send this answer {}",
+        "Rejeter une demande de radiation ({}) et envoyer cette réponse {}";
     erase: "Erase {} for good", "Effacer définitivement {}";
     erase_reasons: "Erase the reasons of a review for good", "Effacer définitivement les motifs d’un réexamen";
     erase_many: "Erase several records for good", "Effacer définitivement plusieurs documents";
@@ -226,7 +226,10 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::Share if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), parties]),
         ActKind::Share => match &act.title {
             Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&entry.to_string(), to]),
-            Some(Title::DelistingRefusal { .. }) => fill(words.refuse_delisting, &[to]),
+            Some(Title::DelistingRefusal { request }) => {
+                let entry = act.entry.as_ref().map_or_else(|| request.to_string(), ToString::to_string);
+                fill(words.refuse_delisting, &[&entry, to])
+            }
             _ => fill(words.share, &[name, parties]),
         },
         ActKind::Grant(GrantDecision::Granted) => fill(words.grant, &[to, name]),
@@ -350,7 +353,7 @@ mod tests {
             |title| sentence(Language::English, &share(title, "support on FR-P-8K3M9QXT2V4N6R7W"), OPINION, None);
         assert_eq!(
             english(Some(Title::DelistingRefusal { request: OPINION.parse().unwrap() })),
-            "Refuse a delisting request, and send this answer to Germany"
+            format!("Refuse a delisting request ({OPINION}), and send this answer to Germany")
         );
         assert!(!english(None).contains("support"));
     }

@@ -48,6 +48,7 @@ texts! { pub(crate) struct Words {
     kept: "Your answers have been kept.", "Votre saisie a été conservée.";
     again: "Submit my answers again", "Envoyer de nouveau ma saisie";
     undecided: "Awaiting approval by a second person", "En attente d’approbation par une seconde personne";
+    lapsed: "Can no longer be approved", "Ne peut plus être approuvé";
     account: "Account", "Compte";
     not_found: "Page not found", "Page introuvable";
 } }
@@ -154,6 +155,7 @@ struct Page<'a> {
     misses_damaged: bool,
     tour_bar: Option<Bar>,
     undecided: &'a [Cell],
+    lapsed: &'a [Cell],
     /// `None` until a person of the demonstration is chosen.
     search: Option<Form>,
     /// `None` on a node, where the certificate signs the person in again at once.
@@ -356,6 +358,7 @@ impl Frame {
             misses_damaged: false,
             tour_bar: self.arrival.as_ref().map(|arrival| Bar::at(arrival, language, self.tour_form())),
             undecided: &shown.undecided,
+            lapsed: &shown.lapsed,
             search: self.person.as_ref().map(|person| self.form(&person.id, pages::search::PATH)),
             sign_out: (!self.shared.is_served_by_node()).then(|| self.form("", SIGN_OUT)),
             kept: None,

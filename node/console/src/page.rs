@@ -38,6 +38,8 @@ pub(crate) struct PageContent {
     pub(crate) waiting: usize,
     /// Links to the pending approvals about the subject of the page.
     pub(crate) undecided: Vec<Cell>,
+    /// Links to those that can no longer be approved.
+    pub(crate) lapsed: Vec<Cell>,
     /// A file instead of a page.
     pub(crate) file: Option<File>,
     pub(crate) heading: Box<Heading>,

@@ -81,7 +81,7 @@ texts! { struct Words {
         the problem persists, tell your administrator.",
         "Votre action a pu prendre effet malgré tout. Pour le savoir, rouvrez sa page dans une minute. Si le \
         problème persiste, prévenez votre administrateur.";
-    tabling_next: "Wait until request {} has been carried out, or have it refused or withdrawn.",
+    other_request_next: "Wait until request {} has been carried out, or have it refused or withdrawn.",
         "Attendez l’exécution de la demande {}, ou faites-la refuser ou retirer.";
     pin_next: "Give this fingerprint to your policy officer, in person or by telephone: {}",
         "Communiquez cette empreinte à votre responsable des politiques, en personne ou par téléphone : {}";
@@ -216,7 +216,7 @@ fn refused(language: Language, refusal: &Refusal) -> [String; 2] {
         return [what, fill(words.pin_next, &[&key.to_string()])];
     }
     if let Some(approval) = &refusal.approval {
-        return [what, fill(words.tabling_next, &[approval.as_str()])];
+        return [what, fill(words.other_request_next, &[approval.as_str()])];
     }
     let next = match (refusal.code, refusal.reason) {
         // INVARIANT: an error says that nothing was done only if that is known.

@@ -1,6 +1,7 @@
 //! The table of a member's people: what each may see, and their display names.
 
 pub mod changes;
+pub mod effects;
 mod one_name;
 mod person;
 

@@ -30,7 +30,7 @@ mod verdict;
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
 pub use case::{
-    Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, is_ballot_of_annulled,
+    Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, entry_of_proposal, is_ballot_of_annulled,
     is_proposal_of_annulled,
 };
 pub use checked::{Checked, check_accepted, check_own, check_submission};

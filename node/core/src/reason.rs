@@ -6,7 +6,7 @@ use serde::Deserialize;
 pub const MAY_HAVE_TAKEN_EFFECT: &str = "may_have_taken_effect";
 /// The end of the message of such an error.
 pub const MAY_HAVE_TAKEN_EFFECT_TEXT: &str = ". It may have taken effect all the same: check that before you repeat it";
-/// With [`Reason::BeingTabled`], the metadata has the id of the approval under this key.
+/// If another approval is in the way, the metadata has its id under this key.
 pub const APPROVAL_KEY: &str = "approval";
 
 crate::words! {
@@ -38,7 +38,9 @@ crate::words! {
         ApprovalIsASet = "APPROVAL_IS_A_SET",
         /// `comity approve show` has the result.
         ApprovalUnderway = "APPROVAL_UNDERWAY",
+        AuthorNotCleared = "AUTHOR_NOT_CLEARED",
         AuthorNotPinned = "AUTHOR_NOT_PINNED",
+        AuthorRevoked = "AUTHOR_REVOKED",
         /// `comity ballot show` says how it stands.
         BallotClosed = "BALLOT_CLOSED",
         /// The message names the approval. Wait until it is done, or refuse it.
@@ -203,6 +205,8 @@ crate::words! {
         TooManyRequests = "TOO_MANY_REQUESTS",
         NotReplaced = "NOT_REPLACED",
         CorrectionWaits = "CORRECTION_WAITS",
+        /// The message names it. Its author withdraws it with `comity approve withdraw`.
+        RequestWaits = "REQUEST_WAITS",
         AmendedSince = "AMENDED_SINCE",
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
         /// It is unknown on what terms the partner has the record.

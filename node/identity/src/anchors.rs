@@ -8,7 +8,7 @@ use comity_core::{MemberId, Timestamp, TrustDomain, sha256};
 use rustls_pki_types::{CertificateDer, TrustAnchor};
 
 use crate::certificate;
-use crate::revocation::ids::IssuerId;
+use crate::revocation::ids::{CertificateId, IssuerId};
 use crate::revocation::in_force::InForce;
 
 /// The roots of one member, as in the roster.
@@ -146,6 +146,16 @@ impl TrustStore {
     pub fn ends(&self) -> BTreeMap<MemberId, Timestamp> {
         let last = |trust: &DomainTrust| trust.roots.iter().map(|root| root.not_after).max();
         self.domains.values().filter_map(|trust| Some((trust.member, last(trust)?))).collect()
+    }
+
+    /// Whether a member has revoked one of these certificates.
+    pub fn is_revoked(&self, member: MemberId, chain: &[CertificateId]) -> bool {
+        self.revocations.revokes(member, chain)
+    }
+
+    /// When a member has last revoked a certificate.
+    pub fn last_revoked(&self, member: MemberId) -> Option<Timestamp> {
+        self.revocations.all().iter().filter(|list| list.member == member).filter_map(|list| list.last_revoked).max()
     }
 
     pub(crate) fn revocations(&self) -> &InForce {

@@ -311,8 +311,9 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     let (key, wrapped) = sealer.new_key(&new.id)?;
     query(
         "INSERT INTO approval (id, position, kind, state, author, seal_key, payload, summary, resource, resource_version,
-             created_at, expires_at)
-         VALUES ($1, (SELECT COALESCE(MAX(position), 0) + 1 FROM approval), $2, 'pending', $3, $4, $5, $6, $7, $8, $9, $10)",
+             created_at, expires_at, author_chain)
+         VALUES ($1, (SELECT COALESCE(MAX(position), 0) + 1 FROM approval), $2, 'pending', $3, $4, $5, $6, $7, $8, $9, $10,
+             $11)",
     )
     .bind(new.id.clone())
     .bind(new.kind.as_str())
@@ -324,6 +325,7 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     .bind(new.resource_version.map(|version| version.to_string()))
     .bind(new.created.as_micros())
     .bind(new.expires.as_micros())
+    .bind(new.author_chain)
     .execute(&mut *connection)
     .await?;
     require(connection, sealer, &new.id).await
@@ -468,6 +470,7 @@ fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
         kind: columns::parsed(row, "kind")?,
         state: columns::parsed(row, "state")?,
         author: columns::parsed(row, "author")?,
+        author_chain: row.get("author_chain")?,
         payload: key.open(PAYLOAD, &columns::bytes(row, PAYLOAD)?)?,
         summary: String::from_utf8(summary).map_err(|_| StoreError::Corrupt { column: SUMMARY })?,
         resource: columns::text(row, "resource")?,

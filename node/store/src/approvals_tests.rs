@@ -9,6 +9,7 @@ fn waiting(n: u32) -> NewApproval {
         id: format!("A-{n:08}"),
         kind: ApprovalKind::Share,
         author: person("operator", "desk-7"),
+        author_chain: String::new(),
         payload: br#"{"share":1}"#.to_vec(),
         summary: "Share with DE".to_owned(),
         resource: "FR-P-0000000000000000".to_owned(),

@@ -37,6 +37,7 @@ fn approval(n: usize, action: serde_json::Value, summary: &str) -> NewApproval {
         id: format!("A-{n}"),
         kind: action.about().kind,
         author: draft(1).author,
+        author_chain: String::new(),
         payload: canonical::to_vec(&action),
         summary: summary.to_owned(),
         resource: action.resource(),

@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 30;
+pub const SCHEMA_VERSION: i64 = 31;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -52,6 +52,7 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(28, "official columns", include_str!("../migrations/0028_official_columns.sql")),
         step(29, "untabled proposals", include_str!("../migrations/0029_untabled_proposals.sql")),
         step(30, "unsettled approvals", include_str!("../migrations/0030_unsettled_approvals.sql")),
+        step(31, "authors of approvals", include_str!("../migrations/0031_authors_of_approvals.sql")),
     ]
 }
 

@@ -28,7 +28,7 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     let second = second["id"].as_str().unwrap();
     setup.approved("FR", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
     let page = flat(&setup.read("FR", Approver, &["approve", "show", second]).await);
-    assert!(page.contains("Cannot be approved any more Another vote of this member came first: no."), "{page}");
+    assert!(page.contains("Can no longer be approved Another vote of this member came first: no."), "{page}");
     let words = ["does not count: another one of FR came first, no", "ALREADY_VOTED"];
     setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", second], &words).await;
     setup.ballot("DE", &ballot, |_| true).await;
@@ -40,7 +40,7 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     assert_eq!(shown["details"]["ballot_closed"], "rejected by the votes", "{shown}");
     assert_eq!(shown["details"]["change"], Value::Null);
     let page = flat(&setup.read("CA", Approver, &["approve", "show", late]).await);
-    assert!(page.contains("Cannot be approved any more Its ballot is closed: rejected by the votes."), "{page}");
+    assert!(page.contains("Can no longer be approved Its ballot is closed: rejected by the votes."), "{page}");
 
     // The ballot is still found by its subject's name, and the proposal by its outcome.
     let named = setup.ok("CA", Operator, &["ballot", "list", "--name", "doe"]).await;

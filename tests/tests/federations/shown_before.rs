@@ -86,7 +86,7 @@ async fn actions_without_effect_are_shown_as_such() {
     let asked = setup.ok("FR", Operator, &["proposal", "table", &edited]).await;
     setup.complete("FR", &edited).await;
     let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&asked)]).await);
-    assert!(page.contains("Cannot be approved any more"), "{page}");
+    assert!(page.contains("Can no longer be approved"), "{page}");
     setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&asked)], &["must be requested again"]).await;
 
     // A vote that waited for its second person until the others had decided.
@@ -122,7 +122,7 @@ async fn actions_without_effect_are_shown_as_such() {
         .await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &twin, "--yes"]).await;
     let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
-    assert!(page.contains("Cannot be approved any more"), "{page}");
+    assert!(page.contains("Can no longer be approved"), "{page}");
     setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&waiting)], &["is withdrawn"]).await;
     let ballots = setup.ok("FR", Operator, &["ballot", "list", "--name", "rita roe"]).await["ballots"].to_string();
     assert!(ballots.contains(&ballot) && !ballots.contains("Rita Roe"), "{ballots}");

@@ -118,6 +118,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
         due_time,
         due_day,
         decided_by: a.decided.and(a.decided_by).map(|id| id.to_string()).unwrap_or_default(),
+        lapse_reason: view.lapse.map(|reason| reason.to_string()).unwrap_or_default(),
         late_effect: a.late_effect.map(|effect| effect.to_string()).unwrap_or_default(),
         decide_time: a.decided.and_then(time),
         outcome,

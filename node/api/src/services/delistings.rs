@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use comity_app::{DelistingOutcome, NewDelistingRequest, Node};
+use comity_app::{Author, DelistingOutcome, NewDelistingRequest, Node, RequestKey};
 use comity_core::access::Touched;
 use comity_core::delisting;
 use comity_core::{Cause, SpiffeId};
@@ -39,9 +39,12 @@ impl v1::delisting_service_server::DelistingService for Delistings {
             from,
         };
         scope.touch(Touched::resource(new.entry.to_string()));
-        let register = move |node: Arc<Node>, author: SpiffeId| async move {
+        let author = caller.author();
+        let register = move |node: Arc<Node>, _| async move {
+            let key = RequestKey::DelistingRequest(new.entry.clone());
+            node.approvals.ensure_none_waits(&author, vec![key]).await.map_err(status::of)?;
             let said = node.delistings.register_delisting(&author, new).await;
-            answer_with_ids(&node, said.map_err(status::of)?).await
+            answer_with_ids(&node, &author, said.map_err(status::of)?).await
         };
         let answer = call.answer_once(register).await?;
         self.reload(&caller.peer.id, answer, &scope).await
@@ -55,9 +58,12 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let (id, because) = (record_id("id", &request.id, &scope)?, request.because);
-        let refuse = move |node: Arc<Node>, author: SpiffeId| async move {
+        let author = caller.author();
+        let refuse = move |node: Arc<Node>, _| async move {
+            let key = RequestKey::DelistingRefusal(id);
+            node.approvals.ensure_none_waits(&author, vec![key]).await.map_err(status::of)?;
             let said = node.delistings.refuse_delisting(&author, id, because).await;
-            answer_with_ids(&node, said.map_err(status::of)?).await
+            answer_with_ids(&node, &author, said.map_err(status::of)?).await
         };
         let answer = call.answer_once(refuse).await?;
         self.reload(&caller.peer.id, answer, &scope).await
@@ -96,11 +102,11 @@ impl Delistings {
 }
 
 /// Creates the approval if one is needed, and returns an answer with only ids.
-async fn answer_with_ids(node: &Node, said: DelistingOutcome) -> Result<v1::DelistingAnswer, Status> {
+async fn answer_with_ids(node: &Node, author: &Author, said: DelistingOutcome) -> Result<v1::DelistingAnswer, Status> {
     match said {
         DelistingOutcome::Done(id) => Ok(v1::DelistingAnswer { id: id.to_string(), ..Default::default() }),
         DelistingOutcome::Waits { asked, to } => {
-            let approval = node.approvals.ask(*asked).await.map_err(status::of)?.approval;
+            let approval = node.approvals.ask_by(author, *asked).await.map_err(status::of)?.approval;
             let waits = v1::Approval { id: approval.id, ..Default::default() };
             Ok(v1::DelistingAnswer { id: approval.resource, approval: Some(waits), to: to.to_string() })
         }

@@ -86,13 +86,14 @@ impl v1::gap_service_server::GapService for Gaps {
         &self,
         request: Request<v1::DraftGapsRequest>,
     ) -> Result<Response<v1::DraftGapsResponse>, Status> {
-        let (_, scope) = context(&request)?;
+        let (caller, scope) = context(&request)?;
         scope.touch(Touched::resource(GAPS).by("drafts"));
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DraftGapsRequest { filter, marking, together, replace, .. } = request.into_inner();
         let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together, replace)?);
         let shown = scope.clone();
-        let draft = move |node: Arc<Node>, author| async move {
+        let author = caller.author();
+        let draft = move |node: Arc<Node>, _| async move {
             let made = node.official_lists.draft_gaps(&author, &filter, &drafting).await.map_err(status::of)?;
             Ok(convert::gap_drafts(made, &shown))
         };

@@ -5,7 +5,7 @@ mod feed;
 
 use std::sync::Arc;
 
-use comity_app::{Asked, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
+use comity_app::{Asked, Author, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
 use comity_core::access::Touched;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
@@ -78,9 +78,9 @@ impl Records {
 }
 
 /// Names the approval that waits from now on. Its id is empty if the change needed none.
-async fn store_request(node: &Node, asked: Option<Asked>) -> Result<v1::GetApprovalRequest, Status> {
+async fn store_request(node: &Node, author: &Author, asked: Option<Asked>) -> Result<v1::GetApprovalRequest, Status> {
     let id = match asked {
-        Some(asked) => node.approvals.ask(asked).await.map_err(status::of)?.approval.id,
+        Some(asked) => node.approvals.ask_by(author, asked).await.map_err(status::of)?.approval.id,
         None => String::new(),
     };
     Ok(v1::GetApprovalRequest { id, page: 0 })
@@ -162,9 +162,10 @@ impl v1::record_service_server::RecordService for Records {
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
         let expected: VersionId = parse("etag", &request.etag)?;
-        let correct = move |node: Arc<Node>, author| async move {
+        let author = caller.author();
+        let correct = move |node: Arc<Node>, _| async move {
             let asked = node.records.correct_record(&author, id, expected, &request.document).await;
-            store_request(&node, asked.map_err(status::of)?).await
+            store_request(&node, &author, asked.map_err(status::of)?).await
         };
         let author = &caller.peer.id;
         let result = match call.answer_once(correct).await?.id.as_str() {
@@ -186,9 +187,10 @@ impl v1::record_service_server::RecordService for Records {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
-        let add = move |node: Arc<Node>, author| async move {
+        let author = caller.author();
+        let add = move |node: Arc<Node>, _| async move {
             let asked = node.records.add_custody_event(&author, id, &request.event).await;
-            store_request(&node, asked.map_err(status::of)?).await
+            store_request(&node, &author, asked.map_err(status::of)?).await
         };
         let result = match call.answer_once(add).await?.id.as_str() {
             "" => Answer::Record(self.reload(&caller.peer.id, id, &scope).await?),
@@ -383,11 +385,14 @@ impl v1::record_service_server::RecordService for Records {
         let id = record_id("id", &request.id, &scope)?;
         let expected = parse_optional("etag", &request.etag)?;
         // The approval that waits; empty if the record was withdrawn at once.
-        let withdraw = move |node: Arc<Node>, author| async move {
+        let author = caller.author();
+        let withdraw = move |node: Arc<Node>, _| async move {
             let done = node.records.withdraw_record(&author, id, expected).await.map_err(status::of)?;
             let id = match done {
                 Withdrawal::Done => String::new(),
-                Withdrawal::Waits(asked) => node.approvals.ask(*asked).await.map_err(status::of)?.approval.id,
+                Withdrawal::Waits(asked) => {
+                    node.approvals.ask_by(&author, *asked).await.map_err(status::of)?.approval.id
+                }
             };
             Ok(v1::GetApprovalRequest { id, page: 0 })
         };

@@ -3,6 +3,7 @@
 use comity_core::action::{Act, Action};
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Purpose};
+use comity_core::list::entry_of_proposal;
 use comity_core::proposal::PublicPart;
 
 use crate::approvals::Approvals;
@@ -38,8 +39,12 @@ impl Approvals {
                 act.subject = document.title();
                 act.title = Some(document.title_code());
             }
-            if let Document::Request(request) = &document {
-                act.intended_use = Purpose::from_text(&request.purpose).intended_use;
+            match &document {
+                Document::Request(request) => act.intended_use = Purpose::from_text(&request.purpose).intended_use,
+                Document::DelistingRefusal(refusal) => {
+                    act.entry = list.read(|list| entry_of_proposal(list, refusal.about).cloned());
+                }
+                _ => {}
             }
         }
         if list.read(|list| is_about_annulled(list, action)) {

@@ -4,7 +4,7 @@ use comity_core::action::{Action, CommandAction};
 use comity_core::document::ReadBody;
 use comity_core::list::{EntryId, ListState, Motion};
 use comity_core::task::Deadline;
-use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_core::{RecordId, SpiffeId, Timestamp};
 use comity_store::approvals::Approval;
 use jiff::civil::Date;
 
@@ -38,8 +38,7 @@ impl Approvals {
     }
 
     /// The last days of the requests among these records, and of those that the refusals among them answer.
-    async fn days_of_messages(&self, person: &SpiffeId, mut records: Vec<RecordId>) -> Result<Vec<Date>, AppError> {
-        records.retain(|id| id.kind() == RecordKind::Opinion);
+    async fn days_of_messages(&self, person: &SpiffeId, records: Vec<RecordId>) -> Result<Vec<Date>, AppError> {
         let mut bodies = self.bodies(person, records).await?;
         let refused = bodies.iter().filter_map(|body| match body {
             ReadBody::DelistingRefusal(refusal) => Some(refusal.request),
@@ -55,8 +54,7 @@ impl Approvals {
     }
 
     async fn bodies(&self, person: &SpiffeId, records: Vec<RecordId>) -> Result<Vec<ReadBody>, AppError> {
-        let readable = self.records.readable(person, records).await?;
-        Ok(readable.into_iter().filter_map(|record| record.body).map(ReadBody::upgraded).collect())
+        Ok(self.messages_among(person, records).await?.into_iter().map(|(_, body)| body).collect())
     }
 
     /// Tabling the delisting of an entry answers the open requests for it.

@@ -6,9 +6,11 @@ use comity_core::testing::{member, proposal_id};
 use serde_json::json;
 
 use super::*;
+use crate::action::Asked;
 use crate::approvals::details::ApprovalDetails;
 use crate::approvals::link_tests::table;
 use crate::approvals::marking_tests::ask;
+use crate::approvals::view::SetDecision;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
 async fn approved(node: &TestNode, asked: Result<Asked, AppError>) -> String {

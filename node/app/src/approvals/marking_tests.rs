@@ -3,12 +3,14 @@
 use comity_core::approval::Attention;
 use comity_core::document::GrantDecision;
 use comity_core::testing::{member, proposal_id};
-use comity_core::{RecordId, RecordKind};
+use comity_core::{RecordId, RecordKind, SpiffeId};
 use serde_json::json;
 
 use super::*;
 use crate::NewGrant;
+use crate::action::Asked;
 use crate::approvals::set_items::ItemQuery;
+use crate::approvals::view::{Decided, SetDecision};
 use crate::ballots::set_requests::ProposalToTable;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 

@@ -3,6 +3,7 @@
 use comity_core::action::{Action, LogAction, RecallAction, RecordAction};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 
@@ -41,6 +42,36 @@ impl Approvals {
         }
     }
 
+    /// Why a request can no longer be approved. `None` if it can, now or later, and if it is decided or has expired.
+    ///
+    /// INVARIANT: a request that may have taken effect never lapses. It must be brought to its end, whatever that is.
+    pub(super) async fn lapse(
+        &self,
+        reader: &SpiffeId,
+        approval: &Approval,
+        action: &Action,
+    ) -> Result<Option<Reason>, AppError> {
+        if !can_lapse(approval) {
+            return Ok(None);
+        }
+        self.lapse_by(approval, action, self.obstacle(reader, approval, action).await?.as_ref()).await
+    }
+
+    /// Like [`Self::lapse`], with the action's [`Self::obstacle`].
+    pub(super) async fn lapse_by(
+        &self,
+        approval: &Approval,
+        action: &Action,
+        obstacle: Option<&ActionObstacle>,
+    ) -> Result<Option<Reason>, AppError> {
+        match (obstacle, action) {
+            _ if !can_lapse(approval) => Ok(None),
+            (Some(obstacle), _) => Ok(Some(obstacle.error.reason()).filter(|reason| !reason.will_pass())),
+            (None, Action::Set(set)) => self.ballots.why_no_item_is_left(set).await,
+            (None, _) => Ok(None),
+        }
+    }
+
     pub(super) fn futility(&self, action: &Action, obstacle: Option<&ActionObstacle>) -> Futility {
         let member = self.members.member();
         let of = |obstacle| self.agreed_list.consensus().read(|list| Futility::of(list, member, action, obstacle));
@@ -53,7 +84,7 @@ impl Approvals {
         if approval.state != ApprovalState::Pending || approval.outcome.is_some() {
             return Ok(());
         }
-        self.pins.ensure_author_is_pinned(approval)?;
+        self.ensure_author_may_ask(approval, action).await?;
         self.ensure_node_key_is_free(action).await
     }
 
@@ -62,7 +93,7 @@ impl Approvals {
             Action::Command(action) => self.ballots.plan(occasion, action).await.map(drop),
             Action::Record(action) => self.plan_on_records(occasion, action).await.map(drop),
             Action::Recall(action) => self.recalls.plan(occasion, action).await,
-            Action::Policy(action) => self.policies.plan(action).await,
+            Action::Policy(action) => self.policies.plan(occasion, action).await,
             Action::Pins(action) => self.pins.plan(action),
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
                 Ok(self.confirmation.plan_loss(occasion, lost, reason).await.map(drop)?)
@@ -74,7 +105,13 @@ impl Approvals {
     async fn plan_on_records(&self, occasion: Occasion<'_>, action: &RecordAction) -> Planned<RecordPlan> {
         match action {
             RecordAction::Share { records, parties, until } => {
-                self.records.plan_share(occasion, records, parties, *until).await
+                let plan = self.records.plan_share(occasion, records, parties, *until).await?;
+                if occasion.is_open() {
+                    let ids = records.iter().map(|shared| shared.record).collect();
+                    let messages = self.messages_among(occasion.author(), ids).await?;
+                    self.delistings.ensure_refused_requests_wait(occasion.author(), &messages).await?;
+                }
+                Ok(plan)
             }
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
                 let record = GrantRecord { id: *id, version: *grant_version, salts: *salts };
@@ -129,9 +166,9 @@ impl Approvals {
                 Ok(outcome)
             }
             Action::Policy(action) => {
-                self.policies.plan(action).await?;
+                self.policies.plan(occasion, action).await?;
                 self.records.cap_hidden_evidence(approver, action).await?;
-                let committed = self.policies.commit(action, author, approver).await;
+                let committed = self.policies.commit(occasion, action, approver).await;
                 let applied = committed.map_err(AppError::unsettled_unless_refused)?;
                 self.confirm_applied(action).await.map(|()| applied).map_err(AppError::unsettled)
             }
@@ -179,4 +216,10 @@ impl Approvals {
             RecordAction::Correction(correction) => self.records.outcome_of_correction(author, correction).await,
         }
     }
+}
+
+fn can_lapse(approval: &Approval) -> bool {
+    approval.state == ApprovalState::Pending
+        && approval.outcome.is_none()
+        && !approval.has_expired(comity_system::now())
 }

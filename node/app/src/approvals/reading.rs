@@ -3,10 +3,11 @@
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approval::Attention;
 use comity_core::list::Consequence;
-use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::deadline::ballot_due;
+use crate::approvals::keys::RequestKey;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
@@ -52,6 +53,10 @@ impl Approvals {
         let signing = self.signing(&approval, &action, whole).await?;
         let act = self.act(Shown::new(&approval, &action, &basis)).await?;
         let obstacle = if whole { self.obstacle(person, &approval, &action).await? } else { None };
+        let lapse = match depth {
+            Depth::Whole => self.lapse_by(&approval, &action, obstacle.as_ref()).await?,
+            Depth::List | Depth::Decision => None,
+        };
         let futility = self.futility(&action, obstacle.as_ref());
         let mut warnings = ApprovalWarnings::default();
         if whole && basis.closed.is_none() {
@@ -118,6 +123,7 @@ impl Approvals {
             warnings,
             set,
             basis,
+            lapse,
             futility,
             named_ballots,
             ballot_due,
@@ -157,11 +163,16 @@ impl Approvals {
                 let position = approval.position;
                 below = Some(position);
                 let action = self.records.action_for(person, &approval).await?;
-                if about.is_some_and(|id| approval.resource != id && !is_about(&action, id)) {
+                if let Some(id) = about
+                    && approval.resource != id
+                    && !is_about(&action, id)
+                    && !self.refuses(person, &action, id).await?
+                {
                     continue;
                 }
                 let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
-                let view = self.view(person, approval, action, basis, Depth::List).await?;
+                let lapse = self.lapse(person, &approval, &action).await?;
+                let view = self.view_in_list(person, Undecided { approval, action, basis, lapse }).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
                 if views.len() >= size || items >= PAGE_MAX_ITEMS {
@@ -172,6 +183,13 @@ impl Approvals {
                 return Ok((views, String::new()));
             }
         }
+    }
+
+    /// Whether an action refuses the request for delisting with this id.
+    pub(super) async fn refuses(&self, person: &SpiffeId, action: &Action, id: &str) -> Result<bool, AppError> {
+        let request = id.parse::<RecordId>().ok().filter(|id| id.kind() == RecordKind::Opinion);
+        let Some(request) = request else { return Ok(false) };
+        Ok(self.keys_of(person, action).await?.contains(&RequestKey::DelistingRefusal(request)))
     }
 
     /// The approvals that a person may see, and that run or have not expired.
@@ -185,8 +203,8 @@ impl Approvals {
             for approval in found.into_iter().filter(is_undecided) {
                 let action = self.records.action_for(person, &approval).await?;
                 if let Some(basis) = self.records.visible_basis(person, &approval, &action).await? {
-                    let is_dead = self.is_dead(person, &approval, &action).await?;
-                    undecided.push(Undecided { approval, action, basis, is_dead });
+                    let lapse = self.lapse(person, &approval, &action).await?;
+                    undecided.push(Undecided { approval, action, basis, lapse });
                 }
             }
             if below.is_none() {
@@ -205,21 +223,10 @@ impl Approvals {
         Ok(action.resources())
     }
 
-    /// Whether approving would only fail. One that was begun must be brought to its end, whatever that is.
-    async fn is_dead(&self, person: &SpiffeId, approval: &Approval, action: &Action) -> Result<bool, AppError> {
-        if approval.state != ApprovalState::Pending || approval.outcome.is_some() {
-            return Ok(false);
-        }
-        match (self.obstacle(person, approval, action).await?, action) {
-            (Some(obstacle), _) => Ok(!obstacle.error.reason().will_pass()),
-            (None, Action::Set(set)) => self.ballots.has_no_item_left(set).await,
-            (None, _) => Ok(false),
-        }
-    }
-
     /// One of [`Self::undecided`], as a list shows it.
     pub(crate) async fn view_in_list(&self, person: &SpiffeId, undecided: Undecided) -> Result<ApprovalView, AppError> {
-        self.view(person, undecided.approval, undecided.action, undecided.basis, Depth::List).await
+        let Undecided { approval, action, basis, lapse } = undecided;
+        Ok(ApprovalView { lapse, ..self.view(person, approval, action, basis, Depth::List).await? })
     }
 
     /// One approval.

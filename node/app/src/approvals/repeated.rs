@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 use std::future::Future;
 
-use comity_core::SpiffeId;
 use comity_core::approval::{ApprovalId, LeftOut};
 use comity_store::request_id::{RequestId, RequestKind};
 
-use crate::action::Asked;
+use crate::action::{Asked, Author};
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
 use crate::ballots::set_requests::AskedSet;
@@ -21,11 +20,11 @@ impl Approvals {
     ///
     /// # Errors
     /// Those of `ask`, or the id was used for a different request.
-    pub async fn once<F>(&self, author: &SpiffeId, request: Option<RequestId>, ask: F) -> Result<ApprovalView, AppError>
+    pub async fn once<F>(&self, author: &Author, request: Option<RequestId>, ask: F) -> Result<ApprovalView, AppError>
     where
         F: Future<Output = Result<Asked, AppError>> + Send,
     {
-        let create = |request| async move { self.ask_as(ask.await?, request).await };
+        let create = |request| async move { self.ask_as(author, ask.await?, request).await };
         match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {
             Created::Now(view) => Ok(view),
             Created::Before(id) => self.approval(author, id.as_str()).await,
@@ -39,25 +38,21 @@ impl Approvals {
     #[boxed]
     pub async fn set_once(
         &self,
-        author: &SpiffeId,
+        author: &Author,
         request: Option<RequestId>,
-        set: AskedSet,
+        mut set: AskedSet,
     ) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {
-        let AskedSet { asked, mut left_out } = set;
-        let create = |request| async move {
-            match asked {
-                Some(asked) => self.ask_as(asked, request).await.map(Some),
-                None => Ok(None),
-            }
-        };
-        match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {
-            Created::Now(view) => Ok((view, left_out)),
+        let created = create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, |request| {
+            self.ask_set_as(author, &mut set, request)
+        });
+        match created.await? {
+            Created::Now(view) => Ok((view, set.left_out)),
             Created::Before(id) => {
                 let view = self.approval(author, id.as_str()).await?;
                 // Items that were carried out since the first request would be left out now.
                 let items: BTreeSet<String> = view.action.commands().iter().map(|item| item.about().resource).collect();
-                left_out.retain(|left| !items.contains(&left.id));
-                Ok((Some(view), left_out))
+                set.left_out.retain(|left| !items.contains(&left.id));
+                Ok((Some(view), set.left_out))
             }
         }
     }
@@ -74,7 +69,7 @@ mod tests {
 
     #[tokio::test]
     async fn concurrent_repetitions_create_one_approval_and_another_request_is_refused() {
-        let (node, author) = (TestNode::new().await, operator());
+        let (node, author) = (TestNode::new().await, Author::from(operator()));
         let record = node.draft().await.id;
         let share = async |digest: u8| {
             let request = RequestId { text: "request-1".to_owned(), digest: Hex32([digest; 32]) };

@@ -6,14 +6,18 @@ use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
 use comity_core::marking::Caveat;
+use comity_core::outcome::Outcome;
 use comity_core::proposal::Proposal;
 use comity_core::tabled_together::BallotClass;
 use comity_core::testing::proposal_id;
-use comity_core::{RecordId, RecordKind};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId};
+use comity_store::approvals::ApprovalState;
 use comity_store::records::RecordState;
+use comity_store::request_id::RequestId;
 
 use super::*;
 use crate::approvals::set_items::{ItemQuery, ItemView};
+use crate::approvals::view::{Decided, SetDecision};
 use crate::ballots::acknowledgements::BallotToAcknowledge;
 use crate::ballots::set_requests::{AskedSet, ProposalToTable};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
@@ -348,7 +352,7 @@ async fn a_repeated_request_gets_the_same_set_even_after_it_was_carried_out() {
     let request = async || {
         let request = RequestId { text: "request-1".to_owned(), digest: Hex32([1; 32]) };
         let set = ask_table(&node, &ids).await.unwrap();
-        let (view, left_out) = node.approvals.set_once(&operator(), Some(request), set).await.unwrap();
+        let (view, left_out) = node.approvals.set_once(&operator().into(), Some(request), set).await.unwrap();
         (view.unwrap().approval.id, left_out)
     };
     let first = request().await;

@@ -111,7 +111,7 @@ impl Approvals {
                 }
                 _ => action.commands().to_vec(),
             };
-            found.push((Undecided { approval, action, basis, is_dead: true }, commands));
+            found.push((Undecided { approval, action, basis, lapse: None }, commands));
         }
         Ok(found)
     }

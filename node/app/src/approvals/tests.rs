@@ -1,8 +1,12 @@
+mod authors;
 mod cases;
 mod events;
 mod failed_writes;
+mod keys;
 mod late_commits;
+mod refusals_to_delist;
 mod rows;
+mod second_requests;
 mod table;
 
 use comity_core::RecordId;
@@ -11,10 +15,13 @@ use comity_core::approval::Details;
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::Code as _;
 use comity_core::list::{Choice, Refusal};
+use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::testing::{command_id, member};
+use comity_store::approvals::ApprovalState;
 
 use super::*;
+use crate::approvals::view::Decided;
 use crate::test_node::{TestNode, approver, operator, person};
 
 /// Asks that a new draft be shared with DE. Returns the record and the id of the approval.

@@ -9,6 +9,7 @@ use comity_core::action::{Act, Action, RecallAction, RecordAction};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
+use comity_core::reason::Reason;
 use comity_core::task::Deadline;
 use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
@@ -29,6 +30,8 @@ pub struct ApprovalView {
     /// Empty in lists, and after the decision.
     pub warnings: ApprovalWarnings,
     pub set: Option<SetView>,
+    /// Why it can no longer be approved, although it is pending.
+    pub lapse: Option<Reason>,
     pub(crate) basis: Basis,
     /// The default in lists.
     pub(crate) futility: Futility,
@@ -113,8 +116,8 @@ pub(crate) struct Undecided {
     pub(crate) approval: Approval,
     pub(crate) action: Action,
     pub(crate) basis: Basis,
-    /// Whether approving it would only fail.
-    pub(crate) is_dead: bool,
+    /// See [`ApprovalView::lapse`].
+    pub(crate) lapse: Option<Reason>,
 }
 
 /// How far a set is.

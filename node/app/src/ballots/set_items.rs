@@ -157,10 +157,11 @@ impl Ballots {
         }
     }
 
-    /// Whether no item of a set that was never begun can be done any more.
-    pub(crate) async fn has_no_item_left(&self, set: &SetAction) -> Result<bool, AppError> {
-        let obstacles = self.obstacles_to_all(set, &Vec::from_iter(1..=set.items().len())).await?;
-        Ok(obstacles.is_some_and(|all| !all.iter().any(|error| error.reason().will_pass())))
+    /// If no item of a set that was never begun can be done any more, the reason of the first.
+    pub(crate) async fn why_no_item_is_left(&self, set: &SetAction) -> Result<Option<Reason>, AppError> {
+        let obstacles = self.obstacles_to_all(set, &Vec::from_iter(1..=set.items().len())).await?.unwrap_or_default();
+        let may_pass = obstacles.iter().any(|error| error.reason().will_pass());
+        Ok(obstacles.first().filter(|_| !may_pass).map(AppError::reason))
     }
 
     /// Why each of these items of a set that was never begun would fail. `None` if one would not. Usually only the

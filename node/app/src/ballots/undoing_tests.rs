@@ -113,10 +113,12 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
     let by_kind = GapFilter { kinds: [gap.kind].into(), ..GapFilter::default() };
     for filter in [GapFilter::default(), by_kind] {
-        assert!(node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap().drafts.is_empty());
+        assert!(
+            node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap().drafts.is_empty()
+        );
     }
     let by_id = GapFilter { ids: [gap.id].into(), ..GapFilter::default() };
-    let drafted = node.official_lists.draft_gaps(&author, &by_id, &drafting).await.unwrap().drafts;
+    let drafted = node.official_lists.draft_gaps(&author.clone().into(), &by_id, &drafting).await.unwrap().drafts;
     assert!(matches!(drafted.as_slice(), [draft] if draft.entry.is_none()));
 
     node.official_lists.judge_gaps(&author, &[gap.id], "He is dead.".into(), false).await.unwrap();

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::delisting::DelistingRequest;
 use comity_core::document::ReadBody;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Motion};
+use comity_core::news::may_precede;
 use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
@@ -102,6 +103,9 @@ struct Refusals<'a> {
 impl<'a> Refusals<'a> {
     fn among(messages: &'a [Message]) -> Self {
         let mut refusals = Self::default();
+        // INVARIANT: of two refusals the one with the smaller id counts, so that both ministries show the same.
+        let mut messages: Vec<&Message> = messages.iter().collect();
+        messages.sort_by_key(|message| std::cmp::Reverse(message.id));
         for message in messages {
             let ReadBody::DelistingRefusal(refusal) = &message.content else { continue };
             let asker = refusal.request.originator();
@@ -128,7 +132,7 @@ fn view_of(
     let entry = list.entry(&request.entry).filter(|entry| entry.proposal == request.about)?;
     // A merger answers nothing: the applicant is still listed, and the member that was asked still owes the answer.
     let present = list.after_mergers(&entry.id)?;
-    let mut ballot = ballot_since(list, request, &present.id);
+    let mut ballot = ballot_since(list, request, message.at, &present.id);
     let is_rejected = |ballot: &&Ballot| matches!(ballot.state, BallotState::Rejected(_));
     let mut undelivered = None;
     let mut refusal = None;
@@ -168,12 +172,23 @@ fn view_of(
     })
 }
 
-/// The latest ballot on the entry's delisting that was tabled after the request, and not withdrawn.
-fn ballot_since<'a>(list: &'a ListState, request: &DelistingRequest, present: &EntryId) -> Option<&'a Ballot> {
+/// The latest ballot on the entry's delisting that was tabled after the request, and not withdrawn. One that was
+/// rejected answers only a request that this node `has_had` by then.
+fn ballot_since<'a>(
+    list: &'a ListState,
+    request: &DelistingRequest,
+    has_had: Timestamp,
+    present: &EntryId,
+) -> Option<&'a Ballot> {
     let asked = request.received.to_zoned_datetime(jiff::tz::TimeZone::UTC).ok()?.timestamp();
     let mut newest_first = list.ballots().rev().take_while(|ballot| ballot.tabled_at.to_jiff() >= asked);
     newest_first.find(|ballot| {
         let delists_it = matches!(&ballot.motion, Motion::Delist { entry, .. } if entry == present);
-        delists_it && ballot.state != BallotState::Withdrawn
+        let counts = match ballot.state {
+            BallotState::Open | BallotState::Adopted(_) => true,
+            BallotState::Rejected(_) => may_precede(has_had, ballot.tabled_at),
+            BallotState::Withdrawn => false,
+        };
+        delists_it && counts
     })
 }

@@ -213,7 +213,7 @@ pub(super) async fn follow_routine(node: &TestNode) {
 pub(super) async fn drafted_by_ids(node: &TestNode, gaps: &[&Gap]) -> GapDrafts {
     let filter = GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..GapFilter::default() };
     let drafting = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
-    node.official_lists.draft_gaps(&operator(), &filter, &drafting).await.unwrap()
+    node.official_lists.draft_gaps(&operator().into(), &filter, &drafting).await.unwrap()
 }
 
 pub(super) async fn dismiss(node: &TestNode, gap: &Gap) {

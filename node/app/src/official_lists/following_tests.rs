@@ -78,7 +78,7 @@ fn given(act: &str, from: &str) -> GivenParts {
 
 pub(super) async fn drafted(node: &TestNode, kinds: &[GapKind], drafting: Drafting) -> GapDrafts {
     let filter = GapFilter { kinds: kinds.iter().copied().collect(), ..GapFilter::default() };
-    node.official_lists.draft_gaps(&operator(), &filter, &drafting).await.unwrap()
+    node.official_lists.draft_gaps(&operator().into(), &filter, &drafting).await.unwrap()
 }
 
 pub(super) async fn approve(node: &TestNode, view: Option<ApprovalView>) {

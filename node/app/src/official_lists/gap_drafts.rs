@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::Violations;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::marking::Marking;
-use comity_core::{SpiffeId, Violations};
 
+use crate::action::Author;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
@@ -43,7 +44,7 @@ impl OfficialLists {
     #[boxed]
     pub async fn draft_gaps(
         &self,
-        author: &SpiffeId,
+        author: &Author,
         filter: &GapFilter,
         drafting: &Drafting,
     ) -> Result<GapDrafts, AppError> {

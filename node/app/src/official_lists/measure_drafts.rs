@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::SpiffeId;
 use comity_core::action::{Action, CommandAction, SetAction};
 use comity_core::gaps::{Gap, GivenParts, ListedMeasure};
 use comity_core::list::{CommandId, EntryId, Measure, MeasureId};
 
-use crate::action::Asked;
+use crate::action::{Asked, Author};
 use crate::approvals::view::ApprovalView;
 use crate::ballots::measure_notes::TypedDate;
 use crate::error::AppError;
@@ -22,7 +21,7 @@ impl OfficialLists {
     /// Drafts this member's measures, and adds the result to `done`. With `together` they get one approval.
     pub(super) async fn draft_measures(
         &self,
-        author: &SpiffeId,
+        author: &Author,
         surveyed: &SurveyResult,
         gaps: &[&Gap],
         programmes: &BTreeSet<String>,
@@ -75,21 +74,21 @@ impl OfficialLists {
             [item @ CommandAction::AttachMeasure { entry, measure, .. }] => {
                 Some(self.ask_for_one(author, item, entry, measure).await?)
             }
-            _ => Some(self.approvals.ask(self.ballots.ask_set(author, items)?).await?),
+            _ => Some(self.approvals.ask_by(author, self.ballots.ask_set(author, items)?).await?),
         };
         Ok(())
     }
 
     async fn ask_for_one(
         &self,
-        author: &SpiffeId,
+        author: &Author,
         item: &CommandAction,
         entry: &EntryId,
         measure: &Measure,
     ) -> Result<ApprovalView, AppError> {
         let asked = self.ballots.ask_attach_measure(author, entry.clone(), measure.clone()).await?;
         // A note is kept under the id of this command.
-        self.approvals.ask(Asked { action: Action::Command(item.clone()), ..asked }).await
+        self.approvals.ask_by(author, Asked { action: Action::Command(item.clone()), ..asked }).await
     }
 }
 

@@ -8,6 +8,7 @@ use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, History, MissingParts, 
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::{MemberId, SpiffeId};
 
+use crate::action::Author;
 use crate::approvals::view::ApprovalView;
 use crate::ballots::measure_notes::Replacement;
 use crate::error::AppError;
@@ -62,7 +63,7 @@ const fn is_replaced(gap: &Gap) -> bool {
 impl OfficialLists {
     pub(super) async fn replace_measures(
         &self,
-        author: &SpiffeId,
+        author: &Author,
         (surveyed, open): (&SurveyResult, &OpenDrafts),
         filter: &GapFilter,
         given: &GivenParts,
@@ -204,10 +205,10 @@ impl OfficialLists {
         Ok(ends)
     }
 
-    async fn ask_if_any(&self, author: &SpiffeId, items: Vec<CommandAction>) -> Result<Option<ApprovalView>, AppError> {
+    async fn ask_if_any(&self, author: &Author, items: Vec<CommandAction>) -> Result<Option<ApprovalView>, AppError> {
         if items.is_empty() {
             return Ok(None);
         }
-        self.approvals.ask(self.ballots.ask_set(author, items)?).await.map(Some)
+        self.approvals.ask_by(author, self.ballots.ask_set(author, items)?).await.map(Some)
     }
 }

@@ -78,9 +78,9 @@ async fn a_gap_gets_only_one_draft() {
     let node = node_with_a_gap().await;
     let (author, filter) = (operator(), missing_entries());
     let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
-    let first = node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap();
+    let first = node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap();
     assert_eq!((first.drafts.len(), first.drafted_before), (1, 0));
-    let second = node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap();
+    let second = node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap();
     assert_eq!((second.drafts.len(), second.drafted_before), (0, 1));
     assert!(report(&node).await.gaps[0].1.is_some());
 }
@@ -174,7 +174,8 @@ async fn an_import_is_read_without_a_search_and_the_other_lists_are_not_read_aga
 async fn the_gap_of_an_erased_draft_is_dismissed_until_somebody_reopens_it() {
     let (node, author, filter) = (node_with_a_gap().await, operator(), missing_entries());
     let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
-    let draft = async || node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap().drafts;
+    let draft =
+        async || node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap().drafts;
     for _ in 0..2 {
         let drafted = draft().await.remove(0);
         let crate::Drafted::Proposal(id) = drafted.what else { panic!("{drafted:?}") };

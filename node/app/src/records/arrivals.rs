@@ -1,5 +1,7 @@
 //! What partners have sent and recalled lately.
 
+use std::collections::BTreeSet;
+
 use comity_core::document::{ReadBody, Title};
 use comity_core::news::{DAY_MICROS, NEWS_DAYS, NewsEvent, NewsKind};
 use comity_core::view::{Change, ViewName};
@@ -31,6 +33,7 @@ impl Records {
 
     async fn new_copies(&self, person: &SpiffeId, since: i64) -> Result<Vec<NewsEvent>, AppError> {
         let (mut events, mut below) = (Vec::new(), None);
+        let mut refused_requests = BTreeSet::new();
         loop {
             let copies = self.store.copies().list(None, below, LIST_MAX_ROWS).await.map_err(InternalError::Store)?;
             let is_last = copies.len() < LIST_MAX_ROWS;
@@ -46,7 +49,11 @@ impl Records {
                 }
                 let (member, at) = (copy.record.originator(), copy.received);
                 let event = |(kind, id)| NewsEvent { record: Some(id), ..NewsEvent::new(kind, Some(member), at) };
-                events.extend(meaning(copy).map(event));
+                // A node of 0.8.0 can refuse one request twice.
+                let is_new = |(kind, id): &(NewsKind, RecordId)| {
+                    *kind != NewsKind::DelistingRefused || refused_requests.insert(*id)
+                };
+                events.extend(meaning(copy).filter(is_new).map(event));
             }
             if is_last {
                 return Ok(events);

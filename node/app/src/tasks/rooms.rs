@@ -104,7 +104,7 @@ pub(super) struct Pending {
 
 impl Pending {
     pub(super) fn new(undecided: Vec<Undecided>) -> Self {
-        let (dead, approvals): (Vec<_>, Vec<_>) = undecided.into_iter().partition(|it| it.is_dead);
+        let (dead, approvals): (Vec<_>, Vec<_>) = undecided.into_iter().partition(|it| it.lapse.is_some());
         let mut pending = Self::default();
         // An interrupted set never expires, and may have struck or failed the item.
         for Undecided { action, basis, .. } in approvals.iter().filter(|it| it.approval.outcome.is_none()) {

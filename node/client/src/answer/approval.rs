@@ -80,6 +80,9 @@ pub struct Approval {
     pub decide_time: Option<Timestamp>,
     #[serde(serialize_with = "english_or_empty")]
     pub outcome: Option<Coded<Outcome>>,
+    /// Why it can no longer be approved, although it is pending: a reason such as `VERSION_CHANGED`. Empty if it can.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub lapse_reason: String,
     /// Set if it was refused, was withdrawn or has failed after an attempt that may have taken effect.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub late_effect: Option<LateEffect>,
@@ -156,7 +159,7 @@ impl Approval {
             !details.changed_since.is_empty() || details.ballot_closed.is_some() || details.voted_since.is_some()
         };
         self.state == ApprovalState::Pending
-            && (self.consequences.is_refused() || self.details.as_ref().is_some_and(is_overtaken))
+            && (self.has_lapsed() || self.consequences.is_refused() || self.details.as_ref().is_some_and(is_overtaken))
     }
 
     /// The motion that it tables or answers, while it waits.
@@ -179,6 +182,11 @@ impl Approval {
     /// Whether this person requested it, in any role.
     pub fn is_by(&self, person: &SpiffeId) -> bool {
         self.author.is_same_person(person)
+    }
+
+    /// Whether it is pending, and can no longer be approved.
+    pub fn has_lapsed(&self) -> bool {
+        !self.lapse_reason.is_empty()
     }
 
     /// Whether it waits again, and other nodes may hold what an earlier attempt has sent to the members' log.
@@ -300,6 +308,7 @@ impl TryFrom<v1::Approval> for Approval {
             due_day: parse_optional("due_day", &approval.due_day)?,
             expire_time: instant(approval.expire_time.as_ref()),
             decided_by: parse_optional("decided_by", &approval.decided_by)?,
+            lapse_reason: approval.lapse_reason,
             late_effect: parse_optional("late_effect", &approval.late_effect)?,
             decide_time: instant(approval.decide_time.as_ref()),
             outcome: has_outcome.then(|| Coded::read(approval.outcome_code, approval.outcome)),

@@ -9,7 +9,8 @@ use comity_core::{MemberId, Role};
 use jiff::{SignedDuration, Timestamp};
 
 use super::approvals::outcome;
-use super::approvals::status::state;
+use super::approvals::status::{cause_of_lapse, state};
+use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Table};
@@ -68,9 +69,14 @@ impl Asked {
         Ok(asked)
     }
 
-    /// The address of the first of them.
+    /// The address of the first of them that can still be approved.
     pub(super) fn address(&self) -> Option<String> {
-        self.0.first().map(|approval| format!("/approvals/{}", approval.id))
+        self.0.iter().find(|approval| !approval.has_lapsed()).map(|approval| format!("/approvals/{}", approval.id))
+    }
+
+    /// The status of the first of them that can no longer be approved.
+    pub(super) fn lapse(&self, language: Language) -> Option<Cell> {
+        self.0.iter().find(|approval| approval.has_lapsed()).map(|approval| state(language, approval))
     }
 
     pub(super) fn marking(&self) -> HighestMarking {
@@ -90,9 +96,8 @@ impl Asked {
                 ApprovalState::Refused | ApprovalState::Failed | ApprovalState::Done => {
                     outcome::of(language, approval).unwrap_or_default()
                 }
-                ApprovalState::Pending | ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => {
-                    String::new()
-                }
+                ApprovalState::Pending => cause_of_lapse(language, approval).to_owned(),
+                ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => String::new(),
             };
             vec![link.note(visit.colleague(&approval.author.to_string())), state(language, approval).note(note)]
         });
@@ -121,6 +126,16 @@ const fn is_unsuccessful(state: ApprovalState) -> bool {
 }
 
 impl PageContent {
+    async fn with_links_to(mut self, visit: &Visit, asked: Asked) -> Self {
+        for (approval, link) in asked.0.iter().zip(asked.links(visit).await) {
+            match approval.has_lapsed() {
+                true => self.lapsed.push(link.note(cause_of_lapse(visit.language, approval))),
+                false => self.undecided.push(link),
+            }
+        }
+        Self { marking: self.marking.and(&asked.marking()), ..self }
+    }
+
     /// Adds links to the pending approvals about a record, ballot, entry or policy.
     pub(super) async fn with_undecided(self, visit: &Visit, about: impl Display + Send) -> Result<Self, Problem> {
         let about = about.to_string();
@@ -134,7 +149,7 @@ impl PageContent {
             return Ok(self);
         }
         let asked = Asked::pending(visit, Some(about)).await?;
-        Ok(Self { undecided: asked.links(visit).await, marking: self.marking.and(&asked.marking()), ..self })
+        Ok(self.with_links_to(visit, asked).await)
     }
 
     /// Adds links to the pending approvals of policies for any of these partners.
@@ -144,6 +159,6 @@ impl PageContent {
         }
         let mut asked = Asked::pending(visit, None).await?;
         asked.0.retain(|approval| policy_parties(approval).iter().any(|party| parties.contains(party)));
-        Ok(Self { undecided: asked.links(visit).await, marking: self.marking.and(&asked.marking()), ..self })
+        Ok(self.with_links_to(visit, asked).await)
     }
 }

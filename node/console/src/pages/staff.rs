@@ -1,6 +1,7 @@
 //! The table of the ministry's people: display names, clearances, certificates and the right to titles.
 
 mod clearance;
+pub(crate) mod effects;
 mod person;
 pub(crate) mod pins;
 mod table;

@@ -19,7 +19,7 @@ pub enum PolicyAction {
         party: MemberId,
         /// The policy, in Cedar.
         text: String,
-        /// The version that must be in force, if the author named one. 0 for none.
+        /// The version that must be in force. 0 for none. Only a request of 0.8.0 or earlier can lack it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         replaces: Option<u64>,
     },

@@ -201,7 +201,8 @@ fn entries_of_ballot(ballot: &Ballot) -> impl Iterator<Item = &EntryId> {
     entry_of_ballot(ballot).into_iter().chain(into)
 }
 
-fn entry_of_proposal(list: &ListState, proposal: RecordId) -> Option<&EntryId> {
+/// The entry that a proposal has created, or was tabled to amend.
+pub fn entry_of_proposal(list: &ListState, proposal: RecordId) -> Option<&EntryId> {
     let ballots = list.ballots.values().filter(|ballot| ballot.proposal() == Some(proposal));
     let latest = list.ballot_of(proposal).or_else(|| ballots.max_by_key(|ballot| ballot.number));
     entry_of_ballot(latest?)

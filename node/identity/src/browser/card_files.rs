@@ -127,6 +127,7 @@ fn revocation_list(path: &Path, authorities: &[CardAuthority], member: MemberId)
         next_due: list.next_due,
         coverage: list.coverage,
         serials: list.serials,
+        last_revoked: list.last_revoked,
     })
 }
 

@@ -36,6 +36,7 @@ pub(super) struct CardList {
     /// Those of its signer.
     pub(super) roots: BTreeSet<X500Name>,
     pub(super) serials: BTreeSet<Serial>,
+    pub(super) last_revoked: Option<Timestamp>,
 }
 
 /// What the lists of one authority say together.
@@ -161,6 +162,19 @@ impl CardTrust {
     fn lists_of<'a>(&'a self, authority: &'a CardAuthority) -> impl Iterator<Item = &'a CardList> {
         let is_own = |list: &&CardList| list.coverage.issuer == authority.name;
         self.lists.iter().filter(is_own).filter(|list| !list.roots.is_disjoint(&authority.roots))
+    }
+
+    /// Whether a card or an authority of this chain is revoked, however long ago the card was verified.
+    pub fn is_revoked(&self, chain: &[CertificateId]) -> bool {
+        chain.iter().any(|id| {
+            let issuers = self.authorities.iter().filter(|authority| authority.id == id.issuer);
+            issuers.flat_map(|issuer| self.lists_of(issuer)).any(|list| list.serials.contains(&id.serial))
+        })
+    }
+
+    /// When an authority has last revoked a certificate.
+    pub fn last_revoked(&self) -> Option<Timestamp> {
+        self.lists.iter().filter_map(|list| list.last_revoked).max()
     }
 
     /// When a list was due, if that has passed. It stays in force.

@@ -21,6 +21,22 @@ pub struct CertificateId {
 }
 
 impl CertificateId {
+    /// A chain as it is stored: `ISSUER/SERIAL` in hexadecimal for each certificate, with spaces between them.
+    pub fn chain_to_text(chain: &[Self]) -> String {
+        let ids = chain.iter().map(|id| format!("{}/{}", hex::encode(id.issuer.0), hex::encode(id.serial.as_bytes())));
+        ids.collect::<Vec<_>>().join(" ")
+    }
+
+    /// `None` unless the text is one of [`Self::chain_to_text`].
+    pub fn chain_from_text(text: &str) -> Option<Vec<Self>> {
+        let read = |id: &str| {
+            let (issuer, serial) = id.split_once('/')?;
+            let issuer = IssuerId::from_bytes(&hex::decode(issuer).ok()?)?;
+            Some(Self { issuer, serial: Serial::new(&hex::decode(serial).ok()?) })
+        };
+        text.split_whitespace().map(read).collect()
+    }
+
     /// The leaf and the intermediates of a verified chain. `None` if an intermediate cannot be read.
     pub(crate) fn of_path(path: &VerifiedPath<'_>) -> Option<Vec<Self>> {
         let (mut ids, mut serial) = (Vec::new(), Serial::new(path.end_entity().serial()));

@@ -32,6 +32,8 @@ pub struct RevocationList {
     /// When the issuer has promised the next list. This one stays in force after that, and refuses only what it names.
     pub next_due: Option<Timestamp>,
     pub serials: BTreeSet<Serial>,
+    /// The latest date of its entries.
+    pub last_revoked: Option<Timestamp>,
     /// The list, and the certificates from its signer to the root.
     pub pem: String,
     pub(crate) coverage: Coverage,
@@ -73,6 +75,7 @@ impl RevocationList {
             made_at: instant(list.last_update()).ok_or(InvalidCrl::Malformed)?,
             next_due: list.next_update().and_then(instant),
             serials: list.iter_revoked_certificates().map(|entry| Serial::new(entry.raw_serial())).collect(),
+            last_revoked: list.iter_revoked_certificates().filter_map(|entry| instant(entry.revocation_date)).max(),
             pem: CrlFile { der: file.der.clone(), certificates }.to_pem(),
             coverage: Coverage::of(&list),
             intermediates: issued.collect::<Result<_, InvalidCrl>>()?,

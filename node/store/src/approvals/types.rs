@@ -65,6 +65,8 @@ pub struct NewApproval {
     pub kind: ApprovalKind,
     /// The person who asks.
     pub author: SpiffeId,
+    /// The ids of the certificates with which they ask. The store does not read them.
+    pub author_chain: String,
     /// The whole action, as JSON. Exactly this is carried out.
     pub payload: Vec<u8>,
     /// What the approver reads.
@@ -86,6 +88,8 @@ pub struct Approval {
     pub state: ApprovalState,
     /// The person who asks.
     pub author: SpiffeId,
+    /// See [`NewApproval::author_chain`]. Versions up to 0.8.0 stored none.
+    pub author_chain: Option<String>,
     /// The whole action, as JSON.
     pub payload: Vec<u8>,
     /// What the approver reads.

@@ -125,7 +125,7 @@ impl Desk {
                 node.policies.ask_policy(&officer(), member(PARTIES[party]), self.cedar(policy), None).await?
             }
         };
-        node.approvals.ask(asked).await.map(Some)
+        node.approvals.ask_by(&asked.author.clone().into(), asked).await.map(Some)
     }
 
     pub(super) async fn edit(&self, node: &Node, record: usize, number: usize) -> Result<(), AppError> {
@@ -202,7 +202,8 @@ async fn adopt(node: &Node, asked: Result<Asked, AppError>) {
 }
 
 async fn decide(node: &Node, asked: Result<Asked, AppError>) -> Option<Outcome> {
-    let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
+    let asked = asked.unwrap();
+    let id = node.approvals.ask_by(&asked.author.clone().into(), asked).await.unwrap().approval.id;
     approve(node, &id, false).await.outcome.unwrap()
 }
 

@@ -222,7 +222,7 @@ async fn while_a_tabling_may_commit_its_proposal_is_locked_and_only_a_recall_wor
         assert!(matches!(case.approve_without_quorum().await, Err(AppError::Unsettled(_))));
         let second = case.node.ballots.ask_table(&operator(), case.record, None, None).await.map(drop);
         for refused in [case.edit().await, case.withdraw().await, second] {
-            assert!(matches!(refused, Err(AppError::BeingTabled { approval, .. }) if approval == case.approval));
+            assert!(matches!(refused, Err(AppError::OtherApproval { approval, .. }) if approval == case.approval));
         }
 
         let recall = case.node.approvals.ask(case.ask_recall().await.unwrap()).await.unwrap();

@@ -69,6 +69,8 @@ pub(super) struct Content {
     pub(super) recall_heading: &'static str,
     /// What a policy for several partners replaces.
     pub(super) policies: Option<Table>,
+    /// What a table of people changes for each person.
+    pub(super) staff: Option<Table>,
     pub(super) change: Option<Change>,
     pub(super) cases: Vec<Case>,
     /// Words for publication that are also in the assessment or the sources.
@@ -102,7 +104,9 @@ impl Content {
         let (language, words, details) = (visit.language, Words::of(visit.language), source.details);
         let text = text_to_show(language, source.to_sign, details)?;
         let not_of_policy = details.filter(|details| !widening::is_policy(details));
-        let change = not_of_policy.and_then(|details| change(language, details));
+        let staff = details.and_then(|details| details.staff_effects(visit.node().row().ceiling));
+        // A difference of two tables of people would call a removed entry "nothing".
+        let change = not_of_policy.filter(|_| staff.is_none()).and_then(|details| change(language, details));
         let is_text_in_change = change.is_some() && text.is_some() && text == details.and_then(Details::new_text);
         let (proposals, pending) = (proposals(details), details.filter(|_| source.is_pending));
         let sent = Sent { reaches: details.map_or(&[], |it| &it.reaches), cautions: source.cautions };
@@ -114,6 +118,7 @@ impl Content {
             recall: details.map(|it| recall::facts(language, it)).unwrap_or_default(),
             recall_heading: recall::heading(language, details),
             policies: pending.and_then(|details| policies::replaced(language, details)),
+            staff: staff.map(|effects| staff::effects::table(language, &effects)),
             change: change.map(|change| Change { level, ..change }),
             cases: cases.into_iter().map(|case| Case { level, ..case }).collect(),
             common: proposals.iter().flat_map(|(_, proposal)| in_public(proposal, &common_words(proposal))).collect(),

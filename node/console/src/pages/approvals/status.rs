@@ -8,6 +8,9 @@ use crate::parts::{Cell, Tone};
 
 pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
     let words = Words::of(language);
+    if approval.has_lapsed() {
+        return Cell::tag(words.lapsed, Tone::Neutral).note(cause_of_lapse(language, approval));
+    }
     let (text, tone) = match approval.state {
         ApprovalState::Pending => (words.pending, Tone::Waiting),
         ApprovalState::Running => (words.running, Tone::Waiting),
@@ -22,4 +25,9 @@ pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
         ApprovalState::Unknown => (words.unknown, Tone::Waiting),
     };
     Cell::tag(text, tone)
+}
+
+/// Empty unless it can no longer be approved, for a reason that this console knows.
+pub(crate) fn cause_of_lapse(language: Language, approval: &Approval) -> &'static str {
+    approval.lapse_reason.parse().map(|reason| language.reason(reason)).unwrap_or_default()
 }

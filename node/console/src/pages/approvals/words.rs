@@ -11,6 +11,7 @@ texts! { pub(super) struct Words {
     asked_by: "Requested by", "Demandé par";
     asked: "Requested on", "Demandé le";
     pending: "pending", "en attente";
+    lapsed: "can no longer be approved", "ne peut plus être approuvé";
     running: "being carried out", "en cours d’exécution";
     done: "approved and done", "approuvé et exécuté";
     partly_done: "approved and partly done", "approuvé et exécuté en partie";

@@ -31,10 +31,11 @@ pub(super) async fn status(visit: &Visit, message: &Record) -> Result<Vec<Cell>,
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut cells = Vec::new();
     if message.all_shares.is_empty() {
-        if let Some(request) = Asked::pending(visit, Some(message.id.to_string())).await?.address() {
+        let asked = Asked::pending(visit, Some(message.id.to_string())).await?;
+        if let Some(request) = asked.address() {
             return Ok(vec![Cell::tag(words.pending, Tone::Waiting), Cell::link(words.request, request)]);
         }
-        cells.push(Cell::tag(words.not_sent, Tone::Neutral).note(words.not_approved));
+        cells.push(asked.lapse(language).unwrap_or(Cell::tag(words.not_sent, Tone::Neutral).note(words.not_approved)));
     }
     if !message.shared_with.is_empty() {
         let with = fill(words.with, &[&language.the_states(message.shared_with.iter().map(MemberId::as_str))]);

@@ -125,7 +125,7 @@ impl Releases {
         let (mut own_requests, mut pending) = (BTreeMap::new(), Vec::new());
         if all.iter().any(|release| release.state == ReleaseState::Open) {
             pending = Approval::list_without_names(node, &ApprovalFilter::default(), PENDING_MAX).await?.0;
-            pending.retain(|approval| approval.state == ApprovalState::Pending);
+            pending.retain(|approval| approval.state == ApprovalState::Pending && !approval.has_lapsed());
         }
         if all.iter().any(|release| release.state == ReleaseState::Open && release.requested_by == member) {
             let (requests, _) = Record::list(node, &RecordFilter::of_kind(RecordKind::Request), usize::MAX).await?;

@@ -90,7 +90,7 @@ pub(in crate::pages) async fn pending(visit: &Visit, kind: ApprovalKind) -> Resu
         Approval::list_without_names(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX)
             .await?;
     let is_open = |it: &Approval| matches!(it.state, ApprovalState::Pending | ApprovalState::Running);
-    let open = approvals.into_iter().filter(|it| it.kind == Some(kind) && is_open(it));
+    let open = approvals.into_iter().filter(|it| it.kind == Some(kind) && is_open(it) && !it.has_lapsed());
     Ok(open.flat_map(|it| it.set.map_or_else(|| vec![it.resource], |set| set.resources)).collect())
 }
 

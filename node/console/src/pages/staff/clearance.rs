@@ -70,5 +70,5 @@ pub(super) async fn show_default(visit: &Visit) -> Result<PageContent, Problem> 
 
 pub(super) async fn send_default(visit: &Visit) -> Result<Done, Problem> {
     let table = StaffTable::get(visit).await?;
-    table.request(visit, &People { default: read(visit)?, ..table.people.clone() }).await
+    table.request(visit, &People { default: read(visit)?, ..table.people.clone() }, visit.path.clone()).await
 }

@@ -5,6 +5,7 @@ use comity_core::{Role, SpiffeId};
 
 use super::clearance;
 use super::table::StaffTable;
+use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, FormPage, Item};
@@ -75,7 +76,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     if visit.typed("remove").is_empty() {
         people.people.insert(name, read(visit)?);
     }
-    table.request(visit, &people).await
+    table.request(visit, &people, address(&visit.path, [("name", visit.typed(EXISTING))])).await
 }
 
 fn read(visit: &Visit) -> Result<Person, Problem> {

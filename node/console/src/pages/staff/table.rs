@@ -17,7 +17,10 @@ const VERSION: &str = "version";
 texts! { struct Words {
     sentence: "Nothing changes until a second person has approved this. If another change to the table is approved first, you will have to request this one again.", "Rien ne change avant l’accord d’un approbateur. Si une autre modification du tableau est approuvée entre-temps, vous devrez renouveler cette demande.";
     button: "Request approval", "Demander l’approbation";
-    changed: "The staff table has changed since you opened this page. Check the current entry under Staff, then send this form again.", "Le tableau du personnel a changé depuis l’ouverture de cette page. Vérifiez la fiche actuelle dans la rubrique Personnel, puis renvoyez ce formulaire.";
+    changed: "Nothing was requested: the staff table has changed since you opened this page. The form now shows what \
+        is in force. Make your change again.",
+        "Aucune demande n’a été faite : le tableau du personnel a changé depuis l’ouverture de cette page. Le \
+        formulaire présente désormais l’état en vigueur. Refaites votre modification.";
     same: "You have not changed anything.", "Vous n’avez rien modifié.";
     display_name: "Enter a name of up to 80 characters that no colleague has, without brackets or invisible characters.", "Saisissez un nom de 80 caractères au plus, qu’aucun collègue ne porte, sans parenthèses, chevrons ni caractères invisibles.";
 } }
@@ -49,11 +52,12 @@ impl StaffTable {
         CompleteForm::new(visit.form(), items, confirm).hidden(VERSION, self.version().to_string())
     }
 
-    /// Requests approval of `changed`, which was made from this table.
-    pub(super) async fn request(&self, visit: &Visit, changed: &People) -> Result<Done, Problem> {
+    /// Requests approval of `changed`, which was made from this table with the form at the address `form`.
+    pub(super) async fn request(&self, visit: &Visit, changed: &People, form: String) -> Result<Done, Problem> {
         let words = Words::of(visit.language);
         if visit.typed(VERSION) != self.version().to_string() {
-            return Err(Problem::field(VERSION, words.changed));
+            // What was typed is dropped, since its other fields would undo the newer version.
+            return Ok(Done::new(form, words.changed));
         }
         if *changed == self.people {
             return Err(Problem::field(VERSION, words.same));

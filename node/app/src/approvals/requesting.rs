@@ -1,0 +1,203 @@
+//! Stores a request, unless a live one with the same key waits.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{Action, SetAction};
+use comity_core::reason::Reason;
+use comity_core::{SpiffeId, Timestamp};
+use comity_store::approvals::{Approval, ApprovalState, NewApproval};
+use comity_store::request_id::RequestId;
+
+use crate::action::{Asked, Author};
+use crate::approvals::keys::RequestKey;
+use crate::approvals::view::{ApprovalView, Depth};
+use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
+use crate::ballots::left_out::left_out;
+use crate::ballots::set_items::Next;
+use crate::ballots::set_requests::AskedSet;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+
+/// How long something waits for approval, in seconds: two weeks.
+const APPROVAL_SECONDS: i64 = 14 * 24 * 3_600;
+
+impl Approvals {
+    /// Stores a requested action until a second person decides.
+    ///
+    /// # Errors
+    /// The command is malformed, a request with the same key waits, or too many approvals are pending.
+    #[boxed]
+    pub async fn ask_by(&self, author: &Author, asked: Asked) -> Result<ApprovalView, AppError> {
+        self.ask_as(author, asked, None).await
+    }
+
+    /// Like [`Self::ask_by`], without a certificate, and as if every other request were hidden from its author.
+    #[cfg(test)]
+    #[boxed]
+    pub(crate) async fn ask(&self, asked: Asked) -> Result<ApprovalView, AppError> {
+        let approval = self.store_request(asked, "", None).await?;
+        self.view_of_request(approval).await
+    }
+
+    #[boxed]
+    pub(super) async fn ask_as(
+        &self,
+        author: &Author,
+        asked: Asked,
+        request: Option<RequestId>,
+    ) -> Result<ApprovalView, AppError> {
+        let requesting = self.requesting.lock().await;
+        self.ensure_none_waits(author, self.keys_of(author, &asked.action).await?).await?;
+        let approval = self.store_request(asked, &author.chain, request).await?;
+        drop(requesting);
+        self.view_of_request(approval).await
+    }
+
+    /// Stores a set without the items for which another request waits. Those join the ones that are left out.
+    #[boxed]
+    pub(super) async fn ask_set_as(
+        &self,
+        author: &Author,
+        set: &mut AskedSet,
+        request: Option<RequestId>,
+    ) -> Result<Option<ApprovalView>, AppError> {
+        let Some(mut asked) = set.asked.take() else { return Ok(None) };
+        let requesting = self.requesting.lock().await;
+        let keys = asked.action.commands().iter().filter_map(RequestKey::of_command).collect();
+        let waiting = self.waiting_with(author, &keys).await?;
+        if let (Action::Set(action), false) = (&asked.action, waiting.is_empty()) {
+            let numbers: Vec<usize> = (1..=action.items().len()).collect();
+            let mut kept = Vec::new();
+            for item in self.ballots.set_items(action, &BTreeMap::new(), &numbers, |_| false).await? {
+                let Some(other) = RequestKey::of_command(&item.action).and_then(|key| waiting.get(&key)) else {
+                    kept.push(item.action);
+                    continue;
+                };
+                set.left_out.push(left_out(&item.action.about().resource, item.name().to_owned(), waits(other))?);
+            }
+            if kept.is_empty() {
+                return Ok(None);
+            }
+            asked = self.ballots.ask_set(author, kept)?;
+        }
+        let approval = self.store_request(asked, &author.chain, request).await?;
+        drop(requesting);
+        self.view_of_request(approval).await.map(Some)
+    }
+
+    /// Comes before a record is written that only a request with this key would send.
+    ///
+    /// # Errors
+    /// A live request with one of the keys waits, which the author may see.
+    #[boxed]
+    pub async fn ensure_none_waits(&self, author: &SpiffeId, keys: Vec<RequestKey>) -> Result<(), AppError> {
+        let waiting = self.waiting_with(author, &keys.into_iter().collect()).await?;
+        waiting.values().next().map_or(Ok(()), |other| Err(waits(other)))
+    }
+
+    /// The id of a live request for each of these keys that one blocks.
+    ///
+    /// INVARIANT: a request that is hidden from a person blocks nothing of theirs, or they would learn that it exists.
+    async fn waiting_with(
+        &self,
+        person: &SpiffeId,
+        keys: &BTreeSet<RequestKey>,
+    ) -> Result<BTreeMap<RequestKey, String>, AppError> {
+        let now = comity_system::now();
+        let mut found = BTreeMap::new();
+        let mut below = None;
+        let mut is_at_end = keys.is_empty();
+        while !is_at_end {
+            let page = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
+            let page = page.map_err(InternalError::Store)?;
+            below = page.last().map(|last| last.position);
+            is_at_end = page.len() < ROWS_PER_PAGE;
+            for approval in page.iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
+                let blocked = self.blocked_by(person, approval, keys).await?;
+                found.extend(blocked.into_iter().map(|key| (key, approval.id.clone())));
+            }
+        }
+        Ok(found)
+    }
+
+    /// Which of these keys one undecided approval blocks for a person.
+    async fn blocked_by(
+        &self,
+        person: &SpiffeId,
+        approval: &Approval,
+        wanted: &BTreeSet<RequestKey>,
+    ) -> Result<Vec<RequestKey>, AppError> {
+        let action = read_action(approval)?;
+        let blocks = |key: &RequestKey| key.clone().blocked().any(|blocked| wanted.contains(&blocked));
+        let mut keys = self.keys_of(person, &action).await?;
+        keys.retain(blocks);
+        let mut numbers = Vec::new();
+        if let Action::Set(set) = &action {
+            let items = set.numbered().filter(|(_, item)| RequestKey::of_command(item).as_ref().is_some_and(blocks));
+            numbers.extend(items.map(|(number, _)| number));
+        }
+        if (keys.is_empty() && numbers.is_empty())
+            || self.records.visible_basis(person, approval, &action).await?.is_none()
+            || self.lapse(person, approval, &action).await?.is_some()
+        {
+            return Ok(Vec::new());
+        }
+        if let Action::Set(set) = &action {
+            keys = self.keys_of_live_items(approval, set, &numbers).await?;
+        }
+        Ok(keys.into_iter().flat_map(RequestKey::blocked).filter(|key| wanted.contains(key)).collect())
+    }
+
+    async fn keys_of_live_items(
+        &self,
+        approval: &Approval,
+        set: &SetAction,
+        numbers: &[usize],
+    ) -> Result<Vec<RequestKey>, AppError> {
+        let mut items = self.ballots.set_items(set, &self.item_states(&approval.id).await?, numbers, |_| true).await?;
+        items.retain(|item| match &item.next {
+            Next::Planned(_) | Next::Unconfirmed => true,
+            Next::Fail(obstacle) => obstacle.error.reason().will_pass(),
+            Next::Nothing => false,
+        });
+        Ok(items.iter().filter_map(|item| RequestKey::of_command(&item.action)).collect())
+    }
+
+    async fn store_request(&self, asked: Asked, chain: &str, request: Option<RequestId>) -> Result<Approval, AppError> {
+        let Asked { author, action, summary, version, reasons } = asked;
+        if let Action::Command(command) = &action {
+            self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
+        }
+        self.ensure_node_key_is_free(&action).await?;
+        let about = action.about();
+        let now = comity_system::now();
+        let expires = now.as_micros().saturating_add(APPROVAL_SECONDS * 1_000_000);
+        let new = NewApproval {
+            id: fresh::approval_id()?,
+            kind: about.kind,
+            author,
+            author_chain: chain.to_owned(),
+            payload: comity_core::canonical::to_vec(&action),
+            summary,
+            resource: about.resource,
+            resource_version: version,
+            created: now,
+            expires: Timestamp::from_micros(expires).unwrap_or(now),
+        };
+        let notes = reasons.map(|reasons| reasons.to_notes(&new.id, &new.author)).unwrap_or_default();
+        Ok(self.store.approvals().create_for(new, request, notes).await?)
+    }
+
+    async fn view_of_request(&self, approval: Approval) -> Result<ApprovalView, AppError> {
+        self.view_after_change(&approval.author.clone(), approval, Depth::Whole).await
+    }
+}
+
+fn waits(approval: &str) -> AppError {
+    let problem = format!(
+        "request {approval} on the same matter waits for approval. To replace it, its author withdraws it, or an \
+         approver refuses it"
+    );
+    AppError::OtherApproval { reason: Reason::RequestWaits, approval: approval.to_owned(), problem }
+}
