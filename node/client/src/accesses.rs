@@ -7,6 +7,7 @@ mod filter;
 pub(crate) mod in_file;
 mod leaf;
 mod logged;
+mod not_read;
 mod tally;
 mod unfinished;
 mod watched;
@@ -22,11 +23,11 @@ pub use self::in_file::search;
 pub use self::leaf::InvalidLeaf;
 pub(crate) use self::leaf::SentLeaf;
 pub use self::logged::{LoggedAccess, LoggedResource};
+pub use self::not_read::NotRead;
 pub use self::tally::{Seen, Tally};
 pub use self::unfinished::UnfinishedCalls;
 pub use self::watched::Watched;
 use crate::connection::Node;
-use crate::refusal::CallError;
 
 /// An address without its port.
 pub fn host(from: &str) -> &str {
@@ -68,17 +69,6 @@ impl InOrder {
         self.0 = Some(leaf);
         Ok(())
     }
-}
-
-/// Why an access log was not read completely.
-#[derive(Debug, thiserror::Error)]
-pub enum NotRead {
-    #[error(transparent)]
-    Call(#[from] CallError),
-    #[error("the node's answer is truncated")]
-    Truncated,
-    #[error(transparent)]
-    Invalid(#[from] InvalidAccess),
 }
 
 /// Calls `take` for every access that matches, oldest first, up to the leaf that is the last one now. Of the leaves that

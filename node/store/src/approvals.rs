@@ -182,7 +182,7 @@ impl Approvals {
                     }
                     // Only the rules can make a submitted command fail, and then it is known to have no effect.
                     if state == ApprovalState::Failed && !found.kind.goes_to_log() {
-                        unsettled::keep_doubt(connection, &id).await?;
+                        keep_doubt(connection, &id).await?;
                     }
                     set_state(connection, &sealer, &id, state, outcome).await?;
                     require(connection, &sealer, &id).await
@@ -358,12 +358,23 @@ async fn refuse(
     decider: (&SpiffeId, Timestamp),
     outcome: Outcome,
 ) -> Result<(), StoreError> {
-    unsettled::keep_doubt(connection, id).await?;
+    keep_doubt(connection, id).await?;
     set_decider(connection, id, decider).await?;
     set_state(connection, sealer, id, ApprovalState::Refused, Some(outcome)).await?;
     // A damaged approval must be refused all the same.
     let dropped = drop_waiting_text(connection, sealer, id).await;
     sealer.unless_damaged(id, dropped).map(drop)
+}
+
+/// Comes before an approval is refused or fails. If an earlier attempt may have taken effect, that stays known.
+async fn keep_doubt(connection: &mut Connection, id: &str) -> Result<(), StoreError> {
+    for update in [
+        "UPDATE approval SET late_effect = 'possible' WHERE id = $1 AND outcome IS NOT NULL",
+        "UPDATE approval_item SET is_stopped = 1 WHERE approval = $1 AND state = 'submitted'",
+    ] {
+        query(update).bind(id).execute(&mut *connection).await?;
+    }
+    Ok(())
 }
 
 fn state_after(outcome: &Outcome) -> ApprovalState {

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::NotRead;
 use super::access::Access;
 use super::calls::{AccessWatch, WatchRange};
 use super::filter::AccessFilter;
+use super::not_read::NotRead;
 use crate::connection::Node;
 
 /// Far more than the calls that run at once, and those that years of crashes break off.

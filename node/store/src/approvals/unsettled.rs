@@ -9,7 +9,6 @@ use crate::approvals::types::{Approval, ApprovalError, ApprovalState};
 use crate::approvals::{Approvals, read, require, set_state, state_after};
 use crate::boxed::boxed;
 use crate::columns;
-use crate::database::Connection;
 use crate::error::StoreError;
 use crate::sql::query;
 
@@ -63,15 +62,4 @@ impl Approvals {
         let select = "SELECT number FROM approval_item WHERE approval = $1 AND is_stopped = 1 AND state = 'done'";
         query(select).bind(id).fetch_all(&mut self.database.read().await?).await?.iter().map(number).collect()
     }
-}
-
-/// Comes before an approval is refused or fails. If an earlier attempt may have taken effect, that stays known.
-pub(super) async fn keep_doubt(connection: &mut Connection, id: &str) -> Result<(), StoreError> {
-    for update in [
-        "UPDATE approval SET late_effect = 'possible' WHERE id = $1 AND outcome IS NOT NULL",
-        "UPDATE approval_item SET is_stopped = 1 WHERE approval = $1 AND state = 'submitted'",
-    ] {
-        query(update).bind(id).execute(&mut *connection).await?;
-    }
-    Ok(())
 }
