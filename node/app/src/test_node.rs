@@ -11,6 +11,7 @@ use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
+use comity_core::list::EntryId;
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::release::Action as View;
 use comity_core::testing::{Federation, member, roster_member};
@@ -165,6 +166,19 @@ impl TestNode {
     /// Stores a new version of a partner's record, or its retraction, without an exchange.
     pub(crate) async fn receive(&self, record: RecordId, document: Option<&str>) {
         self.receive_version(record, crate::fresh::version().unwrap(), document).await;
+    }
+
+    /// DE's request that an entry be delisted, which it has received yesterday.
+    pub(crate) async fn receive_delisting_request(&self, entry: &EntryId) -> RecordId {
+        let today = comity_system::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
+        let request = serde_json::json!({
+            "marking": {"tier": "official", "releasable_to": ["FR"]},
+            "about": self.agreed_list.consensus().read(|list| list.entry(entry).unwrap().proposal),
+            "entry": entry, "received": today.yesterday().unwrap(), "due": today,
+        });
+        let id = crate::fresh::record(member("DE"), RecordKind::DelistingRequest).unwrap();
+        self.receive(id, Some(&request.to_string())).await;
+        id
     }
 
     pub(crate) async fn receive_version(&self, record: RecordId, version: VersionId, document: Option<&str>) {

@@ -23,14 +23,13 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     setup.ballot("CA", &ballot, |_| true).await;
     let late = setup.ok("CA", Operator, &["ballot", "vote", &ballot, "yes"]).await;
     let late = late["id"].as_str().unwrap();
-    // Two colleagues ask for different votes. The one that is approved second does not count.
-    let second = setup.ok("FR", Operator, &["ballot", "vote", &ballot, "yes"]).await;
-    let second = second["id"].as_str().unwrap();
-    setup.approved("FR", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
-    let page = flat(&setup.read("FR", Approver, &["approve", "show", second]).await);
-    assert!(page.contains("Can no longer be approved Another vote of this member came first: no."), "{page}");
-    let words = ["does not count: another one of FR came first, no", "ALREADY_VOTED"];
-    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", second], &words).await;
+    // Two colleagues ask for different votes. The second must wait until the first is withdrawn.
+    let first = setup.ok("FR", Operator, &["ballot", "vote", &ballot, "yes"]).await;
+    let withdraw = format!("comity approve withdraw {}", first["id"].as_str().unwrap());
+    let opposite = ["ballot", "vote", &ballot, "no", "--yes"];
+    setup.refused(Exit::Conflict, "FR", Operator, &opposite, &["REQUEST_WAITS", &withdraw]).await;
+    setup.ok("FR", Operator, &["approve", "withdraw", first["id"].as_str().unwrap()]).await;
+    setup.approved("FR", Operator, &opposite).await;
     setup.ballot("DE", &ballot, |_| true).await;
     setup.approved("DE", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
     setup.ballot("CA", &ballot, |ballot| ballot["state"] == "rejected").await;
@@ -41,6 +40,9 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     assert_eq!(shown["details"]["change"], Value::Null);
     let page = flat(&setup.read("CA", Approver, &["approve", "show", late]).await);
     assert!(page.contains("Can no longer be approved Its ballot is closed: rejected by the votes."), "{page}");
+    let listed = flat(&setup.read("CA", Approver, &["approve", "list"]).await);
+    assert!(listed.contains("can no longer be approved [BALLOT_CLOSED]"), "{listed}");
+    assert_eq!((&shown["state"], &shown["lapse_reason"]), (&"pending".into(), &"BALLOT_CLOSED".into()));
 
     // The ballot is still found by its subject's name, and the proposal by its outcome.
     let named = setup.ok("CA", Operator, &["ballot", "list", "--name", "doe"]).await;

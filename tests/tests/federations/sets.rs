@@ -59,11 +59,13 @@ async fn an_item_that_cannot_be_done_any_more_stops_no_other() {
     setup.approved("FR", Operator, &["member", "change-rule", "list", "unanimity", "--statement", "As agreed."]).await;
     let all = setup.ok("DE", Operator, &["ballot", "vote", "--all-open", "yes"]).await;
     assert_eq!((&all["set"]["items"], &all["left_out"][0]["reason"]), (&json!(2), &json!("NOT_A_LISTING")), "{all}");
-    let votes = setup.ok("DE", Operator, &["ballot", "vote", &ballots[0], &ballots[1], &ballots[1][..12], "yes"]).await;
+    // The same votes are requested again only once the first request is withdrawn.
+    let again = ["ballot", "vote", &ballots[0], &ballots[1], &ballots[1][..12], "yes"];
+    setup.refused(Exit::Conflict, "DE", Operator, &again, &["everything was left out"]).await;
+    setup.ok("DE", Operator, &["approve", "withdraw", id(&all)]).await;
+    let votes = setup.ok("DE", Operator, &again).await;
     setup.approved("FR", Operator, &["ballot", "withdraw", &ballots[0], "--yes"]).await;
     assert_eq!(approve_in_part(&setup, "DE", &votes, &[]).await, ["not_done", "done"]);
-    // The same votes, requested twice, count once.
-    assert_eq!(approve_in_part(&setup, "DE", &all, &[]).await, ["not_done", "not_done"]);
     setup.ballot("FR", &ballots[1], |ballot| ballot["votes"].as_array().unwrap().len() == 1).await;
 
     // An approver who is not cleared for one item cannot see or approve the set, not even by striking that item.

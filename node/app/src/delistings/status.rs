@@ -172,8 +172,7 @@ fn view_of(
     })
 }
 
-/// The latest ballot on the entry's delisting that was tabled after the request, and not withdrawn. One that was
-/// rejected answers only a request that this node `has_had` by then.
+/// The latest ballot on the entry's delisting that was tabled after the request, and that answers it.
 fn ballot_since<'a>(
     list: &'a ListState,
     request: &DelistingRequest,
@@ -184,11 +183,32 @@ fn ballot_since<'a>(
     let mut newest_first = list.ballots().rev().take_while(|ballot| ballot.tabled_at.to_jiff() >= asked);
     newest_first.find(|ballot| {
         let delists_it = matches!(&ballot.motion, Motion::Delist { entry, .. } if entry == present);
-        let counts = match ballot.state {
-            BallotState::Open | BallotState::Adopted(_) => true,
-            BallotState::Rejected(_) => may_precede(has_had, ballot.tabled_at),
-            BallotState::Withdrawn => false,
-        };
-        delists_it && counts
+        delists_it && answers(&ballot.state, ballot.tabled_at, has_had)
     })
+}
+
+/// Whether a ballot answers a request that this node `has_had` since a time. The day on which the request was received
+/// does not say whether it came before a ballot of that day.
+fn answers(state: &BallotState, tabled_at: Timestamp, has_had: Timestamp) -> bool {
+    match state {
+        BallotState::Open | BallotState::Adopted(_) => true,
+        BallotState::Rejected(_) => may_precede(has_had, tabled_at),
+        BallotState::Withdrawn => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::list::Rejection;
+
+    use super::*;
+
+    #[test]
+    fn a_rejected_delisting_answers_no_request_of_later_that_day() {
+        let at = |time: &str| format!("2027-03-04T{time}:00Z").parse::<Timestamp>().unwrap();
+        let rejected = BallotState::Rejected(Rejection::Kept);
+        assert!(answers(&rejected, at("10:00"), at("09:00")));
+        assert!(!answers(&rejected, at("10:00"), at("11:00")));
+        assert!(answers(&BallotState::Open, at("10:00"), at("11:00")));
+    }
 }

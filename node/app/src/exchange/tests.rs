@@ -4,16 +4,15 @@ use comity_core::document::DocumentVersion;
 use comity_core::list::Ground;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
-use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::view::{Change, PageItem, ViewName};
 use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::access_log::AccessFilter;
 use serde_json::json;
 
-use crate::action::Asked;
 use crate::approvals::link_tests::table;
 use crate::ballots::undoing_tests::delist;
+use crate::delistings::DelistingOutcome;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
 
@@ -145,38 +144,15 @@ async fn the_evidence_for_a_drafted_amendment_stays_paused_when_that_is_erased()
     assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.about)), [tape.to_string()]);
 }
 
-/// A refusal to delist, and the request to share it with DE. It needs the second version.
-async fn refusal(node: &TestNode, about: RecordId) -> (RecordId, Asked) {
-    let document = format!(
-        r#"{{"marking":{{"tier":"official","releasable_to":["DE"]}},"about":"{about}","request":"DE-O-0000000000000001","reason":"No."}}"#
-    );
-    let created =
-        node.records.create_record(&operator(), RecordKind::DelistingRefusal, document.as_bytes(), None).await;
-    let id = created.unwrap().id;
-    (id, node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], None).await.unwrap())
-}
-
+/// A refusal to delist that is shared with DE. It needs the second version.
 async fn shared_refusal(node: &TestNode) -> RecordId {
-    let (id, asked) = refusal(node, node.draft().await.id).await;
-    node.approve(asked).await;
+    let entry = table(node, node.draft().await.id, None).await;
+    let request = node.receive_delisting_request(&entry).await;
+    let refused = node.delistings.refuse_delisting(&operator(), request, "No.".into()).await.unwrap();
+    let DelistingOutcome::Waits { asked, .. } = refused else { panic!("it needs no approval") };
+    let id = asked.action.records()[0];
+    node.approve(*asked).await;
     id
-}
-
-#[tokio::test]
-async fn a_waiting_refusal_to_delist_is_not_sent_once_the_entry_has_left_the_list() {
-    let node = TestNode::with_rules(3).await;
-    let about = node.draft().await.id;
-    let entry = table(&node, about, None).await;
-    let (id, asked) = refusal(&node, about).await;
-    let waiting = node.approvals.ask(asked).await.unwrap();
-    assert_eq!(waiting.warnings.cautions, []);
-    delist(&node, &entry, "death").await;
-
-    let cautions = node.approvals.approval(&operator(), &waiting.approval.id).await.unwrap().warnings.cautions;
-    assert!(matches!(cautions[..], [Attention::CannotBeDone { reason: Reason::NotListed, .. }]), "{cautions:?}");
-    let refused = node.approve_with(&waiting.approval.id, Default::default()).await.unwrap_err();
-    assert_eq!(refused.reason(), Reason::NotListed);
-    assert!(node.stored(id).await.shares.is_empty());
 }
 
 #[tokio::test]

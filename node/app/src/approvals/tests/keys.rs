@@ -8,6 +8,7 @@ use super::rows::{self, Row, Scene};
 use super::table;
 use crate::approvals::keys::RequestKey;
 use crate::error::AppError;
+use crate::recalls::take_back_tests::Partner;
 use crate::test_node::{TestNode, approver};
 
 /// Each `Err` says why there is none.
@@ -75,6 +76,7 @@ async fn has_lapsed(node: &TestNode, id: &str) -> bool {
 /// What is wrong with one row.
 async fn faults_of(node: &TestNode, row: Row) -> Vec<String> {
     let scene = Scene::of(node, row).await;
+    Partner::of(node, "DE").fetch().await;
     let Declared { key, lapses_by } = declared(row, &scene);
     let (keys, id) = request(node, row, &scene).await.unwrap();
     let mut faults = Vec::new();

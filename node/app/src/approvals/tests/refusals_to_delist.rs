@@ -1,13 +1,10 @@
 //! A request for delisting gets one answer.
 
-use comity_core::delisting::DelistingRequest;
-use comity_core::document::Document;
-use comity_core::list::{Choice, EntryId};
+use comity_core::list::EntryId;
 use comity_core::news::NewsKind;
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::testing::member;
-use comity_core::{Marking, RecordId, RecordKind, Tier, Timestamp};
+use comity_core::{RecordId, RecordKind};
 use comity_store::records::{NewShare, StoredShare};
 use serde_json::json;
 
@@ -27,25 +24,11 @@ struct Case {
     request: RecordId,
 }
 
-fn request_of_today(node: &TestNode, entry: &EntryId) -> DelistingRequest {
-    let today = comity_system::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
-    DelistingRequest {
-        marking: Marking { releasable_to: [member("FR")].into(), ..Marking::originator_only(Tier::Official) },
-        about: node.agreed_list.consensus().read(|list| list.entry(entry).unwrap().proposal),
-        entry: entry.clone(),
-        // The ballots of the test are then no older than that day, whenever it runs.
-        received: today.yesterday().unwrap(),
-        due: today,
-        note: String::new(),
-    }
-}
-
 impl Case {
     async fn new() -> Self {
         let node = table::node().await;
         let entry = rows::listed(&node).await;
-        let request = fresh::record(member("DE"), RecordKind::DelistingRequest).unwrap();
-        node.receive(request, Some(&json!(request_of_today(&node, &entry)).to_string())).await;
+        let request = node.receive_delisting_request(&entry).await;
         Self { node, entry, request }
     }
 
@@ -123,25 +106,6 @@ async fn a_refusal_lapses_when_the_annulment_of_its_entry_is_tabled_or_the_entry
         } else {
             approved(&case.node, motion).await.unwrap();
         }
-        assert_lapsed(&case.node, &id, Reason::AlreadyAnswered).await;
+        assert_lapsed(&case.node, &id, if is_adopted { Reason::NotListed } else { Reason::AlreadyAnswered }).await;
     }
-}
-
-#[tokio::test]
-async fn a_rejected_delisting_answers_no_request_that_comes_later() {
-    let case = Case::new().await;
-    let node = &case.node;
-    let motion = ask_motion(node, json!({"delist": {"entry": case.entry, "ground": "death"}})).await;
-    let Some(Outcome::Tabled { ballot }) = approved(node, motion).await.unwrap() else { panic!("it tables nothing") };
-    approved(node, node.ballots.ask_vote(&operator(), &ballot.to_string(), Choice::No, None, false).await)
-        .await
-        .unwrap();
-
-    let document = Document::DelistingRequest(request_of_today(node, &case.entry));
-    let mut later = node.records.new_record(&operator(), document).unwrap();
-    later.at = Timestamp::from_micros(later.at.as_micros() + 3_600_000_000).unwrap();
-    let later = node.store.records().create(later).await.unwrap().id;
-    assert_eq!(case.view_of(case.request).await.ballot, Some(ballot));
-    let view = case.view_of(later).await;
-    assert_eq!((view.state, view.ballot), (DelistingState::Waiting, None));
 }
