@@ -197,7 +197,8 @@ async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> 
     let id = full_id(&node, id).await?;
     let view = Approval::withdraw(&node, &id).await.map_err(|error| about(&id).refused(error))?;
     seen::forget(session, &id);
-    session.output.show(&view, |_| format!("{id}  withdrawn: {}", clean(&summary::of(&view))))
+    let late_effect = view.late_effect.map(|_| format!("\n{}", clean(&outcome::in_words(&view)))).unwrap_or_default();
+    session.output.show(&view, |_| format!("{id}  withdrawn: {}{late_effect}", clean(&summary::of(&view))))
 }
 
 /// Reports that an action waits for approval, and shows the approver's command. If the member requires personal

@@ -124,7 +124,7 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "Ce certificat ne permet que d’importer des listes officielles.",
         ],
         Reason::AuthorRevoked => ["This request was made with a certificate or card that is revoked, or may be. Refuse it, and have it made again.", "Cette demande a été faite avec un certificat ou une carte qui sont révoqués, ou peuvent l’être. Refusez-la et faites-la renouveler."],
-        Reason::AuthorNotCleared => ["The author of this request is no longer cleared for what it is about. Refuse it, and have a colleague make it.", "L’auteur de cette demande n’est plus habilité pour son objet. Refusez-la et faites-la présenter par un collègue."],
+        Reason::AuthorNotCleared => ["The author of this request is no longer cleared for what it is about. Unless that changes, refuse it, and have a colleague make it.", "L’auteur de cette demande n’est plus habilité pour son objet. Si cela reste le cas, refusez-la et faites-la présenter par un collègue."],
         Reason::RequestWaits => ["Another request on the same matter awaits approval.", "Une autre demande sur le même objet est en attente d’approbation."],
         Reason::AuthorNotPinned => [
             "This request may have been made with a key that is not pinned. Refuse it, and have it made again.",

@@ -12,6 +12,8 @@ UPDATE record SET tabling = (
 
 -- `possible` or `happened`, if the approval has ended without an effect although an earlier attempt may have one.
 ALTER TABLE approval ADD COLUMN late_effect TEXT;
+-- Who approved that attempt.
+ALTER TABLE approval ADD COLUMN attempted_by TEXT;
 CREATE INDEX approval_unsettled ON approval (position)
     WHERE (state = 'pending' AND outcome IS NOT NULL) OR late_effect IS NOT NULL;
 

@@ -369,7 +369,7 @@ async fn refuse(
 /// Comes before an approval is refused or fails. If an earlier attempt may have taken effect, that stays known.
 async fn keep_doubt(connection: &mut Connection, id: &str) -> Result<(), StoreError> {
     for update in [
-        "UPDATE approval SET late_effect = 'possible' WHERE id = $1 AND outcome IS NOT NULL",
+        "UPDATE approval SET late_effect = 'possible', attempted_by = decided_by WHERE id = $1 AND outcome IS NOT NULL",
         "UPDATE approval_item SET is_stopped = 1 WHERE approval = $1 AND state = 'submitted'",
     ] {
         query(update).bind(id).execute(&mut *connection).await?;
@@ -491,6 +491,7 @@ fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
         decided_by: columns::parsed_if_any(row, "decided_by")?,
         decided: columns::instant_if_any(row, "decided_at")?,
         outcome: columns::bytes_if_any(row, OUTCOME)?.map(outcome).transpose()?,
+        attempted_by: columns::parsed_if_any(row, "attempted_by")?,
         late_effect: columns::parsed_if_any(row, "late_effect")?,
         entry_text: columns::digest_if_any(row, "entry_text")?,
     })

@@ -87,7 +87,7 @@ impl Approvals {
 
     /// The leaf of the call says that it has failed, so another one says that the approval has taken effect.
     pub(super) async fn record_settled(&self, approval: &Approval) {
-        let approver = approval.decided_by.as_ref().filter(|_| approval.state != ApprovalState::Refused);
+        let approver = approval.attempted_by.as_ref().or(approval.decided_by.as_ref());
         let because: Vec<String> = approver.iter().map(|approver| format!("{APPROVER_PREFIX}{approver}")).collect();
         let mut touched = vec![Touched::resource(&approval.id)];
         touched.push(Touched { because, ..Touched::resource(&approval.resource).by("done") });

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::action::CommandAction;
 use comity_core::holder::Holder;
+use comity_core::list::BallotId;
 use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
@@ -40,13 +42,30 @@ impl Records {
                 Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),
             };
-            let ballot = self.ballot_of(of);
+            let ballot = self.ballot_of_version(&row).await?;
             let was_left_out = ballot.is_none() && left_out.contains(&of);
             let holders = holders.remove(&of).unwrap_or_default();
             let was_withdrawn = self.store.records().was_withdrawn(of);
             own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, was_withdrawn, row });
         }
         Ok(own)
+    }
+
+    /// A proposal can be edited once its tabling is refused. If that takes effect all the same, the ballot has another
+    /// text, and the present one is not tabled.
+    async fn ballot_of_version(&self, row: &StoredRecord) -> Result<Option<BallotId>, AppError> {
+        let ballot = self.ballot_of(row.id);
+        if ballot.is_none() || row.ballot == ballot {
+            return Ok(ballot);
+        }
+        let tables_other_version = |command: &CommandAction| matches!(command, CommandAction::Table { proposal, version, .. } if *proposal == row.id && *version != row.version);
+        for approval in self.store.approvals().unsettled().await.map_err(InternalError::Store)? {
+            let action = approval.action().map_err(InternalError::Store)?;
+            if row.tabling.is_none() && action.commands().iter().any(tables_other_version) {
+                return Ok(None);
+            }
+        }
+        Ok(ballot)
     }
 
     pub(crate) async fn own(&self, person: &SpiffeId, row: StoredRecord) -> Result<OwnRecord, AppError> {

@@ -107,7 +107,8 @@ impl Pending {
         let (dead, approvals): (Vec<_>, Vec<_>) = undecided.into_iter().partition(|it| it.lapse.is_some());
         let mut pending = Self::default();
         // An interrupted set never expires, and may have struck or failed the item.
-        for Undecided { action, basis, .. } in approvals.iter().filter(|it| it.approval.outcome.is_none()) {
+        let settles = |it: &&Undecided| it.approval.outcome.is_none() || matches!(it.action, Action::Command(_));
+        for Undecided { action, basis, .. } in approvals.iter().filter(settles) {
             match action {
                 Action::Policy(_) => pending.policies.extend(action.act().parties),
                 Action::Record(RecordAction::Grant { grant, .. }) => pending.answered.extend(grant.request),

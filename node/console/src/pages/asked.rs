@@ -130,7 +130,8 @@ impl PageContent {
         for (approval, link) in asked.0.iter().zip(asked.links(visit).await) {
             match approval.has_lapsed() {
                 true => self.lapsed.push(link.note(cause_of_lapse(visit.language, approval))),
-                false => self.undecided.push(link),
+                // An earlier attempt may have taken effect.
+                false => self.undecided.push(link.note(outcome::of(visit.language, approval).unwrap_or_default())),
             }
         }
         Self { marking: self.marking.and(&asked.marking()), ..self }

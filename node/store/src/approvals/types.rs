@@ -108,6 +108,8 @@ pub struct Approval {
     pub outcome: Option<StoredOutcome>,
     /// Set if it was refused, was withdrawn or has failed after such an attempt.
     pub late_effect: Option<LateEffect>,
+    /// Who approved the attempt that has that effect. [`Self::decided_by`] is whoever ended the approval.
+    pub attempted_by: Option<SpiffeId>,
     /// The digest of the text that its entry had at the decision. Versions before 0.5.0 stored none.
     pub entry_text: Option<Hex32>,
 }

@@ -4,7 +4,7 @@ use comity_cli::Exit;
 use comity_core::Role::{Approver, Auditor, Operator, Policy};
 use serde_json::Value;
 
-use crate::console::visitor::Visitor;
+use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;
 
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
@@ -114,4 +114,36 @@ async fn the_table_is_changed_by_two_people(setup: &Setup, visitor: &Visitor) {
     approve_newest(setup, "DE").await;
     let people = &setup.ok("DE", Policy, &["policy", "people"]).await["people"];
     assert_eq!(people["desk-1"], serde_json::json!({ "tier": "secret", "display_name": "Anna Maria Weber" }));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_approver_sees_effective_clearances_and_an_old_form_or_request_undoes_no_change() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let visitor = Visitor::at(&setup).await;
+    let apply = async |tier: &str| {
+        let table = format!("default: {{tier: secret}}\npeople:\n  desk-1: {{tier: {tier}, display_name: Camille}}\n");
+        setup.approved("FR", Policy, &["policy", "people", "--apply", &setup.file("people.yaml", &table)]).await;
+    };
+    apply("secret").await;
+    visitor.act_as("fr-policy-legal-1");
+    let form = "/staff/person?name=desk-1";
+    let old_form = keys(&visitor.get(form).text, "/staff/person");
+    visitor.send(form, "tier=secret&display_name=Camille+Verdier");
+    let overtaken = newest_approval(&setup, "FR").await;
+    apply("confidential").await;
+
+    let sent = visitor.ask("POST", "/staff/person", &format!("{old_form}&tier=secret&display_name=C"));
+    let page = visitor.get(&sent.goes_on.unwrap()).text;
+    assert!(page.contains("Nothing was requested"), "{page}");
+    let staff = visitor.get("/staff").text;
+    assert!(staff.contains("Can no longer be approved"), "{staff}");
+    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", &overtaken], &["VERSION_CHANGED"]).await;
+
+    visitor.send(form, "tier=confidential&remove=yes");
+    let removal = newest_approval(&setup, "FR").await;
+    let printed = setup.read("FR", Approver, &["approve", "show", &removal]).await;
+    assert!(printed.contains("Camille (desk-1): confidential, shown as \"Camille\" → secret (default)"), "{printed}");
+    visitor.act_as("fr-approver-desk-2");
+    let page = visitor.get(&format!("/approvals/{removal}")).text.to_lowercase();
+    assert!(page.contains("→ secret (default)"), "{page}");
 }

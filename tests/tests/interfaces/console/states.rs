@@ -81,6 +81,11 @@ async fn a_blocked_refusal_says_so(setup: &Setup, visitor: &Visitor, entry: &str
     shown(visitor, &request, "Refuse the request").await;
     visitor.send(&request, "because=The+grounds+stand.");
     assert!(!visitor.get(&request).text.contains("Your refusal was approved"));
+    assert_shows(visitor, &request, "Awaiting approval by a second person");
+    assert_shows(visitor, &request, &format!("Refuse a delisting request ({entry})"));
+    let second = visitor.send(&request, "because=Another+reason.").text;
+    assert!(second.contains("Another request on the same matter awaits approval"), "{second}");
+    assert!(second.contains("Another reason."), "{second}");
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
     let (id, name) =
         (waiting["approvals"][0]["id"].as_str().unwrap(), setup.ok("FR", Operator, &["list", "show", entry]).await);

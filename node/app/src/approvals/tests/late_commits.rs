@@ -123,7 +123,11 @@ impl Case {
             (None, state) => assert_ne!(state, ApprovalState::Done),
             (Some(_), ApprovalState::Refused) => {
                 assert_eq!(approval.late_effect, Some(LateEffect::Happened));
+                assert_eq!(approval.attempted_by, Some(approver()));
                 assert_eq!(self.tasks().await.len(), 1);
+                if let Some(edited) = row.filter(|row| row.version != self.version) {
+                    assert_eq!(self.node.records.own(&operator(), edited).await.unwrap().ballot, None);
+                }
             }
             (Some(ballot), state) => {
                 assert_eq!(state, ApprovalState::Done);

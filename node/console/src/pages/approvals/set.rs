@@ -68,7 +68,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items), &measures));
     let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
     let open: Vec<&SetItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
-    let to_do = open.iter().filter(|item| !item.is_prevented()).count();
+    let to_do = if approval.has_lapsed() { 0 } else { open.iter().filter(|item| !item.is_prevented()).count() };
     let of_all = |count: usize| fill(words.of, &[&count.to_string(), &items.len().to_string()]);
 
     let mut summary = vec![Fact::new(words.items, items.len().to_string())];

@@ -1,6 +1,7 @@
 //! The status of an approval, as a tag.
 
 use comity_client::answer::{Approval, ApprovalState};
+use comity_core::reason::Reason;
 
 use super::words::Words;
 use crate::language::Language;
@@ -29,5 +30,10 @@ pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
 
 /// Empty unless it can no longer be approved, for a reason that this console knows.
 pub(crate) fn cause_of_lapse(language: Language, approval: &Approval) -> &'static str {
-    approval.lapse_reason.parse().map(|reason| language.reason(reason)).unwrap_or_default()
+    match approval.lapse_reason.parse() {
+        // The sentence for a refused form says "since you opened it".
+        Ok(Reason::VersionChanged) => Words::of(language).changed_since_request,
+        Ok(reason) => language.reason(reason),
+        Err(_) => "",
+    }
 }

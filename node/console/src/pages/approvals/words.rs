@@ -12,6 +12,8 @@ texts! { pub(super) struct Words {
     asked: "Requested on", "Demandé le";
     pending: "pending", "en attente";
     lapsed: "can no longer be approved", "ne peut plus être approuvé";
+    changed_since_request: "What it is about has changed since it was requested.",
+        "Son objet a changé depuis la demande.";
     running: "being carried out", "en cours d’exécution";
     done: "approved and done", "approuvé et exécuté";
     partly_done: "approved and partly done", "approuvé et exécuté en partie";
