@@ -272,15 +272,14 @@ async fn show(
                 }
                 dossier::show(&mut page, details, &view.omissions);
                 taken_back.iter().for_each(|records| records.show(&mut page));
-                let mut details = details.clone();
+                // A difference of two tables of people would call a removed entry "nothing".
                 if let Some(effects) = details.staff_effects(node.row().ceiling) {
                     staff::show(&mut page, &effects);
-                    // A difference of the two tables would call a removed entry "nothing".
-                    details.change = None;
+                } else {
+                    let rest = change::show(&mut page, details, is_pending);
+                    page.heading("Details");
+                    page.json(&rest);
                 }
-                let rest = change::show(&mut page, &details, is_pending);
-                page.heading("Details");
-                page.json(&rest);
             }
             (None, Some(unknown)) => change::show_unknown(&mut page, unknown),
             (None, None) => {}
