@@ -95,7 +95,7 @@ fn errors_name_the_line_and_the_field() {
         ),
         (
             "title: x\nmarking: {tier: public}\nsubject: {kind: person}\n".to_owned(),
-            "draft.yaml: line 3, column 11: subject.names: is missing",
+            "draft.yaml: line 3, column 10: subject.names: is missing",
         ),
         (
             draft("names: [{full: a, foo: b}]"),

@@ -220,7 +220,10 @@ async fn a_store_is_migrated_only_by_the_node_that_has_its_lease_on_postgres() {
          ALTER TABLE record_share DROP COLUMN lost_take_back;
          ALTER TABLE record DROP COLUMN is_keyed;
          ALTER TABLE official_list DROP COLUMN has_only_official_columns;
-         DROP INDEX record_untabled",
+         DROP INDEX record_untabled, approval_unsettled;
+         ALTER TABLE record DROP COLUMN tabling;
+         ALTER TABLE approval DROP COLUMN late_effect, DROP COLUMN attempted_by, DROP COLUMN author_chain;
+         ALTER TABLE approval_item DROP COLUMN is_stopped",
     )
     .await;
     let version = async || crate::inspect(&test.location, &test.key_file(), member("FR"), FEDERATION).await.unwrap();

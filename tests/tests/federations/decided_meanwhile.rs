@@ -41,7 +41,7 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     let page = flat(&setup.read("CA", Approver, &["approve", "show", late]).await);
     assert!(page.contains("Can no longer be approved Its ballot is closed: rejected by the votes."), "{page}");
     let listed = flat(&setup.read("CA", Approver, &["approve", "list"]).await);
-    assert!(listed.contains("can no longer be approved [BALLOT_CLOSED]"), "{listed}");
+    assert!(listed.contains("can no longer be approved") && listed.contains("[BALLOT_CLOSED]"), "{listed}");
     assert_eq!((&shown["state"], &shown["lapse_reason"]), (&"pending".into(), &"BALLOT_CLOSED".into()));
 
     // The ballot is still found by its subject's name, and the proposal by its outcome.

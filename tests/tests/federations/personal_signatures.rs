@@ -87,7 +87,9 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     let table = ["proposal", "table", &proposal];
     let asked = setup.run("FR", Operator, &table).await;
     assert!(asked.err.contains("comity approve sign"), "{}", asked.err);
-    let asked = setup.ok("FR", Operator, &table).await;
+    let asked = setup.ok("FR", Operator, &["approve", "list"]).await;
+    let waiting = asked["approvals"].as_array().unwrap().iter().find(|approval| approval["kind"] == "table");
+    let asked = waiting.unwrap();
     let id = asked["id"].as_str().unwrap().to_owned();
     assert_eq!((asked["signatures_needed"].as_i64(), &asked["signed_by"]), (Some(2), &serde_json::json!([])));
     setup.refused(Exit::Error, "FR", Approver, &["approve", "yes", &id], &["--signing-key"]).await;
@@ -109,10 +111,12 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
 
     // After an edit there is nothing to sign. The approval is still shown, and can be refused but not approved.
     let edited = setup.draft_of("FR", "POE, Pia", "The first case.").await;
-    let table = ["proposal", "table", &edited];
-    let asked = [desk_1.asks(&setup, &table).await, desk_1.asks(&setup, &table).await];
-    let [first, second] = asked.each_ref().map(|asked| asked["id"].as_str().unwrap());
+    let other = setup.draft_of("FR", "LOE, Lia", "The first case.").await;
+    let first = desk_1.asks(&setup, &["proposal", "table", &edited]).await;
+    let second = desk_1.asks(&setup, &["proposal", "table", &other]).await;
+    let [first, second] = [&first, &second].map(|asked| asked["id"].as_str().unwrap());
     setup.complete("FR", &edited).await;
+    setup.complete("FR", &other).await;
     assert_eq!(desk_2.asks(&setup, &["approve", "show", first]).await["details"]["changed_since"][0], edited);
     assert_eq!(desk_2.asks(&setup, &["approve", "no", first, "--reason", "Outdated."]).await["state"], "refused");
     desk_2.is_refused(&setup, Exit::Conflict, &["approve", "yes", second], &["must be requested again"]).await;

@@ -48,7 +48,7 @@ async fn forms_name_the_ballot_in_the_way_the_newer_text_and_the_annulment() {
 
     let old = setup.draft_of("FR", NAME, "The case.\n\nHe fled.").await;
     let table_old = ["proposal", "table", &old, "--amends", &entry];
-    setup.ok("FR", Operator, &table_old).await;
+    let waiting = setup.ok("FR", Operator, &table_old).await;
     let newer = setup.draft_of("DE", NAME, "The case.\n\nHe is a colonel.").await;
     let amendment = tabled(setup, "DE", &["proposal", "table", &newer, "--amends", &entry]).await;
     let (delist, lay) = (format!("/list/{entry}/delist"), format!("/proposals/{old}/lay"));
@@ -63,6 +63,7 @@ async fn forms_name_the_ballot_in_the_way_the_newer_text_and_the_annulment() {
     setup.refused(Exit::Conflict, "FR", Operator, &died, &[amendment.get(..10).unwrap()]).await;
     adopt(setup, &amendment).await;
 
+    setup.ok("FR", Operator, &["approve", "withdraw", waiting["id"].as_str().unwrap()]).await;
     setup.refused(Exit::Conflict, "FR", Operator, &table_old, &["added: He is a colonel.", "--confirm-base"]).await;
     look(&mut browser, &axe, &other.address, &lay, "outdated-amendment");
     let etag = setup.ok("FR", Operator, &["proposal", "show", &old]).await["etag"].as_str().unwrap().to_owned();

@@ -39,7 +39,8 @@ const WITHOUT_ACCESS: [usize; 2] = [2, 5];
 const ORDER: [usize; 6] = [2, 5, 1, 4, 3, 0];
 /// These are called last, in this order, because they show the results of other calls or change the record for all
 /// later calls.
-const LAST: [&str; 7] = [
+const LAST: [&str; 8] = [
+    "BallotService/CastVote",
     "RecordService/CorrectRecord",
     "ApprovalService/ListApprovals",
     "ReleaseService/ListReleases",

@@ -36,6 +36,12 @@ fn what_was_handed_out_stays_valid() {
                 {
                     *pages_proven = false.into();
                 }
+                // A list's age is that of the day on which it is verified.
+                if age == TEN_YEARS
+                    && let Some(is_old) = then.pointer_mut("/screening/lists/0/is_old")
+                {
+                    *is_old = true.into();
+                }
                 let different = differences(&then, &serde_json::from_slice(&output.stdout).unwrap(), name);
                 assert!(different.is_empty(), "{case}: {different:?}");
             }

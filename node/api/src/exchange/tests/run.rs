@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{ApprovalView, Node, Origin, Simulated};
-use comity_core::VersionId;
+use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
 use comity_core::approval::Attention;
 use comity_core::holder::HolderState;
 use comity_core::release::Action as View;
 use comity_core::testing::member;
+use comity_core::{Reason, VersionId};
 use comity_system::simulation::Clock;
 use serde_json::json;
 
@@ -140,7 +140,14 @@ impl Run {
     async fn ask(&mut self, request: Request) -> Option<Waiting> {
         let request = request.made_at(self.model.now);
         let asked = self.model.step;
-        let result = refusal(self.desk.ask(self.fr(), request, asked).await);
+        let mut result = self.desk.ask(self.fr(), request, asked).await;
+        // The author does as she is told, and withdraws the request that hers is to replace.
+        while let Err(AppError::OtherApproval { reason: Reason::RequestWaits, approval, .. }) = result {
+            self.fr().approvals.withdraw(&operator(), &approval).await.unwrap();
+            self.waiting.retain(|waiting| waiting.approval.approval.id != approval);
+            result = self.desk.ask(self.fr(), request, asked).await;
+        }
+        let result = refusal(result);
         assert_ne!(self.model.must_succeed(request, asked), Some(result.is_err()), "{request:?}: {result:?}");
         let approval = result.ok()?;
         if approval.is_none() {

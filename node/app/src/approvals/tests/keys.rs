@@ -30,8 +30,10 @@ fn declared(row: Row, scene: &Scene) -> Declared {
     let ballot = || scene.ballot.unwrap();
     let (key, lapses_by) = match row {
         // The shares of requests for delisting, and of their refusals, are in `refusals_to_delist`.
-        Row::Renewal | Row::Handover => (Err(BOTH_MEANT), Ok(Event::Edit)),
-        Row::Grant | Row::Consent | Row::Refusal | Row::Decline => (Err(LATER_LAPSES), Ok(Event::OppositeAnswer)),
+        Row::Renewal => (Err(BOTH_MEANT), Ok(Event::Edit)),
+        Row::Handover => (Err(BOTH_MEANT), Ok(Event::OtherTerms)),
+        Row::Grant | Row::Consent | Row::Refusal => (Err(LATER_LAPSES), Ok(Event::OppositeAnswer)),
+        Row::Decline => (Err(BOTH_MEANT), Ok(Event::PartnerRetracts)),
         Row::Answer => (Err(BOTH_MEANT), Ok(Event::Edit)),
         Row::Correction => (Ok(RequestKey::Correction(record())), Ok(Event::Edit)),
         Row::Dossier | Row::AttachMeasure => (Err(BOTH_MEANT), Ok(Event::Annulment)),
@@ -45,7 +47,7 @@ fn declared(row: Row, scene: &Scene) -> Declared {
             (Err(MUST_NOT_WAIT), Err("no later change may prevent it"))
         }
         Row::Retain => (Err(BOTH_MEANT), Ok(Event::PartnerRetracts)),
-        Row::CannotComply => (Err(LATER_LAPSES), Ok(Event::Twin)),
+        Row::CannotComply => (Err(BOTH_MEANT), Err("it only states a fact about a recall, and a recall never changes")),
         Row::Policy | Row::Policies => (Err(LOOSENING), Ok(Event::NarrowerPolicies)),
         Row::People => (Err(LOOSENING), Ok(Event::LowerClearance)),
         Row::Pins => (Err(LOOSENING), Ok(Event::Pinning)),
