@@ -35,6 +35,7 @@ use comity_offline::page::{Page, clean};
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
+use self::set_page::Pages;
 pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
 use crate::client_errors::Explained as _;
 use crate::links;
@@ -72,13 +73,14 @@ pub(crate) enum ApproveCommand {
         #[arg(value_parser = typed::approval)]
         id: String,
         #[command(flatten)]
-        pages: set_page::Pages,
+        pages: Pages,
     },
     /// Approve an action and carry it out
     ///
-    /// The author cannot approve their own action, in any role. If the member requires personal signatures, the command
-    /// to sign is shown, and then signed with the context's signing key. A batch ends with exit code 1 if an item that
-    /// was not excluded could not be done.
+    /// At a terminal it shows the request, and asks. Otherwise a request with a warning is refused until `approve show`
+    /// has shown it to you. The author cannot approve their own action, in any role. If the member requires personal
+    /// signatures, the command to sign is shown, and then signed with the context's signing key. A batch ends with exit
+    /// code 1 if an item that was not excluded could not be done.
     #[command(
         after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve yes A-7K3M9QXT\n  comity approve yes A-7K3M9QXT --strike 3,17"
     )]
@@ -89,7 +91,7 @@ pub(crate) enum ApproveCommand {
         /// For a batch: exclude these items, named by their numbers or ids
         #[arg(long, value_name = "ITEM", value_delimiter = ',')]
         strike: Vec<String>,
-        /// Do not ask before signing
+        /// Do not show the request and ask, as if there were no terminal
         #[arg(long)]
         yes: bool,
     },
@@ -130,21 +132,8 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
         }
         ApproveCommand::Show { id, pages } => {
             let node = session.node_for_approval().await?;
-            let (id, number) = (full_id(&node, id).await?, pages.number(session.output.format()));
-            let approval = match number {
-                Some(number) => Approval::get_page(&node, &id, number).await,
-                None => Approval::get_whole(&node, &id).await,
-            };
-            let approval = approval.map_err(|error| about(&id).refused(error))?;
-            let approval = approval.with_review_reasons(&node).await.map_err(|error| about(&id).refused(error))?;
-            if approval.set.is_some() {
-                let node = session.node_for_long().await?;
-                return set_page::show(session, &node, &approval, pages).await;
-            }
-            let approval = approval.with_omissions(&node).await.map_err(|error| about(&id).refused(error))?;
-            let refused = DelistingRequest::refused_by(&node, &approval).await;
-            let refused = refused.map_err(|error| about(&approval.id).refused(error))?;
-            show(session, &node, approval, number.unwrap_or(1), refused.as_ref()).await
+            let id = full_id(&node, id).await?;
+            read_and_show(session, &node, &id, pages).await
         }
         ApproveCommand::Yes { id, strike, yes } => approve(session, id, &strike, yes).await,
         ApproveCommand::Sign { id, yes } => sign(session, id, yes).await,
@@ -156,6 +145,23 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
         }
         ApproveCommand::Withdraw { id } => withdraw(session, id).await,
     }
+}
+
+async fn read_and_show(session: &mut Session<'_>, node: &Node, id: &ApprovalId, pages: Pages) -> Result<(), Failure> {
+    let refused = |error| about(id).refused(error);
+    let number = pages.number(session.output.format());
+    let approval = match number {
+        Some(number) => Approval::get_page(node, id, number).await,
+        None => Approval::get_whole(node, id).await,
+    };
+    let approval = approval.map_err(refused)?.with_review_reasons(node).await.map_err(refused)?;
+    if approval.set.is_some() {
+        let node = session.node_for_long().await?;
+        return set_page::show(session, &node, &approval, pages).await;
+    }
+    let approval = approval.with_omissions(node).await.map_err(refused)?;
+    let request = DelistingRequest::refused_by(node, &approval).await.map_err(refused)?;
+    show(session, node, approval, number.unwrap_or(1), request.as_ref()).await
 }
 
 /// Completes a prefix of an approval's id, such as `7k3m`. Without a match the text is taken as the whole id.
@@ -337,8 +343,23 @@ fn why_not_approvable(approval: &Approval) -> Option<String> {
 async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: bool) -> Result<(), Failure> {
     let node = session.node_for_approval().await?;
     let id = full_id(&node, id).await?;
+    let asks = session.output.can_ask() && !yes;
+    if asks {
+        session.output.is_before_question = true;
+        let shown = Box::pin(read_and_show(session, &node, &id, Pages::FIRST)).await;
+        session.output.is_before_question = false;
+        shown?;
+    }
     let approval = get(&node, &id).await?;
-    seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
+    // Whoever may not approve it learns that from the node, and need not read it first.
+    if approval.state == ApprovalState::Pending && !approval.is_by(node.caller()) {
+        seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
+        // Before a signature, the question is about the command that is signed.
+        if asks && !approval.needs_signature() {
+            let without = if strike.is_empty() { String::new() } else { format!(", without {}", strike.join(", ")) };
+            session.confirm(&format!("this approves {id}: {}{without}", clean(&summary::of(&approval))), "yes", false)?;
+        }
+    }
     warnings::warn(session, &approval);
     note_returning(session, &approval);
     if approval.set.is_some() {

@@ -7,8 +7,14 @@ approved() {
   shift
   approvals=$(comity --context "$state-operator-desk-1" "$@" -o json) || return
   for id in $(jq -r '.id // .approvals[]' <<<"$approvals"); do
-    comity --context "$state-approver-desk-2" approve yes "$id" || return
+    approve_unread "$state" "$id" || return
   done
+}
+
+# approve_unread STATE APPROVAL: the approver agrees without reading it. Do that only in a demonstration.
+approve_unread() {
+  comity --context "$1-approver-desk-2" approve show "$2" --all &>/dev/null
+  comity --context "$1-approver-desk-2" approve yes "$2" --yes
 }
 
 # all_vote BALLOTS...: all four states vote yes.
@@ -32,7 +38,7 @@ END
 apply_policy() {
   local id
   id=$(comity --context "$1-policy-legal-1" policy apply --party "$2" "$3" -o json | jq -r .id)
-  comity --context "$1-approver-desk-2" approve yes "$id"
+  approve_unread "$1" "$id"
 }
 
 # example_policy STATE PARTNER: the same with the example policy.

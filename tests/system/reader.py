@@ -45,6 +45,7 @@ class Reader:
     def two_people(self, member, text):
         """The operator requests something, and the approver approves it."""
         self._note(self.person(member, "operator", text, with_stderr=True))
+        self.person(member, "approver", f"comity approve show {self.values[APPROVAL]}")
         return self.person(member, "approver", f"comity approve yes {self.values[APPROVAL]}", with_stderr=True)
 
     def _note(self, printed):

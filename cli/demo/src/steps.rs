@@ -127,6 +127,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let own_approver = people("FR", Role::Approver, "desk-1")?;
     runner.expect(Exit::RoleMayNot, &own_approver, &["approve", "yes", &approval]).await?;
     printer.say("desk-1 asked to share it; the same person, as approver, was refused");
+    runner.expect(Exit::Ok, &fr_approver, &["approve", "show", &approval]).await?;
     runner.expect(Exit::Ok, &fr_approver, &["approve", "yes", &approval]).await?;
     printer.say("desk-2 approved");
     let de_operator = people("DE", Role::Operator, "desk-1")?;
@@ -229,6 +230,7 @@ async fn approved(
     say: &str,
 ) -> Result<(), StepError> {
     let approval = runner.text(author, ask, "/id").await?;
+    runner.expect(Exit::Ok, approver, &["approve", "show", &approval]).await?;
     runner.expect(Exit::Ok, approver, &["approve", "yes", &approval]).await?;
     printer.say(say);
     Ok(())

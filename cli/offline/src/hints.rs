@@ -111,7 +111,7 @@ mod tests {
                 "next:  comity --context fr-2 --config c.toml approve yes A-1, or  comity --context fr-2 --config c.toml approve no A-1",
             ),
             ("it waits\nnext:  comity pki init --member FR", "it waits\nnext:  comity pki init --member FR"),
-            ("another person runs  comity approve yes A-1", "another person runs  comity approve yes A-1"),
+            ("another person runs  comity approve show A-1", "another person runs  comity approve show A-1"),
             (
                 "next:  comity node status, and `comity list status`",
                 "next:  comity --context fr-2 --config c.toml node status, and `comity --context fr-2 --config c.toml list status`",

@@ -49,6 +49,8 @@ pub struct Output {
     is_closed: bool,
     /// Whether notes about the next step are left out, because the program that runs this one names its own.
     hides_next_steps: bool,
+    /// Whether what is shown only leads to a question, and is not the answer of the command.
+    pub is_before_question: bool,
     repeated: RepeatedOptions,
     working: Option<Working>,
     /// Whether the node has said that its last answer leaves out something that is damaged.
@@ -104,6 +106,7 @@ impl Output {
             terminal,
             is_closed: false,
             hides_next_steps: false,
+            is_before_question: false,
             repeated: RepeatedOptions::default(),
             working: None,
             misses_damaged: Box::new(|| false),
@@ -182,6 +185,10 @@ impl Output {
     /// Writes data in the form that was asked for.
     pub fn show<T: Serialize>(&mut self, data: &T, readable: impl FnOnce(&Style) -> String) -> Result<(), Failure> {
         match self.format {
+            _ if self.is_before_question => {
+                self.write_note(&readable(&self.style()));
+                Ok(())
+            }
             Format::Table | Format::Csv | Format::Html => self.line(&readable(&self.style())),
             Format::Json | Format::Jsonl => self.show_data(data, json),
             Format::Yaml => self.show_data(data, yaml),
@@ -248,7 +255,7 @@ impl Output {
 
     /// Writes a note for the user to stderr. Write errors are ignored.
     pub fn note(&mut self, text: &str) {
-        if !(self.hides_next_steps && text.starts_with(NEXT)) {
+        if !((self.hides_next_steps || self.is_before_question) && text.starts_with(NEXT)) {
             self.write_note(text);
         }
     }

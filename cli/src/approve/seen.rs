@@ -1,10 +1,13 @@
-//! Remembers which version of an approval a person saw, so that `approve yes` refuses if it has changed since.
+//! Remembers which version of an approval a person saw, so that `approve yes` refuses what they have not read.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use comity_client::Coded;
 use comity_client::answer::{Approval, SetItem};
-use comity_core::approval::ApprovalId;
+use comity_console::{Language, Warnings};
+use comity_core::approval::{ApprovalId, Attention, Details};
 use comity_core::canonical::Hex32;
 use comity_core::erasure::Remainder;
 use comity_core::reason::Reason;
@@ -24,15 +27,44 @@ fn file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {
 
 /// Identifies what was shown.
 fn version(approval: &Approval) -> Option<String> {
-    // The files of 0.8.0 have this ending.
-    let ending = if approval.cautions.iter().any(super::warnings::is_condition) { " with conditions" } else { "" };
-    (!approval.etag.is_empty()).then(|| format!("{}{ending}", approval.etag))
+    (!approval.etag.is_empty()).then(|| approval.etag.clone())
+}
+
+/// The headings of its warnings. Their details can change from one look to the next, such as a time.
+fn warnings_of(approval: &Approval) -> BTreeSet<&'static str> {
+    let mut approval = approval.clone();
+    approval.cautions.retain(is_warning);
+    Warnings::of_approval(Language::English, &approval).for_terminal().map(|(heading, _)| heading).collect()
+}
+
+/// A caution that prevents the action warns of nothing, since nothing is done.
+fn is_warning(caution: &Coded<Attention>) -> bool {
+    !caution.code.as_ref().is_some_and(Attention::prevents)
+}
+
+/// What a request or an item has, so that nobody approves it unread. `None` if it has nothing of the kind.
+fn why_it_must_be_read(has_warning: bool, details: Option<&Details>, is_unknown: bool) -> Option<&'static str> {
+    if is_unknown {
+        Some("details that this version of comity does not know")
+    } else if details.is_some_and(|details| details.remains.iter().any(Remainder::is_outside_copy)) {
+        Some("a record of which somebody else still has a copy")
+    } else {
+        has_warning.then_some("a warning")
+    }
+}
+
+fn unread(id: &ApprovalId, who: &str, why: &str) -> Failure {
+    let message = format!("approval {id}: {who} has {why}, and you have not been shown that; nothing was approved");
+    Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}"))
 }
 
 /// Stores which version was shown.
 pub(super) fn remember(session: &mut Session<'_>, approval: &Approval) {
     if let Some(file) = endings_file(session, &approval.id).filter(|_| !approval.consequences.is_empty()) {
         write(session, &file, &approval.consequences.endings());
+    }
+    if let Some(file) = warnings_file(session, &approval.id) {
+        write(session, &file, &warnings_of(approval).into_iter().collect::<Vec<_>>().join("\n"));
     }
     let Some((file, version)) = file(session, &approval.id).zip(version(approval)) else { return };
     write(session, &file, &version);
@@ -48,24 +80,24 @@ fn write(session: &mut Session<'_>, file: &Path, text: &str) {
     }
 }
 
-/// Refuses an approval that has changed since this person looked at it.
-///
-/// INVARIANT: details that this version cannot read are only approved after they were shown whole.
+/// Refuses an approval that this person must read and has not, or that has changed since they looked at it.
 pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result<(), Failure> {
     let id = &approval.id;
-    let seen = file(session, id).and_then(|file| fs::read_to_string(file).ok());
-    if seen.is_none() && approval.cautions.iter().any(super::warnings::is_condition) {
-        let message =
-            format!("approval {id}: read the conditions of the evidence's provider first; nothing was approved");
-        let failure = Failure::new(Exit::Conflict, message).because(Reason::ConditionsUnseen);
-        return Err(failure.next(format!("comity approve show {id}")));
+    let read = |file: Option<PathBuf>| fs::read_to_string(file?).ok();
+    let seen = read(file(session, id));
+    let warnings = warnings_of(approval);
+    let why = why_it_must_be_read(!warnings.is_empty(), approval.details.as_ref(), approval.has_unknown_details());
+    if let (None, Some(why)) = (&seen, why) {
+        let failure = unread(id, "it", why);
+        let has_conditions = approval.cautions.iter().any(super::warnings::is_condition);
+        return Err(if has_conditions { failure.because(Reason::ConditionsUnseen) } else { failure });
     }
-    if seen.is_none() && approval.details.iter().flat_map(|it| &it.remains).any(Remainder::is_outside_copy) {
-        let message = format!("approval {id}: read first who still has a copy of the record; nothing was approved");
-        return Err(Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}")));
+    ensure_same(id, seen, version(approval))?;
+    let shown_warnings = read(warnings_file(session, id)).unwrap_or_default();
+    if !warnings.is_subset(&shown_warnings.lines().collect()) {
+        return Err(unread(id, "it", "a new warning").because(Reason::ApprovalChanged));
     }
-    compare(id, seen, version(approval), approval.has_unknown_details())?;
-    let endings = endings_file(session, id).and_then(|file| fs::read_to_string(file).ok());
+    let endings = read(endings_file(session, id));
     if endings.is_some_and(|shown| approval.consequences.ends_more_than(&shown)) {
         let now = consequences::in_words(&approval.consequences);
         let message =
@@ -74,6 +106,11 @@ pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result
         return Err(failure.next(format!("comity approve show {id}")));
     }
     Ok(())
+}
+
+/// The file with the headings of the warnings that were shown.
+fn warnings_file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {
+    Some(file(session, id)?.with_extension("warnings"))
 }
 
 /// The file with how many ballots the approval was shown to end.
@@ -126,33 +163,32 @@ pub(super) fn ensure_items_shown<'a>(
         if shown.prevented.contains(&item.number) && item.is_open() && !item.is_prevented() {
             return changed("was shown as one that will not be done, and now it would be");
         }
-        if !shown.order.is_empty() && shown.warnings.lacks_one_of(item) {
+        let was_summary_shown = !shown.order.is_empty();
+        if was_summary_shown && shown.warnings.lacks_one_of(item) {
             return changed("has a new warning since you looked at it");
         }
-        compare(id, shown.versions.remove(&item.number).flatten(), item_version(item), item.has_unknown_details())
+        // The summary has the warnings of all items, and none of their texts.
+        let has_unread_warning = !was_summary_shown && item.attention.iter().any(is_warning);
+        let why = why_it_must_be_read(has_unread_warning, item.details.as_ref(), item.has_unknown_details());
+        match (shown.versions.remove(&item.number), why) {
+            (None, Some(why)) => Err(unread(id, &format!("item {}", item.number), why)),
+            (seen, _) => ensure_same(id, seen.flatten(), item_version(item)),
+        }
     };
     items.try_for_each(check).map_err(|failure| failure.next(format!("comity approve show {id} --all")))
 }
 
-fn compare(id: &ApprovalId, seen: Option<String>, now: Option<String>, is_unknown: bool) -> Result<(), Failure> {
-    let failure = |problem: &str| {
-        let message = format!("approval {id}: {problem}; nothing was approved");
-        Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}"))
-    };
-    match (seen, now) {
-        (Some(seen), Some(now)) if seen != now => {
-            Err(failure("what it is about has changed since you looked at it").because(Reason::ApprovalChanged))
-        }
-        (None, _) if is_unknown => {
-            Err(failure("it has details that this version of comity does not know: read them first"))
-        }
-        _ => Ok(()),
+fn ensure_same(id: &ApprovalId, seen: Option<String>, now: Option<String>) -> Result<(), Failure> {
+    if seen.zip(now).is_none_or(|(seen, now)| seen == now) {
+        return Ok(());
     }
+    let message = format!("approval {id}: what it is about has changed since you looked at it; nothing was approved");
+    Err(Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged).next(format!("comity approve show {id}")))
 }
 
 /// Removes the stored etag of a decided approval.
 pub(super) fn forget(session: &Session<'_>, id: &ApprovalId) {
-    for file in file(session, id).into_iter().chain(items_file(session, id)).chain(endings_file(session, id)) {
+    for file in [file, items_file, endings_file, warnings_file].into_iter().filter_map(|path_of| path_of(session, id)) {
         // The file may not exist.
         let _ = fs::remove_file(file);
     }
@@ -163,12 +199,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unknown_details_are_approved_only_as_they_were_shown() {
+    fn only_a_request_without_a_warning_and_with_known_details_is_approved_unread() {
+        assert_eq!(why_it_must_be_read(false, None, false), None);
+        assert_eq!(why_it_must_be_read(true, None, false), Some("a warning"));
+        assert!(why_it_must_be_read(false, None, true).is_some());
+    }
+
+    #[test]
+    fn another_version_than_the_one_that_was_shown_is_refused() {
         let id = "A-7K3M9QXT".parse().unwrap();
-        let is_allowed = |seen: Option<&str>, is_unknown| {
-            compare(&id, seen.map(str::to_owned), Some("2".to_owned()), is_unknown).is_ok()
-        };
-        assert_eq!([None, Some("1"), Some("2")].map(|seen| is_allowed(seen, true)), [false, false, true]);
-        assert_eq!([None, Some("1"), Some("2")].map(|seen| is_allowed(seen, false)), [true, false, true]);
+        let is_allowed = |seen: Option<&str>| ensure_same(&id, seen.map(str::to_owned), Some("2".to_owned())).is_ok();
+        assert_eq!([None, Some("1"), Some("2")].map(is_allowed), [true, false, true]);
     }
 }

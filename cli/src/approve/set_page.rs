@@ -31,6 +31,8 @@ pub(crate) struct Pages {
 }
 
 impl Pages {
+    pub(super) const FIRST: Self = Self { page: Some(1), all: false };
+
     /// The number of the page to show; `None` for all.
     pub(super) fn number(self, format: Format) -> Option<u32> {
         self.page.or((!self.all && format == Format::Table).then_some(1))

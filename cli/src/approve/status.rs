@@ -65,7 +65,7 @@ pub(super) fn show_review_reasons(page: &mut Page, view: &Approval) {
 
 /// Says that an approval waits. `data` is what programs get.
 pub(super) fn report_pending(session: &mut Session<'_>, view: &Approval, data: &impl Serialize) -> Result<(), Failure> {
-    let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", view.id);
+    let waits = format!("waits for approval {0}: another person runs  comity approve show {0}", view.id);
     session.output.show(data, |_| format!("{}\n{waits}", clean(&summary::of(view))))?;
     if session.output.format() != Format::Table {
         session.output.note(&waits);

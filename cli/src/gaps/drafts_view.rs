@@ -185,9 +185,9 @@ impl IncompleteView {
 fn next_for(approval: &Approval) -> String {
     let id = &approval.id;
     if approval.signatures_needed > 0 {
-        format!("comity approve sign {id}, then another person:  comity approve yes")
+        format!("comity approve sign {id}, then another person:  comity approve show {id}")
     } else {
-        format!("another person:  comity approve yes {id}")
+        format!("another person:  comity approve show {id}")
     }
 }
 

@@ -267,6 +267,6 @@ fn summary_of(grant: &Grant, intended_use: Option<IntendedUse>) -> String {
         return format!("refuse to release {about} onward to {to}");
     }
     let used = intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
-    let end = grant.until.map(|until| format!(", until {until}")).unwrap_or_default();
+    let end = grant.until.map_or_else(|| ", without an end".to_owned(), |until| format!(", until {until}"));
     format!("release {about} onward to {to}{used}{end}")
 }

@@ -272,6 +272,7 @@ impl Setup {
     pub async fn approved(&self, member: &str, role: Role, arguments: &[&str]) -> Value {
         let asked = self.ok(member, role, arguments).await;
         let id = asked["id"].as_str().unwrap();
+        self.ok(member, Role::Approver, &["approve", "show", id]).await;
         self.ok(member, Role::Approver, &["approve", "yes", id]).await
     }
 
@@ -286,6 +287,7 @@ impl Setup {
     ) -> String {
         let asked = self.ok(member, role, arguments).await;
         let id = asked["id"].as_str().unwrap();
+        self.ok(member, Role::Approver, &["approve", "show", id]).await;
         self.refused(exit, member, Role::Approver, &["approve", "yes", id], words).await
     }
 
@@ -414,6 +416,7 @@ impl Joined {
         })
         .await;
         let asked: Value = serde_json::from_str(&asked.out).unwrap();
+        self.ok(Role::Approver, &["approve", "show", asked["id"].as_str().unwrap()]).await;
         self.ok(Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
     }
 
@@ -461,6 +464,7 @@ impl Joined {
     pub async fn vote(&self, ballot: &str) {
         self.until(&["ballot", "show", ballot], |_| true).await;
         let asked = self.ok(Role::Operator, &["ballot", "vote", ballot, "yes"]).await;
+        self.ok(Role::Approver, &["approve", "show", asked["id"].as_str().unwrap()]).await;
         self.ok(Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
     }
 

@@ -81,6 +81,7 @@ impl<'a> Ministry<'a> {
         let answer = self.runner.json(author, command).await?;
         let approval = answer.pointer("/approval/id").or(answer.get("id")).and_then(Value::as_str);
         let approval = approval.ok_or_else(|| StepError::Answer { command: command.join(" "), what: "approval" })?;
+        self.runner.expect(Exit::Ok, &self.approver(), &["approve", "show", approval]).await?;
         self.runner.expect(Exit::Ok, &self.approver(), &["approve", "yes", approval]).await.map(drop)
     }
 

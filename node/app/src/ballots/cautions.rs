@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
+use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::proposal::lost::Parts;
 use comity_core::same_subject::Profile;
 use comity_core::subject::SourceRecord;
@@ -20,6 +21,9 @@ use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::former_entries::FormerEntry;
+
+/// How much of the words from an assessment is quoted.
+const WORDS_MAX_CHARS: usize = 200;
 
 /// A command, with the text of its proposal, ballot or entry.
 pub(super) type WithText<'a> = (&'a CommandAction, Option<&'a PublicPart>);
@@ -40,7 +44,9 @@ impl Ballots {
                 found.extend(self.outdated_base(*proposal, entry).await?);
             }
             let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-            row.and_then(|row| Some(proposal_of(&row).ok()?.public_part()))
+            let proposal = row.as_ref().and_then(|row| proposal_of(row).ok());
+            found.extend(proposal.and_then(secret_words));
+            proposal.map(Proposal::public_part)
         } else {
             let digests = self.consensus.read(|list| text_digests(list, action));
             let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
@@ -296,4 +302,13 @@ fn is_same(a: &Measure, b: &Measure) -> bool {
     let covers = |a: &Measure, b: &Measure| b.imposes.iter().all(|kind| a.imposes.contains(kind));
     let references_agree = a.reference.as_ref().zip(b.reference.as_ref()).is_none_or(|(a, b)| a == b);
     act(a) == act(b) && a.until == b.until && covers(a, b) && covers(b, a) && references_agree
+}
+
+/// Warns of words that the public part has in common with the assessment or the sources.
+pub(super) fn secret_words(proposal: &Proposal) -> Option<Attention> {
+    if proposal.assessment.is_none() && proposal.sources.is_empty() {
+        return None;
+    }
+    let words = in_public(proposal, &common_words(proposal)).into_iter().next()?;
+    Some(Attention::SecretWords { words: words.chars().take(WORDS_MAX_CHARS).collect() })
 }

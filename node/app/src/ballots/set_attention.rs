@@ -5,13 +5,12 @@ use std::collections::BTreeMap;
 use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
-use comity_core::common_words::{common_words, in_public};
 use comity_core::gaps::has_only_common_grounds;
-use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::usual_marking::UsualMarking;
 
 use crate::ballots::Ballots;
+use crate::ballots::cautions::secret_words;
 use crate::ballots::entry_attention::GapsOfEntries;
 use crate::ballots::last_comparison::Comparison;
 use crate::ballots::plans::CommandPlan;
@@ -19,9 +18,6 @@ use crate::ballots::set_comparison::is_listing;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::AppError;
 use crate::records::notes::{JoinedByName, LeftOut, Struck};
-
-/// How much of the words from an assessment is quoted.
-const WORDS_MAX_CHARS: usize = 200;
 
 /// The notes on the drafts of a set, by their ids.
 struct DraftNotes {
@@ -140,12 +136,4 @@ fn taken_along(item: &SetItem, requester: &SpiffeId, usual: &UsualMarking) -> Ve
 fn no_own_reasons(item: &SetItem) -> Option<Attention> {
     let part = item.part.as_ref().filter(|part| is_listing(item) && part.incidents.is_empty())?;
     has_only_common_grounds(&part.statement_of_case).then_some(Attention::NoOwnReasons)
-}
-
-fn secret_words(proposal: &Proposal) -> Option<Attention> {
-    if proposal.assessment.is_none() && proposal.sources.is_empty() {
-        return None;
-    }
-    let words = in_public(proposal, &common_words(proposal)).into_iter().next()?;
-    Some(Attention::SecretWords { words: words.chars().take(WORDS_MAX_CHARS).collect() })
 }

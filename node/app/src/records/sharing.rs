@@ -48,7 +48,7 @@ impl Records {
     ) -> Result<Asked, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
-        let end = until.map(|until| format!(", until {until}")).unwrap_or_default();
+        let end = until.map_or_else(|| ", without an end".to_owned(), |until| format!(", until {until}"));
         let (summary, version) = match seen.as_slice() {
             [row] => (
                 format!("share {}, {}, with {}{end}", row.id, row.document.marking(), names.join(", ")),

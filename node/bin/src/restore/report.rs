@@ -120,6 +120,7 @@ pub(super) fn after_store_only(has_list: bool) {
     }
     say("       then two people declare the loss:");
     say("         comity node restore --declare-loss --reason TEXT");
+    say("         comity approve show APPROVAL");
     say("         comity approve yes APPROVAL");
 }
 

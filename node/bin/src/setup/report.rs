@@ -127,6 +127,7 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
                 .to_owned(),
         );
         steps.push(format!("  {} node restore --declare-loss --reason TEXT", comity("ops-1")));
+        steps.push(format!("  {} approve show APPROVAL", comity("desk-2")));
         steps.push(format!("  {} approve yes APPROVAL", comity("desk-2")));
     }
     if folder.join("people").read_dir().is_ok_and(|mut people| people.next().is_some()) {

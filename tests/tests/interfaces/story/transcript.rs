@@ -66,6 +66,7 @@ impl Transcript {
     /// As [`Self::request`], and the approver says yes.
     pub async fn approved(&mut self, person: Person, line: &str) -> String {
         let approval = self.request(person, line).await;
+        self.unseen((person.0, Approver), &format!("approve show {approval}")).await;
         self.command((person.0, Approver), &format!("approve yes {approval}")).await;
         self.settle().await;
         approval
@@ -81,6 +82,7 @@ impl Transcript {
     /// As [`Self::unseen`], for a request and its approval.
     pub async fn approved_unseen(&self, person: Person, line: &str) {
         let approval = first_id(&self.unseen(person, line).await.to_string(), "A-");
+        self.unseen((person.0, Approver), &format!("approve show {approval}")).await;
         self.unseen((person.0, Approver), &format!("approve yes {approval}")).await;
         self.settle().await;
     }

@@ -3,17 +3,25 @@
 use comity_core::Timestamp;
 use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approval::Details;
-use comity_core::document::Purpose;
+use comity_core::document::{GrantDecision, Purpose};
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, Measure};
 
 use crate::language::Language;
 use crate::parts::Fact;
+use crate::texts::texts;
+
+texts! { struct Words {
+    no_end: "No end: it lasts until somebody takes it back", "Sans échéance : il dure tant que personne ne le reprend";
+} }
 
 /// All these texts, and the reasons of the state that proposed the ballot.
 pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
     let fact = |field: &str, text: &str| Fact::new(language.term("field", field), text);
-    let until = |at: &Option<Timestamp>| at.map(|at| fact("until", &language.end(Some(at.to_jiff()))));
+    let until = |at: Option<Timestamp>| match at {
+        Some(at) => fact("until", &language.end(Some(at.to_jiff()))),
+        None => fact("until", Words::of(language).no_end),
+    };
     let facts = match &details.action {
         Action::Command(action) => match action {
             CommandAction::Motion { statement, .. } => vec![fact("statement", statement)],
@@ -39,11 +47,12 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
             | CommandAction::LiftHold { .. }
             | CommandAction::Review { .. } => Vec::new(),
         },
-        Action::Record(RecordAction::Share { until: at, .. }) => until(at).into_iter().collect(),
+        Action::Record(RecordAction::Share { until: at, .. }) => vec![until(*at)],
         Action::Record(RecordAction::Dossier(selection)) => super::dossier::facts(language, selection),
         // The title of the approval names the use.
         Action::Record(RecordAction::Grant { grant, .. }) => {
-            [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(until(&grant.until)).collect()
+            let end = (grant.decision == GrantDecision::Granted).then(|| until(grant.until));
+            [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(end).collect()
         }
         // The reason of these actions stays in the ministry, so nothing is stated to others.
         Action::Recall(
