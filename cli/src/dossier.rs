@@ -43,7 +43,8 @@ pub(crate) enum DossierCommand {
         /// The records that go in with their sources: holder, hash, size, collection and custody
         #[arg(long, value_name = "RECORD", value_delimiter = ',')]
         with_sources: Vec<RecordId>,
-        /// Own evidence that goes in although it has no link to the entry
+        /// Own evidence or incidents that go in although they have no link to the entry, are ORCON, may never be used
+        /// in proceedings, or have a provider's condition
         #[arg(long, value_name = "RECORD", value_delimiter = ',')]
         add: Vec<RecordId>,
         /// Leave a record out, with a reason for the approver; may be repeated

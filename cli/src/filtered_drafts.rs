@@ -12,11 +12,12 @@ use crate::session::Session;
 /// would have changed or sent it.
 pub(crate) async fn leave_out(
     node: &Node,
+    filtered: Filtered,
     drafts: &mut Vec<Draft>,
     is_at_stake: impl Fn(&Draft) -> bool,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
-    let (filtered, mut higher) = (Filtered::drafts(drafts), Vec::new());
+    let mut higher = Vec::new();
     drafts.retain(|draft| {
         let why = match filtered.draft(draft) {
             None => return true,
@@ -24,6 +25,10 @@ pub(crate) async fn leave_out(
                 higher.extend(is_at_stake(draft).then_some(draft.id));
                 format!("{} is a higher marking than most have", draft.proposal.marking)
             }
+            Some(NeedsItsId::TooSensitive) => format!(
+                "it is {}, and a filter tables at most restricted drafts, without caveats or compartments",
+                draft.proposal.marking
+            ),
             Some(NeedsItsId::LeftOutBefore) => format!("an earlier filter left it out as {}", draft.proposal.marking),
             Some(NeedsItsId::Struck(None)) => "an approver struck it".to_owned(),
             Some(NeedsItsId::Struck(Some(approval))) => format!("an approver struck it from {approval}"),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{Draft, LeftOut, MixedText, Record, RequestedSet};
+use comity_client::answer::{Draft, Filtered, LeftOut, MixedText, Record, RequestedSet};
 use comity_core::document::LinkTarget;
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{FieldProblem, RecordId};
@@ -86,7 +86,7 @@ async fn table_one(
 async fn taken_along(node: &Node, mut proposals: Vec<Named>, session: &mut Session<'_>) -> Result<Vec<Named>, Failure> {
     let ids: Vec<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let mut drafts = Draft::list(node, &ids).await.map_err(|error| set_refused("proposals", error))?;
-    filtered_drafts::leave_out(node, &mut drafts, |_| true, session).await?;
+    filtered_drafts::leave_out(node, Filtered::drafts(&drafts).for_tabling(), &mut drafts, |_| true, session).await?;
     let mut taken: BTreeSet<RecordId> = drafts.iter().map(|draft| draft.id).collect();
     for MixedText { id, name, records } in
         MixedText::list(node, None).await.map_err(|error| set_refused("proposals", error))?

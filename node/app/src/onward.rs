@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 use comity_core::action::RecordAction;
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking};
+use comity_core::marking::Handling;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
 use comity_core::{
@@ -151,7 +152,7 @@ impl OnwardReleases {
             self.members.ensure_in_roster(to, "to")?;
         }
         let marking = answer_marking(record, &copy.discover.marking);
-        ensure_use_allowed(record, &marking, purpose.intended_use)?;
+        let purpose = with_allowed_use(record, &marking, purpose)?;
         let document = Document::Request(Request { marking, about: record, to, purpose: purpose.to_text(), until });
         document.check()?;
         self.records.create_and_ask_share(author, document).await
@@ -181,9 +182,7 @@ impl OnwardReleases {
         }
         self.members.ensure_in_roster(to, "to")?;
         let is_granted = new.decision == GrantDecision::Granted;
-        if is_granted {
-            ensure_use_allowed(record, row.document.marking(), purpose.intended_use)?;
-        }
+        let purpose = if is_granted { with_allowed_use(record, row.document.marking(), purpose)? } else { purpose };
         let asked = request.as_ref().map(|_| new.about);
         let marking = match asked {
             Some(request) => answer_marking(request, row.document.marking()),
@@ -241,6 +240,12 @@ impl OnwardReleases {
             problem: format!("{record} would not go to {to}: {missing}"),
         })
     }
+}
+
+/// INVARIANT: whoever gets a record that may never be used in proceedings is told that it is only a lead.
+fn with_allowed_use(record: RecordId, marking: &Marking, purpose: Purpose) -> Result<Purpose, AppError> {
+    ensure_use_allowed(record, marking, purpose.intended_use)?;
+    Ok(purpose.with_use((marking.handling == Handling::Never).then_some(IntendedUse::Lead)))
 }
 
 /// The purpose of a grant, or the reason for a refusal.

@@ -59,8 +59,6 @@ crate::words! {
 /// What does not prevent an action, but may not be intended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ApprovalWarning {
-    /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
-    UseNotNamed,
     /// It attaches a measure from a list, with a date that a person typed.
     TypedDate,
     /// The present shares of these parties would expire earlier than they do now.

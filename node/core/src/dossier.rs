@@ -76,6 +76,8 @@ pub enum Omission {
     /// The requester's.
     Reason(String),
     NeverInProceedings,
+    /// It is ORCON, may never be used in proceedings, or has a provider's condition, and nobody has named it.
+    NotNamed,
     /// Withdrawn or recalled. One person can withdraw a record, so the approver must see that, too.
     TakenBack,
     /// Only an earlier version was evidence on the entry or its incidents. One person can remove a link, too.
@@ -120,6 +122,11 @@ crate::code::codes! {
         Reason = "REASON" { reason: String },
         #[error("it may never be used in proceedings")]
         NeverInProceedings = "NEVER_IN_PROCEEDINGS",
+        #[error(
+            "it is ORCON, may never be used in proceedings, or has a provider's condition: a new request can take it \
+             with --add"
+        )]
+        NotNamed = "NOT_NAMED",
         #[error("it was withdrawn or recalled, or a restore has lost its correction")]
         TakenBack = "TAKEN_BACK",
         #[error("an edit has removed its link to the entry or to an incident")]
@@ -140,6 +147,7 @@ impl From<&Omission> for WhyOmitted {
         match omission {
             Omission::Reason(reason) => Self::Reason { reason: reason.clone() },
             Omission::NeverInProceedings => Self::NeverInProceedings,
+            Omission::NotNamed => Self::NotNamed,
             Omission::TakenBack => Self::TakenBack,
             Omission::Unlinked => Self::Unlinked,
         }

@@ -165,6 +165,16 @@ impl Marking {
             && self.handling >= other.handling
     }
 
+    /// Whether it is at most restricted, without caveats or compartments.
+    pub fn is_routine(&self) -> bool {
+        self.tier <= Tier::Restricted && self.caveats.is_empty() && self.compartments.is_empty()
+    }
+
+    /// Whether a record goes into a dossier only if a person names it.
+    pub fn needs_naming_in_dossier(&self) -> bool {
+        self.caveats.contains(&Caveat::Orcon) || self.handling == Handling::Never
+    }
+
     /// Checks the limits that the types do not ensure.
     pub fn check(&self, field: &str, violations: &mut Violations) {
         if self.releasable_to.len() > Self::MAX_ITEMS {

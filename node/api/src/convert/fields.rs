@@ -136,7 +136,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
         set: view.set.map(set),
         pages: 0,
         warnings: Some(v1::ApprovalWarnings {
-            use_not_named: view.warnings.use_not_named,
+            use_not_named: false,
             typed_date: view.warnings.typed_date,
             superseded: false,
             gone: Vec::new(),

@@ -92,6 +92,45 @@ async fn only_a_cleared_person_approves_and_only_the_requester_writes_what_was_a
     assert!(write(&node, operator(), &id, |_| ()).await.unwrap().contains("The tape"));
 }
 
+pub(super) async fn exhibits_and_omissions(
+    node: &TestNode,
+    entry: &EntryId,
+    add: &[RecordId],
+) -> (Vec<RecordId>, Vec<(RecordId, WhyOmitted)>) {
+    let view = node.approvals.approval(&operator(), &ask_adding(node, entry, add).await.unwrap()).await.unwrap();
+    let Action::Record(RecordAction::Dossier(selection)) = &view.action else { panic!("{view:?}") };
+    let omissions = node.dossiers.dossier_omissions(&operator(), &view.approval, selection).await.unwrap();
+    let exhibits = selection.exhibits.iter().map(|exhibit| exhibit.record).collect();
+    (exhibits, omissions.into_iter().map(|omitted| (omitted.id, omitted.why)).collect())
+}
+
+#[tokio::test]
+async fn a_restricted_exhibit_stays_out_and_is_listed_unless_it_is_named() {
+    let (node, entry, plain) = with_evidence().await;
+    let create = async |kind, document: serde_json::Value| {
+        node.records.create_record(&operator(), kind, document.to_string().as_bytes(), None).await.unwrap().id
+    };
+    let tape = |marking, links| json!({"title": "A tape", "marking": marking, "material": "audio", "links": links});
+    let orcon = json!({"tier": "official", "caveats": ["orcon"]});
+    let attack = json!({"title": "An attack", "marking": orcon, "date": "2017-04-04", "place": "Tellban", "country": "SY"});
+    let attack = create(RecordKind::Incident, attack).await;
+    let on_attack = create(RecordKind::Evidence, tape(json!({"tier": "official"}), json!([entry, attack]))).await;
+    let mut restricted = vec![attack];
+    for marking in [orcon, json!({"tier": "official", "handling": "never"}), json!({"tier": "official"})] {
+        restricted.push(create(RecordKind::Evidence, tape(marking, json!([entry]))).await);
+    }
+    let condition = comity_core::conditions::ConditionChange::Add("Ask the witness first.".into());
+    node.records.change_conditions(&operator(), restricted[3], condition).await.unwrap();
+
+    let (exhibits, mut omitted) = exhibits_and_omissions(&node, &entry, &[]).await;
+    assert_eq!(exhibits, [plain, on_attack]);
+    omitted.sort_by_key(|(id, _)| *id);
+    restricted.sort();
+    assert_eq!(omitted, restricted.iter().map(|id| (*id, WhyOmitted::NotNamed)).collect::<Vec<_>>());
+    let (exhibits, omitted) = exhibits_and_omissions(&node, &entry, &restricted).await;
+    assert_eq!((exhibits.len(), omitted), (6, Vec::new()));
+}
+
 #[tokio::test]
 async fn an_edit_ends_a_dossier_before_and_after_its_approval() {
     let (node, entry, tape) = with_evidence().await;

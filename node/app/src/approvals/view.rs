@@ -142,8 +142,6 @@ pub struct SetDecision {
 /// What does not prevent an action, but may not be intended.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ApprovalWarnings {
-    /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
-    pub use_not_named: bool,
     /// It attaches a measure from a list, with a date that a person typed.
     pub typed_date: bool,
     /// The parties whose present share of a record would end earlier than it does now.

@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{Action, CommandAction, RecordAction};
-use comity_core::document::{Document, GrantDecision, Purpose};
+use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, Motion};
-use comity_core::marking::Handling;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Link;
-use comity_core::{Marking, MemberId, RecordKind};
+use comity_core::MemberId;
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
@@ -18,14 +17,14 @@ use crate::error::{AppError, InternalError};
 
 impl Approvals {
     pub(super) async fn warnings(&self, action: &Action) -> Result<ApprovalWarnings, AppError> {
-        let (parties, until, mut use_not_named): (&[MemberId], _, _) = match action {
-            Action::Record(RecordAction::Share { parties, until, .. }) => (parties, *until, false),
+        let (parties, until): (&[MemberId], _) = match action {
+            Action::Record(RecordAction::Share { parties, until, .. }) => (parties, *until),
             Action::Command(attach @ CommandAction::AttachMeasure { .. }) => {
                 let typed_date = self.ballots.typed_date(attach).await?.is_some();
                 return Ok(ApprovalWarnings { typed_date, ..ApprovalWarnings::default() });
             }
             Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
-                (std::slice::from_ref(&grant.to), grant.until, lacks_use(&grant.marking, &grant.purpose))
+                (std::slice::from_ref(&grant.to), grant.until)
             }
             Action::Command(CommandAction::Motion { motion: Motion::Delist { entry, ground }, .. })
                 if ground.annuls() =>
@@ -38,18 +37,15 @@ impl Approvals {
             _ => return Ok(ApprovalWarnings::default()),
         };
         let mut lose_earlier = BTreeSet::new();
-        for id in action.records().into_iter().filter(|id| until.is_some() || id.kind() == RecordKind::Request) {
+        for id in action.records().into_iter().filter(|_| until.is_some()) {
             let Some(row) = self.store.records().get(id).await.map_err(InternalError::Store)? else { continue };
-            if let Document::Request(request) = &row.document {
-                use_not_named |= lacks_use(&request.marking, &request.purpose);
-            }
             // New terms replace those that a party has.
             let lasts_longer = |party: &&MemberId| {
                 row.shares.get(party).zip(until).is_some_and(|(share, until)| share.until.is_none_or(|end| end > until))
             };
             lose_earlier.extend(parties.iter().filter(lasts_longer));
         }
-        Ok(ApprovalWarnings { use_not_named, lose_earlier, ..ApprovalWarnings::default() })
+        Ok(ApprovalWarnings { lose_earlier, ..ApprovalWarnings::default() })
     }
 
     /// One warning for all items. A voter gets it for a proposal whose node did not number its links.
@@ -82,9 +78,4 @@ impl Approvals {
         let names_in_links = links.into_iter().filter(Link::has_name).map(|link| link.name).collect();
         Ok(ApprovalWarnings { names_in_links, ..ApprovalWarnings::default() })
     }
-}
-
-/// A request and a grant have the handling of the record that they are about.
-fn lacks_use(marking: &Marking, purpose: &str) -> bool {
-    marking.handling == Handling::Never && Purpose::from_text(purpose).intended_use.is_none()
 }

@@ -27,21 +27,28 @@ pub struct NewDossier {
     pub to: Addressee,
     pub intended_use: IntendedUse,
     pub with_sources: BTreeSet<RecordId>,
-    /// Own evidence that goes in without a link to the entry.
+    /// Own evidence and incidents that go in without a link to the entry, or although they are sensitive.
     pub add: BTreeSet<RecordId>,
     /// With the reasons.
     pub leave_out: BTreeMap<RecordId, String>,
 }
 
 impl NewDossier {
-    fn omission(&self, dossiers: &Dossiers, row: &StoredRecord) -> Option<Omission> {
-        if dossiers.ensure_may_be_exhibit(row).is_err() {
+    /// INVARIANT: a record whose originator or provider has restricted it leaves comity only if a person has named it.
+    async fn omission(&self, dossiers: &Dossiers, row: &StoredRecord) -> Result<Option<Omission>, AppError> {
+        let marking = row.document.marking();
+        Ok(if dossiers.ensure_may_be_exhibit(row).is_err() {
             Some(Omission::TakenBack)
-        } else if self.intended_use == IntendedUse::Proceedings && row.document.marking().handling == Handling::Never {
+        } else if self.intended_use == IntendedUse::Proceedings && marking.handling == Handling::Never {
             Some(Omission::NeverInProceedings)
+        } else if let Some(reason) = self.leave_out.get(&row.id) {
+            Some(Omission::Reason(reason.clone()))
+        } else if self.add.contains(&row.id) {
+            None
         } else {
-            self.leave_out.get(&row.id).cloned().map(Omission::Reason)
-        }
+            let is_restricted = marking.needs_naming_in_dossier() || dossiers.records.has_condition(row.id).await?;
+            is_restricted.then_some(Omission::NotNamed)
+        })
     }
 
     /// A record that the author may not see gets the same answer as one that does not exist.
@@ -66,12 +73,12 @@ impl NewDossier {
         for id in self.with_sources.iter().filter(|id| selection.exhibits.iter().all(|it| it.record != **id)) {
             violations.push(
                 "with_sources",
-                FieldProblem::NotFound.explained(format!("{id} is not an exhibit of this dossier")),
+                FieldProblem::NotFound.explained(format!("{id} is not an exhibit of this dossier: name it with --add, too")),
             );
         }
-        let is_evidence = |id: &RecordId| id.kind() == RecordKind::Evidence && rows.iter().any(|row| row.id == *id);
-        for id in self.add.iter().filter(|id| !is_evidence(id)) {
-            violations.push("add", FieldProblem::NotFound.explained(format!("{id} is not this member's evidence")));
+        for id in self.add.iter().filter(|id| rows.iter().all(|row| row.id != **id)) {
+            let problem = format!("{id} is not this member's evidence or incident");
+            violations.push("add", FieldProblem::NotFound.explained(problem));
         }
         for id in self.leave_out.keys().filter(|id| rows.iter().all(|row| row.id != **id)) {
             violations
@@ -95,7 +102,7 @@ impl Dossiers {
         let mut exhibits = Vec::new();
         let mut left_out = Vec::new();
         for row in &rows {
-            if let Some(why) = new.omission(self, row) {
+            if let Some(why) = new.omission(self, row).await? {
                 left_out.push(Omitted { record: row.id, why });
             } else {
                 clearance.compartments.extend(row.document.marking().compartments.iter().cloned());
@@ -128,7 +135,7 @@ impl Dossiers {
         Ok(Asked::new(author, RecordAction::Dossier(Box::new(selection)), summary, None))
     }
 
-    /// The own evidence, the oldest first, then the own incidents of that which goes in. Any other incident would show
+    /// The own evidence, the oldest first, then the own incidents that are named or linked from an exhibit. Any other incident would show
     /// that more exists.
     async fn candidates(
         &self,
@@ -137,12 +144,13 @@ impl Dossiers {
         related: &Related,
     ) -> Result<Vec<StoredRecord>, AppError> {
         let mut rows = Vec::new();
-        let mut incidents = BTreeSet::new();
+        let mut incidents: BTreeSet<RecordId> =
+            new.add.iter().copied().filter(|id| id.kind() == RecordKind::Incident).collect();
         let belongs = |view: &RecordView| related.has(view) || new.add.contains(&view.id());
         for view in self.records.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev()
         {
             if let RecordView::Own(own) = &view {
-                if new.omission(self, &own.row).is_none() {
+                if new.omission(self, &own.row).await?.is_none() {
                     incidents.extend(view.incidents());
                 }
                 rows.push(own.row.clone());

@@ -105,9 +105,7 @@ impl Records {
     /// before the policy is applied.
     pub(crate) async fn cap_hidden_evidence(&self, approver: &SpiffeId, action: &PolicyAction) -> Result<(), AppError> {
         for (record, caps) in self.widened_with_conditions(action).await? {
-            let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
-            let is_bound = conditions.iter().any(|it| matches!(it, Attention::Condition { .. }));
-            if is_bound && !self.may_know_existing(approver, record).await? {
+            if self.has_condition(record).await? && !self.may_know_existing(approver, record).await? {
                 let caps = caps
                     .into_iter()
                     .filter_map(|(party, cap)| Some((ShareCap::key(record, party), ShareCap::At(cap?.0))));
@@ -140,6 +138,12 @@ impl Records {
             all.extend(conditions.shown(record, may_read));
         }
         Ok((all, markings))
+    }
+
+    /// Whether a provider's condition is in force on a record, whoever may read it.
+    pub(crate) async fn has_condition(&self, record: RecordId) -> Result<bool, AppError> {
+        let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
+        Ok(conditions.iter().any(|it| matches!(it, Attention::Condition { .. })))
     }
 
     pub(super) async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {

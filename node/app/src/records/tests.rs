@@ -118,7 +118,7 @@ async fn a_handover_goes_to_no_party_that_its_author_did_not_know_of() {
 }
 
 #[tokio::test]
-async fn only_a_record_marked_never_is_refused_for_proceedings_and_warned_of_without_a_use() {
+async fn only_a_record_marked_never_is_refused_for_proceedings_and_released_as_a_lead() {
     let node = TestNode::new().await;
     for handling in ["free", "with_consent", "never"] {
         let (id, is_never) = (evidence(&node, handling).await, handling == "never");
@@ -126,8 +126,7 @@ async fn only_a_record_marked_never_is_refused_for_proceedings_and_warned_of_wit
         assert_eq!(matches!(refused, Err(AppError::Precondition { reason: Reason::NeverInProceedings, .. })), is_never);
         for intended_use in [None, Some(IntendedUse::Lead)] {
             let waiting = node.approvals.ask(grant_to_ca(&node, id, intended_use).await.unwrap()).await.unwrap();
-            assert_eq!(waiting.act.intended_use, intended_use);
-            assert_eq!(waiting.warnings.use_not_named, is_never && intended_use.is_none());
+            assert_eq!(waiting.act.intended_use, intended_use.or(is_never.then_some(IntendedUse::Lead)));
         }
     }
 }

@@ -372,7 +372,6 @@ fn read_warnings(warnings: &v1::ApprovalWarnings) -> Result<Vec<ApprovalWarning>
     let all = [
         warnings.superseded.then_some(ApprovalWarning::Superseded),
         (!gone.is_empty()).then_some(ApprovalWarning::Gone(gone)),
-        warnings.use_not_named.then_some(ApprovalWarning::UseNotNamed),
         warnings.typed_date.then_some(ApprovalWarning::TypedDate),
         shortened,
         (count > 0).then(|| ApprovalWarning::NamesInLinks { count, first: warnings.names_in_links.clone() }),

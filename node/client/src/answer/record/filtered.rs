@@ -16,7 +16,9 @@ use crate::refusal::CallError;
 pub enum NeedsItsId {
     /// It has a higher tier or more caveats than most that fit the filter.
     HigherMarking,
-    /// An earlier filter left it out for that, and its marking is not lower since.
+    /// The filter tables, and the marking is not [routine](Marking::is_routine).
+    TooSensitive,
+    /// An earlier filter left it out for a higher marking, and its marking is not lower since.
     LeftOutBefore,
     /// An approver struck it from a set, and it was not edited since. `None` if the reader may not see that set.
     Struck(Option<ApprovalId>),
@@ -25,17 +27,26 @@ pub enum NeedsItsId {
 /// All drafts that fit a filter. Those that were left out before do not count, or they could make their marking the
 /// usual one.
 #[derive(Debug, Clone)]
-pub struct Filtered(UsualMarking);
+pub struct Filtered {
+    usual: UsualMarking,
+    is_tabling: bool,
+}
 
 impl Filtered {
     pub fn drafts(drafts: &[Draft]) -> Self {
-        Self(UsualMarking::of(drafts.iter().filter(|it| !it.was_left_out).map(|draft| &draft.proposal.marking)))
+        let markings = drafts.iter().filter(|it| !it.was_left_out).map(|draft| &draft.proposal.marking);
+        Self { usual: UsualMarking::of(markings), is_tabling: false }
     }
 
     pub fn records(records: &[Record]) -> Self {
-        Self(UsualMarking::of(&Vec::from_iter(
-            records.iter().filter(|it| !it.was_left_out).filter_map(Record::marking),
-        )))
+        let markings: Vec<Marking> = records.iter().filter(|it| !it.was_left_out).filter_map(Record::marking).collect();
+        Self { usual: UsualMarking::of(&markings), is_tabling: false }
+    }
+
+    /// INVARIANT: a filter tells all members of no sensitive draft, however many drafts are sensitive.
+    #[must_use]
+    pub fn for_tabling(self) -> Self {
+        Self { is_tabling: true, ..self }
     }
 
     pub fn draft(&self, draft: &Draft) -> Option<NeedsItsId> {
@@ -61,7 +72,33 @@ impl Filtered {
     }
 
     fn check(&self, marking: Option<&Marking>, is_struck: bool, set: Option<&ApprovalId>) -> Option<NeedsItsId> {
-        let is_higher = marking.is_some_and(|marking| self.0.is_exceeded_by(marking));
-        is_higher.then_some(NeedsItsId::HigherMarking).or_else(|| is_struck.then(|| NeedsItsId::Struck(set.cloned())))
+        if marking.is_some_and(|marking| self.usual.is_exceeded_by(marking)) {
+            Some(NeedsItsId::HigherMarking)
+        } else if self.is_tabling && !marking.is_some_and(Marking::is_routine) {
+            Some(NeedsItsId::TooSensitive)
+        } else {
+            is_struck.then(|| NeedsItsId::Struck(set.cloned()))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_filter_that_tables_leaves_out_a_sensitive_marking_that_all_drafts_have() {
+        for (fields, is_routine) in [
+            (r#""tier":"restricted","releasable_to":["DE"]"#, true),
+            (r#""tier":"confidential""#, false),
+            (r#""tier":"official","caveats":["orcon"]"#, false),
+            (r#""tier":"official","compartments":["TIGER"]"#, false),
+        ] {
+            let marking: Marking = serde_json::from_str(&format!("{{{fields}}}")).unwrap();
+            let editing = Filtered { usual: UsualMarking::of([&marking]), is_tabling: false };
+            assert_eq!(editing.check(Some(&marking), false, None), None, "{fields}");
+            let expected = (!is_routine).then_some(NeedsItsId::TooSensitive);
+            assert_eq!(editing.for_tabling().check(Some(&marking), false, None), expected, "{fields}");
+        }
     }
 }

@@ -26,6 +26,9 @@ texts! { pub(in crate::pages) struct Words {
     left_out: "Left out", "Écarté";
     reason: "Your colleague’s reason: {}", "Motif de votre collègue : {}";
     never: "Its marking forbids any use in proceedings.", "Son marquage interdit tout usage en justice.";
+    not_named: "It is ORCON, may never be used in court, or has a provider’s condition. A new request can add it.",
+        "Cette pièce est ORCON, interdite d’usage en justice ou soumise à une condition de son fournisseur. Une \
+        nouvelle demande peut l’ajouter.";
     unlinked: "An edit has removed its link to the entry or to an attack.",
         "Une modification a supprimé son lien avec l’inscription ou avec une attaque.";
     on_incident: "It is evidence on an attack, and is not linked to the entry. A new request can add it.",
@@ -72,6 +75,7 @@ pub(in crate::pages) fn omissions(language: Language, omissions: &[OmittedRecord
         let why = match &it.why.code {
             Some(WhyOmitted::Reason { reason }) => fill(words.reason, &[reason]),
             Some(WhyOmitted::NeverInProceedings) => words.never.to_owned(),
+            Some(WhyOmitted::NotNamed) => words.not_named.to_owned(),
             Some(WhyOmitted::Unlinked) => words.unlinked.to_owned(),
             Some(WhyOmitted::TakenBack) => words.taken_back.to_owned(),
             Some(WhyOmitted::OnIncident) => words.on_incident.to_owned(),

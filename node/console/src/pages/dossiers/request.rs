@@ -21,9 +21,9 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Request a dossier on {}", "Demander un dossier sur {}";
-    lead: "The dossier has the entry, all of your ministry’s evidence on it that you are cleared for, and the \
+    lead: "The dossier has the entry, your ministry’s evidence on it that you are cleared for, and the \
         attacks that this links to. Partners’ records stay out.",
-        "Le dossier comprend l’inscription, toutes les pièces de votre ministère qui s’y rapportent et auxquelles \
+        "Le dossier comprend l’inscription, les pièces de votre ministère qui s’y rapportent et auxquelles \
         vous avez accès, ainsi que les attaques auxquelles elles renvoient. Les documents des partenaires en sont \
         exclus.";
     no_authority: "Enter the authority that gets the dossier.", "Indiquez l’autorité destinataire du dossier.";
@@ -32,8 +32,11 @@ texts! { struct Words {
     no_case: "Enter the authority’s reference for the case.", "Saisissez la référence de la procédure.";
     use_hint: "Records that may never be used in court stay out of a dossier for proceedings.",
         "Les pièces dont l’usage en justice est interdit sont exclues d’un dossier destiné à une procédure.";
-    add: "Add evidence on these attacks that is not linked to the entry (optional)",
-        "Ajouter des pièces sur ces attaques, sans lien avec l’inscription (facultatif)";
+    add: "Add these records (optional)", "Ajouter ces documents (facultatif)";
+    add_hint: "A record stays out unless you tick it if it is not linked to the entry, is ORCON, may never be used in \
+        court, or has a provider’s condition. The next page lists what stays out.",
+        "Un document reste exclu, sauf si vous le cochez, s’il est sans lien avec l’inscription, ORCON, interdit \
+        d’usage en justice ou soumis à une condition de son fournisseur. La page suivante indique ce qui est exclu.";
     sources: "Include the sources of these records (optional)", "Joindre les sources de ces documents (facultatif)";
     leave_out: "Leave out these records (optional)", "Écarter ces documents (facultatif)";
     reason: "Why are they left out?", "Pourquoi sont-ils écartés ?";
@@ -86,7 +89,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Some(visit.field("authority", labels.authority).hint(words.authority_hint).into()),
         Some(visit.field("case", labels.case).into()),
         Some(visit.choices("intended_use", labels.intended_use, uses.into()).hint(words.use_hint).into()),
-        ticks("add", words.add, "", &others),
+        ticks("add", words.add, words.add_hint, &all),
         ticks("with_sources", words.sources, labels.sources, &all),
         ticks("leave_out", words.leave_out, "", &exhibits),
         (!exhibits.is_empty()).then(|| visit.field("reason", words.reason).hint(words.reason_hint).into()),

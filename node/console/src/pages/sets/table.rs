@@ -33,6 +33,8 @@ texts! { struct Words {
     mixed: "Mixes two different people or bodies", "Confond deux personnes ou entités distinctes";
     struck: "Struck out by an approver", "Écartée par un approbateur";
     higher: "Higher marking than most", "Marquage plus élevé que la plupart";
+    sensitive: "Above Restricted, or has a caveat or compartment",
+        "Au-dessus de Diffusion restreinte, ou assortie d’une mention ou d’un compartiment";
     left_out: "Left out before for its higher marking", "Déjà exclue pour son marquage plus élevé";
     tick_it: "Left out unless you tick it", "Exclue, sauf si vous la cochez";
     amends: "Amends {}", "Modifie {}";
@@ -109,7 +111,7 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
         selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
     let (mut records, _) = proposals(visit).await?;
     records.retain(|record| values.contains_key(&record.id));
-    let (filtered, mixed) = (Filtered::records(&records), MixedText::list(visit.node(), None).await?);
+    let (filtered, mixed) = (Filtered::records(&records).for_tabling(), MixedText::list(visit.node(), None).await?);
     if selection.is_filter {
         let higher = records.iter().filter(|it| filtered.record(it) == Some(NeedsItsId::HigherMarking));
         Filtered::remember(visit.node(), &Vec::from_iter(higher.map(|it| it.id))).await?;
@@ -118,6 +120,7 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     for (record, value) in records.iter().filter_map(|record| Some((record, *values.get(&record.id)?))) {
         let why = filtered.record(record).map(|why| match why {
             NeedsItsId::HigherMarking => words.higher,
+            NeedsItsId::TooSensitive => words.sensitive,
             NeedsItsId::LeftOutBefore => words.left_out,
             NeedsItsId::Struck(_) => words.struck,
         });

@@ -89,7 +89,6 @@ impl Writer {
     pub(super) fn of_approval(self, warning: &ApprovalWarning) -> Sentences {
         let Self { language, words } = self;
         match warning {
-            ApprovalWarning::UseNotNamed => say(words.no_use, words.name_use, &[]),
             ApprovalWarning::TypedDate => say(words.typed_date, words.check_date, &[]),
             ApprovalWarning::ShareShortened(parties) => {
                 say(words.replaces_terms, words.shortened, &[&language.of_states(codes(parties))])

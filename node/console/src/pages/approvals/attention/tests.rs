@@ -58,8 +58,7 @@ fn examples(code: &str) -> Vec<Attention> {
 /// is added to this chain.
 fn of_approvals() -> impl Iterator<Item = (&'static str, ApprovalWarning)> {
     use ApprovalWarning as W;
-    std::iter::successors(Some(("use_not_named", W::UseNotNamed)), |(_, last)| match last {
-        W::UseNotNamed => Some(("typed_date", W::TypedDate)),
+    std::iter::successors(Some(("typed_date", W::TypedDate)), |(_, last)| match last {
         W::TypedDate => Some(("lose_earlier", W::ShareShortened(vec!["DE".parse().unwrap()]))),
         W::ShareShortened(_) => Some(("names_in_links", W::NamesInLinks { count: 1, first: vec!["DORANEK".into()] })),
         W::NamesInLinks { .. } => Some(("still_named_in", W::StillNamed(vec![OTHER_ENTRY.parse().unwrap()]))),

@@ -148,10 +148,6 @@ texts! { pub(super) struct Words {
     purpose_of_grant: "only for the purpose for which it was released",
         "uniquement aux fins pour lesquelles il a été communiqué";
     expiry: "until {}", "jusqu’au {}";
-    no_use: "The record must never be used in court, and the request does not state its intended use",
-        "Le document ne peut jamais être utilisé en justice, et la demande n’en précise pas l’usage prévu";
-    name_use: "Request it for use as a lead, so that the receiver is told.",
-        "Demandez-le à titre de piste, pour que le destinataire en soit informé.";
     lost_version: "A later text and marking of this record were lost when your node was restored",
         "Une version ultérieure de ce document, texte et marquage, a été perdue à la restauration de votre nœud";
     save_again: "{} cannot be shared, tabled or put into a dossier until somebody has checked both and saved it \
