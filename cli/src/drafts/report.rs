@@ -34,7 +34,7 @@ pub(super) struct Row {
     /// The fields that stay, because the draft has changed since the export and their cells have not.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) newer_in_draft: Vec<&'static str>,
-    /// The partners that lose the draft when it is changed.
+    /// The partners that lose the draft by its stricter marking.
     pub(super) withdrawn_from: Vec<MemberId>,
     pub(super) reason: Option<Reason>,
     pub(super) problem: Option<String>,
@@ -54,6 +54,8 @@ pub(super) enum RowResult {
     ImportedBefore,
     /// Its draft was erased, and no other one is made.
     Erased,
+    /// Partners have it, and would lose it by the change.
+    Shared,
     Refused,
 }
 
@@ -137,6 +139,7 @@ impl Row {
             (RowResult::ImportedBefore, _) if fields.is_empty() => "skipped: imported before".to_owned(),
             (RowResult::ImportedBefore, _) => format!("skipped: imported before, and differs: {fields}"),
             (RowResult::Erased, _) => "skipped: its draft was erased".to_owned(),
+            (RowResult::Shared, _) => "skipped: partners have it. `proposal edit` requests a correction".to_owned(),
             (RowResult::Refused, _) => format!("refused: {}", self.problem.as_deref().unwrap_or_default()),
         }
     }

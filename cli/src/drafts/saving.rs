@@ -71,12 +71,6 @@ pub(super) async fn save(
     not_taken_over(&rows).chain(warned).for_each(|note| session.output.note(&note));
     missing.notes().iter().for_each(|note| session.output.note(note));
     withdrawn?;
-    if rows.iter().any(|row| row.is_stored && !row.withdrawn_from.is_empty()) {
-        session.output.note(
-            "a changed proposal is a draft, and partners do not have it until it is shared again. \
-             `proposal edit --keep-shares` changes one and keeps its partners",
-        );
-    }
     match count(&rows, RowResult::Refused) {
         0 => Ok(()),
         refused => {
@@ -135,6 +129,7 @@ fn note_results(rows: &mut [Row], results: Vec<DraftWritten>) {
                 row.id = Some(id);
                 row.leave(RowResult::Erased);
             }
+            DraftWritten::Refused { reason: Some(Reason::SharesWouldEnd), .. } => row.leave(RowResult::Shared),
             DraftWritten::Refused { reason, message } => row.refuse(reason, message),
         }
     }
@@ -151,6 +146,7 @@ fn summary(rows: &[Row], stored: usize) -> String {
         (count(rows, RowResult::Unchanged), "unchanged"),
         (count(rows, RowResult::Duplicate) + count(rows, RowResult::ImportedBefore), "skipped"),
         (count(rows, RowResult::Erased), "skipped as erased"),
+        (count(rows, RowResult::Shared), "skipped as shared"),
         (count(rows, RowResult::Refused), "refused"),
     ];
     let counts: Vec<String> =

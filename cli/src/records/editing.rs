@@ -1,8 +1,8 @@
 //! Printing the document of an own record, and replacing it.
 
 use clap::Args;
-use comity_client::Node;
-use comity_client::answer::{Record, RecordChange, Share};
+use comity_client::{CallError, Node};
+use comity_client::answer::{Record, RecordChange, RecordState, Share};
 use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
@@ -17,7 +17,7 @@ use crate::approve;
 use crate::draft_file::{self, Versioned};
 use crate::session::Session;
 
-const KEEP_SHARES: &str = ". If the marking stays the same, `edit --keep-shares` keeps the partners and their terms";
+const END_SHARES: &str = "to take the record from its partners and save this, repeat it with --end-shares";
 
 /// Prints the document of an own record, with its version.
 pub(super) async fn print_document(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Result<(), Failure> {
@@ -70,10 +70,30 @@ impl Replaced<'_> {
 /// What an edit does to the record's shares.
 #[derive(Debug, Clone, Copy, Default, Args)]
 pub(crate) struct Shares {
-    /// Keep the partners and their terms: another person approves, and then each gets the new version. The marking must
-    /// stay the same
+    /// Request a correction, which keeps the partners and their terms [default for a shared record]
     #[arg(long)]
     pub(super) keep_shares: bool,
+    /// Save at once, although the partners lose the record until it is shared again
+    #[arg(long, conflicts_with = "keep_shares")]
+    pub(super) end_shares: bool,
+}
+
+impl Shares {
+    /// A stricter marking is no correction, because it must not wait for an approver.
+    fn needs_correction(self, before: &Record, document: &Document) -> bool {
+        let is_stricter = before.marking().is_some_and(|old| document.marking().is_stricter_than(&old));
+        self.keep_shares || (before.has_shares_to_keep() && !self.end_shares && !is_stricter)
+    }
+}
+
+fn refused(before: &Record, error: CallError) -> Failure {
+    // After a restore or an annulment, a record can be saved that cannot be corrected.
+    let is_paused = matches!(error.reason(), Some(Reason::VersionLost | Reason::RecordState))
+        && matches!(before.state, RecordState::Draft | RecordState::Shared)
+        && before.has_shares_to_keep();
+    let needs_end = is_paused || error.reason() == Some(Reason::SharesWouldEnd);
+    let failure = asked(before.id).refused(error);
+    if needs_end { failure.next(END_SHARES) } else { failure }
 }
 
 /// Replaces the document of an own record.
@@ -100,11 +120,11 @@ pub(super) async fn replace(
     shares: Shares,
 ) -> Result<(), Failure> {
     let id = before.id;
-    if shares.keep_shares {
-        return correct(session, node, etag, id, document).await;
+    if shares.needs_correction(before, document) {
+        return correct(session, node, etag, before, document).await;
     }
     confirm_other_marking(session, before, document)?;
-    let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
+    let updated = Record::update(node, id, etag, document, shares.end_shares).await.map_err(|error| refused(before, error))?;
     show_saved(session, etag, &updated)?;
     if updated.etag == etag {
         return Ok(());
@@ -124,14 +144,14 @@ async fn correct(
     session: &mut Session<'_>,
     node: &Node,
     etag: VersionId,
-    id: RecordId,
+    before: &Record,
     document: &Document,
 ) -> Result<(), Failure> {
-    match Record::correct(node, id, etag, document).await {
+    match Record::correct(node, before.id, etag, document).await {
         Ok(RecordChange::Done(saved)) => show_saved(session, etag, &saved),
         // A correction makes no command for the list, so there is nothing to sign.
         Ok(RecordChange::Pending(approval)) => approve::deferred(session, node, *approval, |_| false).await,
-        Err(error) => Err(asked(id).refused(error)),
+        Err(error) => Err(refused(before, error)),
     }
 }
 
@@ -187,8 +207,7 @@ fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::
     let next = if commands.is_empty() { String::new() } else { format!("\nnext:  {}", commands.join(", and  ")) };
     let note =
         format!("{id} is withdrawn from {}: a changed record is a draft until it is shared again", parties.join(", "));
-    let flag = if id.kind().can_be_corrected() { KEEP_SHARES } else { "" };
-    (!parties.is_empty()).then(|| format!("{note}{flag}{next}"))
+    (!parties.is_empty()).then(|| format!("{note}{next}"))
 }
 
 #[cfg(test)]
@@ -234,7 +253,7 @@ mod tests {
         assert_eq!(
             note(&[onward, share("DE"), share("JP")]).unwrap(),
             format!(
-                "{ID} is withdrawn from CA, DE, JP: a changed record is a draft until it is shared again{KEEP_SHARES}\nnext:  \
+                "{ID} is withdrawn from CA, DE, JP: a changed record is a draft until it is shared again\nnext:  \
                  comity evidence share {ID} --with DE, and  comity release grant {ID} --to CA --purpose 'case 7/27' \
                  --use proceedings"
             )

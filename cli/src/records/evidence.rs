@@ -68,7 +68,8 @@ pub(crate) enum EvidenceCommand {
     Custody(Custody),
     /// Replace the description of one of this member's references; custody and hash stay unchanged
     ///
-    /// Partners lose a shared reference until it is shared again, unless you add --keep-shares.
+    /// For a shared reference this requests a correction, and partners keep it. A stricter marking is saved at once, and
+    /// ends its shares.
     Edit {
         /// The reference
         id: RecordId,

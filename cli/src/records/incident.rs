@@ -39,7 +39,8 @@ pub(crate) enum IncidentCommand {
     },
     /// Replace the document of one of this member's incidents
     ///
-    /// Partners lose a shared incident until it is shared again, unless you add --keep-shares.
+    /// For a shared incident this requests a correction, and partners keep it. A stricter marking is saved at once, and
+    /// ends its shares.
     Edit {
         /// The incident
         id: RecordId,

@@ -57,6 +57,9 @@ pub(crate) enum InquiryCommand {
         /// Replace only this version [default: the file's `version`, or else the current one]
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
+        /// Save it although the partners that have it lose it
+        #[arg(long)]
+        end_shares: bool,
     },
     /// Send requests to partners; another person must approve
     Share(ShareOptions),
@@ -114,11 +117,11 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
             warn_if_overdue(session, &document);
             if dry_run { show_dry_run(session, &document) } else { super::create(session, &document, request_id).await }
         }
-        InquiryCommand::Edit { id, file, etag } => {
+        InquiryCommand::Edit { id, file, etag, end_shares } => {
             ensure_kind(KIND, id)?;
             let Versioned { version, document } = read_document(session, KIND, &file).await?;
             warn_if_overdue(session, &document);
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, Shares::default())
+            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, Shares { end_shares, ..Shares::default() })
                 .await
         }
         InquiryCommand::Share(options) => super::share(session, KIND, options).await,

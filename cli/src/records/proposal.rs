@@ -43,10 +43,11 @@ pub(crate) enum ProposalCommand {
     },
     /// Replace the document of one of this member's proposals
     ///
-    /// Partners lose a shared proposal until it is shared again, unless you add --keep-shares.
+    /// For a shared proposal this requests a correction, and partners keep it. A stricter marking is saved at once, and
+    /// ends its shares.
     /// A file from `show --document` is refused if the proposal has changed since.
     #[command(
-        after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml --keep-shares"
+        after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml --end-shares"
     )]
     Edit {
         /// The proposal
@@ -121,9 +122,6 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
             if dry_run {
                 if version.is_some() {
                     session.output.note("the node is not called, so the file's version is not checked");
-                }
-                if shares.keep_shares {
-                    session.output.note("only the node can tell whether the shares can be kept: the marking must stay");
                 }
                 return show_dry_run(session, &document);
             }

@@ -57,6 +57,7 @@ pub use agreed_list::{AgreedList, EntryView, ListView};
 pub use approvals::Approvals;
 pub use approvals::details::ApprovalDetails;
 pub use approvals::keys::RequestKey;
+pub use records::drafting::IfShared;
 pub use approvals::review_reasons::{NewReviewReasons, ReviewReasonsView};
 pub use approvals::set_items::{ItemQuery, ItemView};
 pub use approvals::view::{ApprovalView, ApprovalWarnings, Decided, SetDecision, SetView, Signing, ToSign};

@@ -14,7 +14,7 @@ pub(crate) mod custody;
 mod damage;
 mod draft_pages;
 pub(crate) mod draft_writes;
-mod drafting;
+pub(crate) mod drafting;
 mod dropped_links;
 pub(crate) mod early_links;
 pub(crate) mod feed;
@@ -326,6 +326,7 @@ impl From<RecordError> for AppError {
             RecordError::BeingTabled { approval, .. } => {
                 Self::OtherApproval { reason: Reason::BeingTabled, approval, problem }
             }
+            RecordError::SharesWouldEnd { .. } => Self::Precondition { reason: Reason::SharesWouldEnd, problem },
             RecordError::Recalled { .. } => Self::Precondition { reason: Reason::RecordRecalled, problem },
             RecordError::VersionLost { .. } => Self::Precondition { reason: Reason::VersionLost, problem },
             RecordError::TakenBackSince { .. } | RecordError::OtherTermsSince { .. } => {

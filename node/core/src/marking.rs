@@ -165,6 +165,17 @@ impl Marking {
             && self.handling >= other.handling
     }
 
+    /// Whether it is at least as strict as `other` in every respect, and stricter in one.
+    pub fn is_stricter_than(&self, other: &Self) -> bool {
+        self.is_at_least(other) && !other.is_at_least(self)
+    }
+
+    /// Whether it is `other`, at most with more parties in `releasable_to`. Every decision to share still holds then.
+    pub fn only_adds_parties_to(&self, other: &Self) -> bool {
+        let with_same_parties = Self { releasable_to: other.releasable_to.clone(), ..self.clone() };
+        with_same_parties == *other && self.releasable_to.is_superset(&other.releasable_to)
+    }
+
     /// Whether it is at most restricted, without caveats or compartments.
     pub fn is_routine(&self) -> bool {
         self.tier <= Tier::Restricted && self.caveats.is_empty() && self.compartments.is_empty()

@@ -207,6 +207,8 @@ crate::words! {
         CorrectionWaits = "CORRECTION_WAITS",
         /// The message names it. Its author withdraws it with `comity approve withdraw`.
         RequestWaits = "REQUEST_WAITS",
+        /// Request a correction, or add `--end-shares`.
+        SharesWouldEnd = "SHARES_WOULD_END",
         AmendedSince = "AMENDED_SINCE",
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
         /// It is unknown on what terms the partner has the record.

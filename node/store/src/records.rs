@@ -137,7 +137,22 @@ impl Records {
         revision: Revision,
         closed: Hex32,
     ) -> Result<StoredRecord, RecordError> {
-        self.revise_by(id, expected, revision, Change { closed: Some(closed), kept: None }).await
+        self.revise_by(id, expected, revision, Change { closed: Some(closed), ..Change::default() }).await
+    }
+
+    /// As [`Records::revise`], unless that would end a share. `closed` is as for [`Records::revise_after_ballot`].
+    ///
+    /// # Errors
+    /// As [`Records::revise`] and [`StoredRecord::expect_no_share_ends`].
+    #[boxed]
+    pub async fn revise_unless_shared(
+        &self,
+        id: RecordId,
+        expected: VersionId,
+        revision: Revision,
+        closed: Option<Hex32>,
+    ) -> Result<StoredRecord, RecordError> {
+        self.revise_by(id, expected, revision, Change { closed, kept: None, must_end_no_share: true }).await
     }
 
     /// Stores the version of a handover or a correction. The shares of the parties in `kept` stay, on the same terms.
@@ -154,7 +169,7 @@ impl Records {
         kept: BTreeSet<MemberId>,
         closed: Option<Hex32>,
     ) -> Result<StoredRecord, RecordError> {
-        self.revise_by(id, expected, revision, Change { closed, kept: Some(kept) }).await
+        self.revise_by(id, expected, revision, Change { closed, kept: Some(kept), ..Change::default() }).await
     }
 
     async fn revise_by(
@@ -373,8 +388,10 @@ async fn save_all(
     revised: Vec<(RecordId, VersionId, Revision)>,
 ) -> Result<BTreeMap<RecordId, VersionId>, RecordError> {
     // A rollback does not undo the note that a shared version is taken back, so all versions are compared first.
-    for (id, expected, _) in &revised {
-        rows::require(connection, sealer, *id).await?.expect_revisable(*expected)?;
+    for (id, expected, revision) in &revised {
+        let row = rows::require(connection, sealer, *id).await?;
+        row.expect_revisable(*expected)?;
+        row.expect_no_share_ends(&revision.document, revision.at)?;
     }
     create_all(connection, sealer, new).await?;
     let mut versions = BTreeMap::new();

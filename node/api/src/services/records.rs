@@ -5,7 +5,7 @@ mod feed;
 
 use std::sync::Arc;
 
-use comity_app::{Asked, Author, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
+use comity_app::{Asked, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
 use comity_core::access::Touched;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
@@ -137,7 +137,8 @@ impl v1::record_service_server::RecordService for Records {
         // Receives the new version, unless this call is a repetition.
         let (made, mut revised) = oneshot::channel();
         let revise = move |node: Arc<Node>, author| async move {
-            let own = node.records.update_record(&author, id, expected, &request.document).await;
+            let if_shared = if request.end_shares { IfShared::EndShares } else { IfShared::Refuse };
+            let own = node.records.update_record(&author, id, expected, &request.document, if_shared).await;
             // The receiver is gone if the caller's deadline has passed.
             let _ = made.send(own.map_err(status::of)?);
             Ok(v1::GetRecordRequest { id: id.to_string(), with_grants: false })

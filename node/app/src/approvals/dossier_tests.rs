@@ -138,7 +138,7 @@ async fn an_edit_ends_a_dossier_before_and_after_its_approval() {
     approve(&node, &approved).await.unwrap();
     let row = node.stored(tape).await;
     let edited = json!({ "title": "The tape", "marking": row.document.marking(), "material": "audio", "sha256": Hex32([7; 32]) }).to_string();
-    node.records.update_record(&operator(), tape, row.version, edited.as_bytes()).await.unwrap();
+    node.records.update_record(&operator(), tape, row.version, edited.as_bytes(), crate::IfShared::EndShares).await.unwrap();
     assert_eq!(approve(&node, &pending).await, Err(Reason::VersionChanged));
     assert_eq!(write(&node, operator(), &approved, |_| ()).await, Err(Reason::VersionChanged));
     let again = node.approvals.approval(&operator(), &ask(&node, &entry).await.unwrap()).await.unwrap();

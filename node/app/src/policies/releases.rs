@@ -200,7 +200,7 @@ impl Policies {
                 {
                     format!(
                         "the new text links {record} to an annulled entry, which would pause its share with {party}: \
-                         edit the record, which ends its shares, and share it again"
+                         edit the record with --end-shares, and share it again"
                     )
                 }
                 None => continue,

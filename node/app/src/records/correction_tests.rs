@@ -294,3 +294,41 @@ async fn the_erasure_of_a_record_reaches_the_text_of_its_correction() {
     let payload = node.store.approvals().get(&id).await.unwrap().unwrap().payload;
     assert!(!String::from_utf8(payload).unwrap().contains("Quorvath"));
 }
+
+#[tokio::test]
+async fn an_edit_ends_a_share_only_if_it_says_so_or_makes_the_marking_stricter() {
+    use crate::IfShared::{EndShares, Refuse};
+    let node = node().await;
+    for (old, new, if_shared, is_saved) in [
+        ("A title", "A better title", Refuse, false),
+        ("confidential", "restricted", Refuse, false),
+        ("confidential", "secret", Refuse, true),
+        ("A title", "A better title", EndShares, true),
+    ] {
+        let record = evidence(&node, "confidential", &[]).await;
+        node.approve(node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap())
+            .await;
+        let row = node.stored(record).await;
+        let document = String::from_utf8(row.document.to_json()).unwrap().replace(old, new);
+        let saved = node.records.update_record(&operator(), record, row.version, document.as_bytes(), if_shared).await;
+        assert_eq!(saved.err().map(|error| error.reason()), (!is_saved).then_some(Reason::SharesWouldEnd), "{new}");
+        assert_eq!(node.stored(record).await.shares.is_empty(), is_saved, "{new}");
+    }
+}
+
+#[tokio::test]
+async fn a_correction_adds_a_state_to_the_marking_and_gives_it_nothing() {
+    let node = node().await;
+    let document = json!({"title": "A", "marking": {"tier": "official", "releasable_to": ["DE"]}, "material": "audio"});
+    let document = document.to_string();
+    let record = node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await;
+    let record = record.unwrap().id;
+    node.approve(node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap())
+        .await;
+    let replaced = correct(&node, record, r#"["DE"]"#, r#"["CA"]"#).await;
+    assert_eq!(replaced.unwrap_err().reason(), Reason::SharesWouldEnd);
+    node.approve(correct(&node, record, r#"["DE"]"#, r#"["CA","DE"]"#).await.unwrap().unwrap()).await;
+    let row = node.stored(record).await;
+    assert_eq!(row.document.marking().releasable_to.len(), 2);
+    assert_eq!(row.shares.into_keys().collect::<Vec<_>>(), [member("DE")]);
+}

@@ -23,7 +23,7 @@ impl Records {
     /// for another person's approval is returned. The same document changes nothing.
     ///
     /// # Errors
-    /// As [`Self::update_record`], or the marking differs, or a share is paused so that it would carry no new version.
+    /// As [`Self::update_record`], or the marking differs by more than further parties, or a share is paused so that it would carry no new version.
     #[boxed]
     pub async fn correct_record(
         &self,
@@ -39,13 +39,14 @@ impl Records {
         }
         ensure_not_taken_back(&row)?;
         let document = self.edited_document(author, &row, document).await?;
-        // INVARIANT: people decided on each share under one marking, so another marking needs new decisions.
-        if document.marking() != row.document.marking() {
+        // INVARIANT: people decided on each share under one marking, so another marking needs new decisions. A further
+        // party in it gets nothing without a share of its own.
+        if !document.marking().only_adds_parties_to(row.document.marking()) {
             let problem = format!(
-                "a correction keeps the marking of {id}. To change the marking, edit the record, which ends its shares, \
-                 and share it again"
+                "a correction can only add states to the marking of {id}. For any other change of the marking, end its \
+                 shares, and share it again"
             );
-            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+            return Err(AppError::Precondition { reason: Reason::SharesWouldEnd, problem });
         }
         if document == row.document {
             return self.ensure_may_leave(&row).map(|()| None);

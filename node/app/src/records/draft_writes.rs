@@ -217,6 +217,7 @@ impl Records {
         let whole = comity_core::canonical::to_vec(&proposal);
         let document = self.check_document(author, RecordKind::Proposal, &whole).await?;
         let document = self.stored_if_unchanged(&before.document, document).await;
+        before.expect_no_share_ends(&document, comity_system::now())?;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
         Ok(Checked::Revised(Box::new((id, expected, Revision { version, document, author, at, salts }))))
     }

@@ -14,6 +14,15 @@ use crate::records::shown::ShownRecord;
 use crate::records::view::RecordView;
 use crate::repeated::{Created, create_once};
 
+/// What an edit does if the record is shared.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IfShared {
+    /// It is refused, unless it makes the marking stricter.
+    Refuse,
+    /// All partners lose the record.
+    EndShares,
+}
+
 impl Records {
     /// Stores a draft. Repeating the request id with the same document returns the first result.
     ///
@@ -71,7 +80,8 @@ impl Records {
     /// Replaces the document of an own record. The same document changes nothing, unless a later version was lost.
     ///
     /// # Errors
-    /// There is none, it has changed meanwhile, it is withdrawn or recalled, or its ballot is open or adopted it.
+    /// There is none, it has changed meanwhile, it is withdrawn or recalled, or its ballot is open or adopted it. Or
+    /// it is shared, and `if_shared` refuses that.
     #[boxed]
     pub async fn update_record(
         &self,
@@ -79,6 +89,7 @@ impl Records {
         id: RecordId,
         expected: VersionId,
         document: &[u8],
+        if_shared: IfShared,
     ) -> Result<ShownRecord, AppError> {
         let before = self.own_row(author, id).await?;
         if before.document.kind() == RecordKind::InquiryReply {
@@ -86,6 +97,14 @@ impl Records {
             return Err(AppError::Precondition { reason: Reason::RecordState, problem });
         }
         let document = self.edited_document(author, &before, document).await?;
+        if if_shared == IfShared::Refuse {
+            // The store checks again, but no note may be written for an edit that is refused.
+            before.expect_revisable_to(expected, &document, self.unsuccessful_ballot(&before))?;
+            before.expect_no_share_ends(&document, comity_system::now())?;
+            if document != before.document && !document.marking().is_stricter_than(before.document.marking()) {
+                self.policies.ensure_no_lost_share(id).await?;
+            }
+        }
         self.note_dropped_links(author, &before, &document).await?;
         let revision = Revision {
             version: fresh::version()?,
@@ -94,9 +113,11 @@ impl Records {
             at: comity_system::now(),
             salts: [fresh::salt()?, fresh::salt()?],
         };
-        let row = match self.unsuccessful_ballot(&before) {
-            Some(closed) => self.store.records().revise_after_ballot(id, expected, revision, closed).await?,
-            None => self.store.records().revise(id, expected, revision).await?,
+        let records = self.store.records();
+        let row = match (if_shared, self.unsuccessful_ballot(&before)) {
+            (IfShared::Refuse, closed) => records.revise_unless_shared(id, expected, revision, closed).await?,
+            (IfShared::EndShares, Some(closed)) => records.revise_after_ballot(id, expected, revision, closed).await?,
+            (IfShared::EndShares, None) => records.revise(id, expected, revision).await?,
         };
         self.show_own(author, row).await
     }

@@ -131,10 +131,14 @@ impl Record {
         Vec::from_iter(BTreeSet::from_iter(self.shared_with.iter().copied().chain(holders)))
     }
 
-    /// Whether it has shares that [`Self::correct`] would keep, and an edit would end.
+    /// Whether it has shares that an edit would end.
+    pub fn has_shares_in_force(&self) -> bool {
+        self.all_shares.iter().any(|share| share.until.is_none_or(|until| until > Timestamp::now()))
+    }
+
+    /// Whether it has shares that [`Self::correct`] would keep.
     pub fn has_shares_to_keep(&self) -> bool {
-        let is_in_force = |share: &Share| share.until.is_none_or(|until| until > Timestamp::now());
-        self.kind.can_be_corrected() && self.all_shares.iter().any(is_in_force)
+        self.kind.can_be_corrected() && self.has_shares_in_force()
     }
 
     /// The parties that lose it with an edit.

@@ -22,6 +22,8 @@ pub(super) struct Change {
     pub(super) closed: Option<Hex32>,
     /// The parties whose shares stay. Such a version is no check of a record whose later version was lost.
     pub(super) kept: Option<BTreeSet<MemberId>>,
+    /// Whether it is refused if it would end a share.
+    pub(super) must_end_no_share: bool,
 }
 
 pub(super) async fn revise(
@@ -35,6 +37,9 @@ pub(super) async fn revise(
 ) -> Result<StoredRecord, RecordError> {
     let found = rows::require(connection, sealer, id).await?;
     found.expect_revisable_to(expected, &revision.document, change.closed)?;
+    if change.must_end_no_share {
+        found.expect_no_share_ends(&revision.document, revision.at)?;
+    }
     if change.kept.is_some() {
         lost_version::expect_up_to_date(erasures, &found)?;
     }

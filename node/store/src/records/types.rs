@@ -203,6 +203,20 @@ impl StoredRecord {
         Ok(())
     }
 
+    /// INVARIANT: an edit ends no share unasked. A stricter marking asks for that, and must not wait for anybody.
+    ///
+    /// # Errors
+    /// Saving the document would end a share that holds at this time.
+    pub fn expect_no_share_ends(&self, document: &Document, at: Timestamp) -> Result<(), RecordError> {
+        let holding = self.shares.iter().filter(|(_, share)| share.until.is_none_or(|until| at < until));
+        let parties: Vec<MemberId> = holding.map(|(party, _)| *party).collect();
+        let is_stricter = document.marking().is_stricter_than(self.document.marking());
+        if parties.is_empty() || is_stricter || self.is_unchanged_by(document) {
+            return Ok(());
+        }
+        Err(RecordError::SharesWouldEnd { id: self.id, parties })
+    }
+
     /// Whether saving this document changes nothing. A version that is known to be replaced is always saved anew.
     pub(super) fn is_unchanged_by(&self, document: &Document) -> bool {
         self.document == *document && self.lost_version.as_ref().is_none_or(|lost| lost.is_saved_again)
@@ -249,6 +263,11 @@ pub enum RecordError {
     WrongState { id: RecordId, state: RecordState, wanted: &'static [RecordState] },
     #[error("{id} is being tabled by approval {approval}: wait until that is done, or refuse or withdraw it")]
     BeingTabled { id: RecordId, approval: String },
+    #[error(
+        "{id} is shared with {}, and this edit would end that: nothing was stored",
+        parties.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", ")
+    )]
+    SharesWouldEnd { id: RecordId, parties: Vec<MemberId> },
     #[error("{id} was recalled on {at}: what is to be shown again is drafted anew")]
     Recalled { id: RecordId, at: Timestamp },
     #[error("{id} was withdrawn or recalled after the restored backup was made: make a new draft")]

@@ -101,7 +101,7 @@ pub(super) async fn one(records: usize) -> Result<(Row, String), Problem> {
     for id in edited {
         let version = field.node.records.record(&author, id).await?.version;
         let begin = Instant::now();
-        field.node.records.update_record(&author, id, version, &document).await?;
+        field.node.records.update_record(&author, id, version, &document, comity_app::IfShared::EndShares).await?;
         queued += field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;
         let pulled = field.pull(begin).await?;
         took.push(begin.elapsed());

@@ -223,7 +223,7 @@ impl Play {
         let mut version = Version { etag: String::new(), marking, links: &shown ^ &BTreeSet::from_iter(link) };
         let (id, planted) = (record.id.clone(), model.canaries.len());
         let document = self.model.document(n, (record.owner, record.kind), &version, &self.ministries.entry);
-        let request = v1::UpdateRecordRequest { id, etag, document, ..Default::default() };
+        let request = v1::UpdateRecordRequest { id, etag, document, end_shares: true, ..Default::default() };
         let answer = Answer::of(self.ministries.node(author).records().update_record(request).await);
         version.links.extend(hidden);
         if self.outcome(author, &format!("edit {n}, {version}"), verdict, &answer)? {

@@ -116,9 +116,16 @@ impl Record {
         Self::read(node.records().create_record(request).await?.into_inner())
     }
 
-    /// Replaces a version. A shared record becomes a draft.
-    pub async fn update(node: &Node, id: RecordId, etag: VersionId, document: &Document) -> Result<Self, CallError> {
+    /// Replaces a version. A shared record is refused, unless it gets a stricter marking or `end_shares` holds.
+    pub async fn update(
+        node: &Node,
+        id: RecordId,
+        etag: VersionId,
+        document: &Document,
+        end_shares: bool,
+    ) -> Result<Self, CallError> {
         let request = v1::UpdateRecordRequest {
+            end_shares,
             id: id.to_string(),
             etag: etag.to_string(),
             document: document.to_json(),

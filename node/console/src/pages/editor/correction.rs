@@ -26,13 +26,27 @@ texts! { struct Words {
 /// The name of the button.
 const CORRECT: &str = "correct";
 
-/// Puts the button before the one that saves, if the record has shares to keep.
+/// The hidden field of a form whose button says that it ends the shares.
+const END_SHARES: &str = "end_shares";
+
+/// Makes the button that saves a shared record say what it ends, and puts that for a correction before it.
 pub(crate) fn offer(language: Language, record: &Record, save: &mut Confirm) {
-    if record.has_shares_to_keep() {
-        let words = Words::of(language);
-        save.preferred = Some(Preferred { sentence: words.sentence, button: words.request, name: CORRECT });
+    let words = Words::of(language);
+    if record.has_shares_in_force() {
         words.end.clone_into(&mut save.button);
     }
+    if record.has_shares_to_keep() {
+        save.preferred = Some(Preferred { sentence: words.sentence, button: words.request, name: CORRECT });
+    }
+}
+
+/// The hidden field that goes with [`offer`]. A record may be shared after its form was opened.
+pub(crate) fn hidden_field(record: &Record) -> (&'static str, String) {
+    (END_SHARES, if record.has_shares_in_force() { "yes" } else { "" }.to_owned())
+}
+
+pub(crate) fn ends_shares(visit: &Visit) -> bool {
+    !visit.typed(END_SHARES).is_empty()
 }
 
 pub(crate) fn is_pressed(visit: &Visit) -> bool {

@@ -57,8 +57,8 @@ pub(crate) struct StepForm {
     form: Form,
     pub(crate) hidden: Vec<(&'static str, String)>,
     parts: Vec<Part>,
-    /// Whether it belongs to a stored draft, which has a task list.
-    is_stored: bool,
+    /// Whether a second button saves, and returns to the task list.
+    can_leave: bool,
     /// Whether the form shows errors. If it does, several folded parts can be open at once.
     has_errors: bool,
     confirm: Confirm,
@@ -92,7 +92,7 @@ impl StepForm {
             theirs: merged.conflicts.into_iter().map(theirs).collect(),
             form: visit.form(),
             hidden: merged.seen.into_iter().map(|seen| (SEEN, seen)).collect(),
-            is_stored: false,
+            can_leave: false,
             has_errors: visit.problem.is_some(),
             parts: parts(visit, merged.groups),
             confirm: Confirm::new(visit.language, sentence, words.save),
@@ -102,7 +102,9 @@ impl StepForm {
     /// For a shared record, only the button that says so saves at once and ends the shares.
     fn offer_correction(&mut self, language: Language, record: &Record) {
         correction::offer(language, record, &mut self.confirm);
-        if self.confirm.preferred.is_some() {
+        self.hidden.push(correction::hidden_field(record));
+        self.can_leave = !record.has_shares_in_force();
+        if record.has_shares_in_force() {
             for part in &mut self.parts {
                 part.buttons.retain(|(value, _)| Some(*value) != part.list);
             }
@@ -225,11 +227,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
         let mut form = StepForm::new(visit, (self.step.readers)(language).to_owned(), self.merged(), sentence);
         form.hidden.extend([(PAGE, self.step.name.to_owned()), (ETAG, record.etag.to_string())]);
         form.hidden.push((marking::BACK, visit.carried(marking::BACK).to_owned()));
-        form.is_stored = true;
-        // The node refuses a correction with another marking.
-        if self.step.name != marking::PAGE {
-            form.offer_correction(language, record);
-        }
+        form.offer_correction(language, record);
         let banners = self.context.incidents.iter().chain([record]).map(|record| record.banner.as_str());
         let marking = HighestMarking::of(banners).and(&marking::chosen(visit));
         let address = format!("{}/{}", T::PATH, record.id);
@@ -279,7 +277,8 @@ impl<'a, T: Draft> StepPage<'a, T> {
         if correction::is_pressed(visit) {
             return correction::request(visit, record, &document, format!("{}/{}", T::PATH, record.id), on_page).await;
         }
-        let saved = Record::update(visit.node(), record.id, record.etag, &document).await.map_err(on_page)?;
+        let saved = Record::update(visit.node(), record.id, record.etag, &document, correction::ends_shares(visit)).await;
+        let saved = saved.map_err(on_page)?;
         let sentences = [
             Some(self::saved(language, record, (self.step.title)(language))),
             edited.has_other_changes.then(|| words.combined.to_owned()),

@@ -16,8 +16,10 @@ texts! { struct Words {
     caption: "Edit the draft", "Modifier le projet";
     intro: "Complete the sections in any order. Each is saved on your ministry’s node, so you or a colleague can return to it later.", "Remplissez les rubriques dans l’ordre de votre choix. Chacune est enregistrée sur le nœud de votre ministère : vous pouvez y revenir plus tard, tout comme vos collègues.";
     shared: "This version is shared with {}. Saving a change ends their access until you share the new version.", "Cette version est partagée avec {}. L’enregistrement d’une modification met fin à cet accès jusqu’au partage de la nouvelle version.";
-    correction: "{} For anything but its marking, you can request a correction instead, which keeps their access and terms.",
-        "{} Sauf pour le marquage, vous pouvez plutôt demander une correction, qui maintient leur accès et leurs conditions.";
+    correction: "{} You can request a correction instead, which keeps their access and terms. It can add states to the marking, \
+        and change nothing else of that.",
+        "{} Vous pouvez plutôt demander une correction, qui maintient leur accès et leurs conditions. Elle ne peut \
+        modifier le marquage que pour y ajouter des États.";
     closed: "This record was withdrawn or recalled, so it can no longer be edited.", "Ce document a été retiré ou rappelé : il ne peut plus être modifié.";
     tabled: "This proposal cannot be edited, because a ballot on it is open or has adopted it. To change an adopted text, propose an amendment to the entry.", "Cette proposition ne peut pas être modifiée, car un scrutin est en cours ou l’a adoptée. Pour changer un texte adopté, proposez une modification de l’inscription.";
     common: "These passages for publication also appear in your assessment or your sources. Reword them if they disclose anything sensitive:", "Ces passages destinés à la publication figurent aussi dans votre évaluation ou vos sources. Reformulez-les s’ils révèlent un élément sensible :";

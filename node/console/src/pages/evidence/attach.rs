@@ -88,7 +88,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let items = Vec::from_iter(lists.into_iter().filter(|it| !it.choices.is_empty()).map(|it| it.many().into()));
     let mut confirm = Confirm::new(language, step_page::effect(language, &record), words.save);
     correction::offer(language, &record, &mut confirm);
-    let form = (!items.is_empty()).then(|| CompleteForm::new(visit.form(), items, confirm));
+    let (field, value) = correction::hidden_field(&record);
+    let form = (!items.is_empty()).then(|| CompleteForm::new(visit.form(), items, confirm).hidden(field, value));
     let page = Attach { words, search: visit.search(words.search, words.search_hint), nothing, form };
     let content = PageContent::new(words.title, marking, &page)?.caption(&evidence.title);
     let content = content.breadcrumbs(vec![(evidence.title, format!("/evidence/{}", record.id))]);
@@ -114,6 +115,6 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     if correction::is_pressed(visit) {
         return correction::request(visit, &record, &document, to, Problem::from).await;
     }
-    let saved = Record::update(visit.node(), record.id, record.etag, &document).await?;
+    let saved = Record::update(visit.node(), record.id, record.etag, &document, correction::ends_shares(visit)).await?;
     Ok(Done::new(to, step_page::saved(language, &record, &language.record_title(&saved))).marked(&saved.banner))
 }
