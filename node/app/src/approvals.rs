@@ -155,7 +155,7 @@ impl From<ApprovalError> for AppError {
 #[cfg(test)]
 mod decided_tests;
 #[cfg(test)]
-mod dossier_tests;
+pub(crate) mod dossier_tests;
 #[cfg(test)]
 mod erasure_tests;
 #[cfg(test)]

@@ -113,17 +113,19 @@ impl Inquiries {
     #[boxed]
     pub async fn fitting_records(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<ShownRecord>, AppError> {
         let (request, inquiry) = self.inquiry(person, id).await?;
-        let mut on_entries = BTreeSet::new();
+        let mut cases = Vec::new();
         for entry in &inquiry.entries {
-            on_entries.extend(self.records.related(person, &LinkTarget::Entry(entry.clone()), None).await?.targets);
+            cases.push(self.records.related(person, &LinkTarget::Entry(entry.clone()), None).await?);
         }
+        let is_on_entry = |record: &RecordView| cases.iter().any(|case| case.has(record));
         let is_meant = |it: &RecordView| matches!(it.body(), Some(ReadBody::Incident(body)) if inquiry.may_mean(&body));
         let mut found = self.in_force(person, RecordKind::Incident, &is_meant).await?;
         let attacks: BTreeSet<LinkTarget> = found.iter().map(|it| LinkTarget::Record(it.id())).collect();
-        let fits = |it: &RecordView| links_to(it, &on_entries) || links_to(it, &attacks);
+        let fits = |it: &RecordView| is_on_entry(it) || links_to(it, &attacks);
         found.extend(self.in_force(person, RecordKind::Evidence, &fits).await?);
-        let incidents = found.iter().filter(|it| links_to(it, &on_entries)).flat_map(RecordView::incidents);
-        let linked: BTreeSet<LinkTarget> = incidents.map(LinkTarget::Record).chain(on_entries.clone()).collect();
+        let incidents = found.iter().filter(|it| is_on_entry(it)).flat_map(RecordView::incidents);
+        let of_cases = cases.iter().flat_map(|case| case.targets.iter().cloned());
+        let linked: BTreeSet<LinkTarget> = incidents.map(LinkTarget::Record).chain(of_cases).collect();
         for target in linked.difference(&attacks) {
             let LinkTarget::Record(id) = target else { continue };
             match self.records.visible(person, *id).await {

@@ -195,6 +195,7 @@ impl TestNode {
         let sealed = SealedItem::new(&item, Hex32([2; 32]));
         let items = vec![ReceivedItem { sealed, item, leaf_index: 0, path: Vec::new(), is_refused: false }];
         let page = ReceivedPage { from, envelope: Vec::new(), items, cursor: Vec::new(), at: comity_system::now() };
+        self.exchange.note_early_links(&page).await.unwrap();
         copies.apply_page(page).await.unwrap();
     }
 

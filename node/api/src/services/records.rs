@@ -63,8 +63,7 @@ impl Records {
     }
 
     /// A version that a call has stored, with the warnings about its links and attacks.
-    async fn stored(&self, author: &SpiffeId, own: ShownRecord, scope: &AccessScope) -> Result<v1::Record, Status> {
-        self.node.records.note_unknown_entries(author, &own).await.map_err(status::of)?;
+    async fn stored(&self, own: ShownRecord, scope: &AccessScope) -> Result<v1::Record, Status> {
         let cautions = convert::cautions(self.node.records.cautions(&own).await.map_err(status::of)?);
         Ok(v1::Record { cautions, ..convert::record(own, scope) })
     }
@@ -123,7 +122,7 @@ impl v1::record_service_server::RecordService for Records {
         if let Some(original) = copy_of.filter(|_| !request.amends.is_empty()) {
             self.node.records.inherit_base(&caller.peer.id, own.id, original).await.map_err(status::of)?;
         }
-        self.stored(&caller.peer.id, own, &scope).await.map(Response::new)
+        self.stored(own, &scope).await.map(Response::new)
     }
 
     async fn update_record(&self, request: Request<v1::UpdateRecordRequest>) -> Result<Response<v1::Record>, Status> {
@@ -147,7 +146,7 @@ impl v1::record_service_server::RecordService for Records {
         let Ok(own) = revised.try_recv() else {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
-        let mut stored = self.stored(&caller.peer.id, own, &scope).await?;
+        let mut stored = self.stored(own, &scope).await?;
         let ended = self.node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)?;
         stored.cautions.extend(convert::cautions(ended));
         Ok(Response::new(stored))

@@ -92,7 +92,7 @@ async fn only_a_cleared_person_approves_and_only_the_requester_writes_what_was_a
     assert!(write(&node, operator(), &id, |_| ()).await.unwrap().contains("The tape"));
 }
 
-pub(super) async fn exhibits_and_omissions(
+pub(crate) async fn exhibits_and_omissions(
     node: &TestNode,
     entry: &EntryId,
     add: &[RecordId],

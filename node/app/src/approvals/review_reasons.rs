@@ -120,7 +120,8 @@ impl Approvals {
         for entry in entries {
             let related = self.records.related(author, &LinkTarget::Entry(entry.clone()), None).await?;
             let mut ids = BTreeSet::new();
-            for record in related.targets.iter().filter_map(|target| by_link.get(target)).flatten() {
+            let linking = related.targets.iter().filter_map(|target| by_link.get(target)).flatten();
+            for record in linking.filter(|record| related.has(record)) {
                 ids.insert(record.id());
                 // A partner's national wording can count as a higher tier here.
                 let tier = self.policies.tier_here(record.id().originator(), record.marking());

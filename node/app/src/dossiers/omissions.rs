@@ -34,8 +34,8 @@ pub struct OmittedRecord {
 
 /// What one person may see of the links that the store has no index of.
 pub(super) struct OtherLinks {
-    /// The partners' evidence, each with its links.
-    partners: Vec<(Vec<LinkTarget>, RecordView)>,
+    /// The partners' evidence.
+    partners: Vec<RecordView>,
     /// When the person could first know of each copy that it links to. Such a link comes together with the copy.
     arrivals: BTreeMap<RecordId, Timestamp>,
     /// The links that edits have removed from own evidence.
@@ -109,8 +109,8 @@ impl Dossiers {
 
     pub(super) async fn other_links(&self, person: &SpiffeId) -> Result<OtherLinks, AppError> {
         let partners = self.records.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
-        let partners = Vec::from_iter(partners.into_iter().map(|view| (view.links(), view)));
-        let linked = BTreeSet::from_iter(partners.iter().flat_map(|(links, _)| records_among(links)));
+        let links: Vec<LinkTarget> = partners.iter().flat_map(RecordView::links).collect();
+        let linked: BTreeSet<RecordId> = records_among(&links).collect();
         let linked = linked.into_iter().filter(|id| id.originator() != self.members.member());
         let mut arrivals = BTreeMap::new();
         for step in Vec::from_iter(linked).chunks(ROWS_PER_PAGE) {
@@ -134,6 +134,8 @@ impl Dossiers {
         let related = self.records.related(person, &LinkTarget::Entry(selection.entry.clone()), None).await?;
         let on_entry = self.linking_to(related.targets.iter().cloned().collect()).await?;
         let mut own = self.all_visible(person, on_entry).await?;
+        own.retain(|row| related.has_by(row.id, row.document.links()));
+        let partners: Vec<_> = other.partners.iter().map(|copy| (related.void.without(copy), copy)).collect();
 
         let is_earlier = |list_time| !may_precede(requested, list_time);
         let asked = CaseId::Entry(selection.entry.clone());
@@ -145,7 +147,7 @@ impl Dossiers {
             let links = row.document.links();
             scope.add_incidents(links, row.written > requested || !scope.was_on_entry(links));
         }
-        for (links, copy) in &other.partners {
+        for (links, copy) in &partners {
             if scope.related.has_any(links) {
                 scope.add_incidents(links, other.has_come_since(requested, links, copy) || !scope.was_on_entry(links));
             }
@@ -158,7 +160,8 @@ impl Dossiers {
 
         let left_out = BTreeMap::from_iter(selection.left_out.iter().map(|omitted| (omitted.record, &omitted.why)));
         let mut others = self.linking_to(scope.incidents.keys().cloned().collect()).await?;
-        others.extend(other.dropped.iter().filter(|(_, link)| scope.has(link)).map(|(id, _)| id));
+        let dropped = other.dropped.iter().filter(|(id, link)| scope.has(link) && !scope.related.void.has(*id, link));
+        others.extend(dropped.map(|(id, _)| id));
         others.extend(left_out.keys());
         own.extend(self.all_visible(person, others).await?);
 
@@ -169,7 +172,7 @@ impl Dossiers {
                 found.push(self.own_omission(row, &scope, left_out.get(&row.id).copied()));
             }
         }
-        for (links, copy) in other.partners.iter().filter(|(links, _)| scope.has_any(links)) {
+        for (links, copy) in partners.iter().filter(|(links, _)| scope.has_any(links)) {
             found.push(OmittedRecord {
                 id: copy.id(),
                 version: copy.version(),

@@ -176,7 +176,7 @@ impl Dossiers {
             for earlier in records.versions(own.row.id).await.map_err(InternalError::Store)? {
                 if let Some(document) =
                     records.version(own.row.id, earlier.version).await.map_err(InternalError::Store)?
-                    && related.has_any(document.links())
+                    && related.has_by(own.row.id, document.links())
                     && self.policies.is_cleared(author, self.members.member(), document.marking(), earlier.at)
                 {
                     rows.push(own.row);

@@ -12,6 +12,7 @@ use comity_store::copies::{CopyError, Progress, ReceivedItem, ReceivedPage};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
+use crate::records::early_links::{note_early_links_of_copies, numbers_in_page};
 
 /// The most copies in one report to their originator.
 const HELD_MAX: usize = view::PAGE_MAX_ITEMS;
@@ -176,6 +177,7 @@ impl Exchange {
             ..AccessRecord::new(comity_system::now(), format!("node of {from}"), access::PAGE_RECEIVED)
         };
         self.access_log.record_access(record).await?;
+        self.note_early_links(&page).await?;
         self.store.copies().apply_page(page).await.map_err(|error| match error {
             CopyError::Store(error) => AppError::Internal(InternalError::Store(error)),
             other => Violations::one("page", FieldProblem::invalid(other.to_string())).into(),
@@ -189,6 +191,15 @@ impl Exchange {
             received_at: comity_system::now(),
         };
         Ok(sign_receipt(&receipt, &self.members.keys().node).to_bytes())
+    }
+
+    /// A recipient has no list, so it knows no number and files nothing under one.
+    pub(crate) async fn note_early_links(&self, page: &ReceivedPage) -> Result<(), AppError> {
+        let linked = self.consensus.read(|list| numbers_in_page(list, page));
+        if linked.is_empty() || !self.members.roster_row().voting {
+            return Ok(());
+        }
+        note_early_links_of_copies(&self.store, &self.members.node_id()?, linked).await
     }
 
     /// Refuses what the originator should not have released, by this node's roster. One of the two rosters is then

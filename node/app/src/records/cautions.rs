@@ -61,7 +61,7 @@ impl Records {
     }
 
     async fn cautions_of_document(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
-        let mut found = self.unknown_entries(document);
+        let mut found = self.cautions_of_links(id, document).await?;
         found.extend(self.cautions_of_text(id, document).await?);
         if let Document::Proposal(proposal) = document
             && !proposal.incidents.is_empty()

@@ -62,8 +62,6 @@ impl Records {
         };
         let occasion = Occasion::Request(author);
         let plan = self.plan_correction(occasion, &correction).await?;
-        // A number that is unused now may have an entry by the time of the approval.
-        self.note_unknown_numbers(author, id, &document).await?;
         if correction.parties.is_empty() {
             return self.commit(occasion, plan).await.map(|()| None);
         }

@@ -46,6 +46,7 @@ impl Records {
         }
         let sent = document;
         let document = self.read_document(author, kind, sent).await?;
+        self.check_new_links(author, None, &document).await?;
         // As it was sent: on a second try, more of its links may get numbers.
         let request =
             request_id.map(|text| Document::from_json(kind, sent).map(|it| RequestId::of_document(text, &it)));
@@ -131,6 +132,7 @@ impl Records {
     ) -> Result<Document, AppError> {
         let mut document = self.read_document(author, before.document.kind(), document).await?;
         self.keep_hidden_links(author, &before.document, &mut document).await?;
+        self.check_new_links(author, Some(before), &document).await?;
         Ok(self.stored_if_unchanged(&before.document, document).await)
     }
 }

@@ -6,6 +6,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
+use comity_store::NationalStore;
 use comity_store::judgements::{AMENDS, Judgement};
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
@@ -144,8 +145,7 @@ impl Records {
 
     /// The newest note with each of these keys.
     pub(crate) async fn note_of_each<T: Note>(&self, keys: &[String]) -> Result<BTreeMap<String, T>, AppError> {
-        let notes = self.store.judgements().last_of(T::KIND, keys).await.map_err(InternalError::Store)?;
-        notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
+        last_notes(&self.store, keys).await
     }
 
     /// The newest note with each key.
@@ -178,6 +178,12 @@ impl Records {
         let mut notes = self.note_of_each(&keys).await?;
         Ok(proposals.into_iter().zip(&keys).filter_map(|(row, key)| Some((row, notes.remove(key)?))).collect())
     }
+}
+
+/// The newest note with each of these keys.
+pub(super) async fn last_notes<T: Note>(store: &NationalStore, keys: &[String]) -> Result<BTreeMap<String, T>, AppError> {
+    let notes = store.judgements().last_of(T::KIND, keys).await.map_err(InternalError::Store)?;
+    notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
 }
 
 fn read<T: Note>(note: &Judgement) -> Result<T, AppError> {

@@ -8,6 +8,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
 use crate::policies::annulled::Amends;
+use crate::records::early_links::VoidLinks;
 use crate::records::view::{RecordFilter, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
@@ -17,6 +18,7 @@ pub(crate) struct Related {
     about: LinkTarget,
     /// Evidence belongs if it links to one of these.
     pub(crate) targets: BTreeSet<LinkTarget>,
+    pub(crate) void: VoidLinks,
     incidents: BTreeSet<RecordId>,
 }
 
@@ -24,7 +26,12 @@ impl Related {
     pub(crate) fn has(&self, record: &RecordView) -> bool {
         record.about().is_some_and(|answered| LinkTarget::Record(answered) == self.about)
             || self.incidents.contains(&record.id())
-            || self.has_any(&record.links())
+            || self.has_any(&self.void.without(record))
+    }
+
+    /// Whether one of these links of an own record, in any of its versions, makes it belong.
+    pub(crate) fn has_by(&self, record: RecordId, links: &[LinkTarget]) -> bool {
+        links.iter().any(|link| self.targets.contains(link) && !self.void.has(record, link))
     }
 
     pub(crate) fn has_any(&self, links: &[LinkTarget]) -> bool {
@@ -47,8 +54,9 @@ impl Records {
             }
         };
         let hidden = self.hidden_among(person, &targets).await?;
+        let void = self.void_links(&targets).await?;
         let targets = targets.into_iter().filter(|target| !hidden.contains(target)).collect();
-        let mut related = Related { about: about.clone(), targets, incidents: BTreeSet::new() };
+        let mut related = Related { about: about.clone(), targets, void, incidents: BTreeSet::new() };
         if kind == Some(RecordKind::Incident) {
             for place in [Position::OWN, Position::RECEIVED] {
                 let evidence = self.all_of(person, RecordKind::Evidence, &|it| related.has(it), place).await?;

@@ -108,8 +108,7 @@ crate::code::codes! {
         MeasuresOfOthers = "MEASURES_OF_OTHERS" { members: Vec<MemberId> },
         #[error("the members have rejected its delisting before, in ballot {:.10}", .ballot.to_string())]
         KeptBefore = "KEPT_BEFORE" { ballot: BallotId },
-        #[error("it links to {entry}, and no entry has this number. \
-            Correct the link, or it will lead to whoever gets the number")]
+        #[error("it links to {entry}, and no entry has this number, so the link counts for nothing")]
         UnknownEntry = "UNKNOWN_ENTRY" { entry: EntryId },
         #[error("{record} had the number {entry} before this entry did, so it may be about somebody else")]
         LinkedBeforeListing = "LINKED_BEFORE_LISTING" { record: RecordId, entry: EntryId },

@@ -118,11 +118,13 @@ texts! { pub(super) struct Words {
         "Vérifiez qu’un élément nouveau est intervenu depuis ce scrutin.";
     unknown_entry: "A link has a number that no entry has",
         "Un lien porte un numéro qui n’est celui d’aucune inscription";
-    correct_link: "Correct {}, or it will lead to whoever gets that number.",
-        "Corrigez {}, sinon il renverra à la personne ou à l’entité qui recevra ce numéro.";
-    linked_before: "An exhibit may be about somebody else", "Une pièce concerne peut-être une autre personne";
-    had_number: "{} had the number {} before this entry did. Read it before it is handed over.",
-        "{} portait le numéro {} avant cette inscription. Lisez-la avant sa remise.";
+    correct_link: "The link to {} counts for nothing, also once somebody gets that number. Correct it.",
+        "Le lien vers {} est sans effet, même une fois ce numéro attribué. Corrigez-le.";
+    linked_before: "Evidence may be about somebody else", "Une pièce concerne peut-être une autre personne";
+    had_number: "{} had the number {} before this entry did, so that link counts for nothing. If this subject is meant, \
+        remove the link, save, and add it again.",
+        "{} portait le numéro {} avant cette inscription : ce lien est donc sans effet. S’il s’agit bien de cette \
+        personne ou entité, supprimez le lien, enregistrez, puis ajoutez-le de nouveau.";
     condition: "The provider of the evidence has set conditions, which your ministry must keep",
         "Le fournisseur de la pièce a posé des conditions, que votre ministère doit respecter";
     condition_text: "Condition {} on {} ({}) says {}.", "La condition {} de {} ({}) prévoit {}.";
