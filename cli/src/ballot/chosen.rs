@@ -89,6 +89,11 @@ fn is_ballot(digits: &str) -> bool {
 }
 
 impl Chosen {
+    /// Whether nobody has named the ballots.
+    pub(super) fn is_filter(&self) -> bool {
+        self.ids.is_empty()
+    }
+
     /// Makes "all open ballots" mean those of one member.
     pub(super) fn by_default_from(mut self, member: MemberId) -> Self {
         self.from.extend((self.ids.is_empty() && self.from.is_empty()).then_some(member));

@@ -51,7 +51,7 @@ pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote,
         )?;
     }
     session.output.working("checking each ballot");
-    let requested = RequestedSet::vote(&node, (&ids, chosen.class), choice, &reason, correct).await;
+    let requested = RequestedSet::vote(&node, (&ids, chosen.class), chosen.is_filter(), choice, &reason, correct).await;
     let requested = requested.map_err(|error| set_refused("votes", error))?;
     let asked: BTreeSet<BallotId> = ballots.iter().map(|ballot| ballot.id).collect();
     let action = BallotAction::Vote { choice, reason, correct };

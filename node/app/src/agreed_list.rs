@@ -13,6 +13,7 @@ mod reading;
 mod recipients_roster;
 mod relistings;
 mod removed;
+pub(crate) mod suppression;
 mod timekeeping;
 pub(crate) mod watch;
 

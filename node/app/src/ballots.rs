@@ -14,7 +14,7 @@ pub(crate) mod entry_attention;
 pub(crate) mod erased;
 mod keys;
 mod last_comparison;
-pub(crate) mod left_out;
+mod left_out;
 pub(crate) mod listed_already;
 pub(crate) mod measure_notes;
 mod measures;

@@ -51,7 +51,7 @@ impl Node {
                 }
                 Place::PartnerCopy => searched.push(self.recalls.send_copies(person, &candidates).await?),
                 Place::Entry if self.agreed_list.ensure_holds_list().is_ok() => {
-                    searched.extend(self.send_texts_of_list(&candidates).await?);
+                    searched.extend(self.send_texts_of_list(&name, &candidates).await?);
                 }
                 // Ballots are read with the entries, and a recipient has neither.
                 Place::Entry | Place::Ballot | Place::Unknown => {}
@@ -89,7 +89,8 @@ impl Node {
         Ok(all.into_iter().filter_map(|it| it.into_holding(|id| fits.get(id).copied())).collect())
     }
 
-    async fn send_texts_of_list(&self, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
+    async fn send_texts_of_list(&self, searched: &NameSearch, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
+        let suppressed = self.agreed_list.suppression_list().await?.entries_of_typed(searched.lower_case());
         let mut entries = BTreeMap::new();
         for view in self.agreed_list.entries(None, true, usize::MAX).await? {
             // An annulled entry has only its measures left.
@@ -105,6 +106,9 @@ impl Node {
             entry.target = Some(LinkTarget::Entry(view.entry.id.clone()));
             if !is_annulled {
                 entry.add_json(&view.text, None, None);
+            }
+            if suppressed.contains(&view.entry.id) {
+                entry.add_name_of_subject("annulment_digests", searched.lower_case().to_owned());
             }
             entry.add_json(&canonical::to_vec(&view.entry.measures), Some("measures"), None);
             entries.insert(view.entry.id, entry);

@@ -146,6 +146,7 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::NotReplaced => ["The measure that replaces it is not attached. Approve the set with the new measures first.", "La mesure qui la remplace n’est pas publiée. Approuvez d’abord le lot des nouvelles mesures."],
         Reason::BeingTabled => ["This proposal is being tabled, so it cannot be changed now.", "Cette proposition est en cours de dépôt : elle ne peut pas être modifiée pour le moment."],
         Reason::SharesWouldEnd => ["Partners have this record, and this change would end their access. Request a correction, or choose to end the sharing.", "Des partenaires détiennent ce document, et cette modification mettrait fin à leur accès. Demandez une correction, ou choisissez de mettre fin au partage."],
+        Reason::AnnulledBefore => ["The states seem to have annulled an entry on this subject, so no filter takes it. Check it on its own page.", "Les États semblent avoir annulé une inscription de cette personne ou entité : aucun filtre ne la retient. Vérifiez-la sur sa propre page."],
         Reason::CorrectionWaits => ["A correction of this text awaits approval. It must be decided first.", "Une correction de ce texte est en attente d’approbation. Il faut d’abord statuer sur celle-ci."],
         Reason::AlreadyAnswered => ["This has already been answered.", "Une réponse a déjà été donnée."],
         Reason::NotListed => ["This entry is no longer listed.", "Cette inscription n’est plus sur la liste."],

@@ -209,6 +209,8 @@ crate::words! {
         RequestWaits = "REQUEST_WAITS",
         /// Request a correction, or add `--end-shares`.
         SharesWouldEnd = "SHARES_WOULD_END",
+        /// Name it by its id, if it is to be listed again.
+        AnnulledBefore = "ANNULLED_BEFORE",
         AmendedSince = "AMENDED_SINCE",
         OtherBallotOpen = "OTHER_BALLOT_OPEN",
         /// It is unknown on what terms the partner has the record.

@@ -16,6 +16,7 @@ mod join;
 mod mention;
 mod name;
 mod profile;
+mod suppression;
 
 pub use self::candidate::{Candidate, Candidates, NamePair, SimilarNames, Support};
 pub use self::contradiction::Contradiction;
@@ -24,6 +25,7 @@ pub use self::evidence::{Join, Reason};
 pub use self::groups::{Decision, Group, Groups};
 pub use self::mention::{Mention, NameDigests, NameForms, NamedEntries};
 pub use self::profile::Profile;
+pub use self::suppression::{SubjectDigests, SuppressionList};
 
 impl Groups {
     /// Joins records with certain evidence. Each record must be given once. If there are several decisions about the same two records,

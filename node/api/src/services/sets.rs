@@ -63,6 +63,7 @@ impl v1::set_service_server::SetService for Sets {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let mut proposals = Vec::new();
+        let is_filter = request.get_ref().is_filter;
         for (index, proposal) in request.into_inner().proposals.into_iter().enumerate() {
             proposals.push(ProposalToTable {
                 id: parse(&format!("proposals[{index}].id"), &proposal.id)?,
@@ -70,14 +71,17 @@ impl v1::set_service_server::SetService for Sets {
                 amends: parse_optional(&format!("proposals[{index}].amends"), &proposal.amends)?,
             });
         }
-        let set = self.node.ballots.ask_table_all(&caller.peer.id, proposals).await.map_err(status::of)?;
+        let mut set = self.node.ballots.ask_table_all(&caller.peer.id, proposals).await.map_err(status::of)?;
+        if is_filter {
+            self.node.ballots.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
+        }
         self.requested(call, set, &scope).await
     }
 
     async fn cast_votes(&self, request: Request<v1::CastVotesRequest>) -> Result<Response<v1::RequestedSet>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let v1::CastVotesRequest { ballots, choice, reason, correct, delistings, .. } = request.into_inner();
+        let v1::CastVotesRequest { ballots, choice, reason, correct, delistings, is_filter, .. } = request.into_inner();
         let choice = convert::from_choice("choice", choice)?;
         let reason = Some(reason).filter(|reason| !reason.is_empty());
         let set = self
@@ -85,7 +89,11 @@ impl v1::set_service_server::SetService for Sets {
             .ballots
             .ask_votes(&caller.peer.id, (ballots, BallotClass::new(delistings)), choice, reason, correct)
             .await;
-        self.requested(call, set.map_err(status::of)?, &scope).await
+        let mut set = set.map_err(status::of)?;
+        if is_filter {
+            self.node.ballots.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
+        }
+        self.requested(call, set, &scope).await
     }
 
     async fn withdraw_ballots(

@@ -50,12 +50,13 @@ impl Approvals {
     }
 
     /// Removes from `annulled` those that are done.
-    pub(super) async fn after_annulments(
+    pub(crate) async fn after_annulments(
         &self,
         annulled: &mut Vec<(EntryId, Vec<PublicText>)>,
     ) -> Result<(), AppError> {
         while let Some((entry, texts)) = annulled.last() {
             if !texts.is_empty() {
+                self.agreed_list.suppress(entry, texts).await?;
                 self.agreed_list.note_relistings_of_annulled(entry, texts).await?;
                 self.ballots.note_mentions(entry, texts).await?;
             }

@@ -12,7 +12,6 @@ use crate::action::{Asked, Author};
 use crate::approvals::keys::RequestKey;
 use crate::approvals::view::{ApprovalView, Depth};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
-use crate::ballots::left_out::left_out;
 use crate::ballots::set_items::Next;
 use crate::ballots::set_requests::AskedSet;
 use crate::boxed::boxed;
@@ -62,25 +61,12 @@ impl Approvals {
         set: &mut AskedSet,
         request: Option<RequestId>,
     ) -> Result<Option<ApprovalView>, AppError> {
-        let Some(mut asked) = set.asked.take() else { return Ok(None) };
         let requesting = self.requesting.lock().await;
-        let keys = asked.action.commands().iter().filter_map(RequestKey::of_command).collect();
-        let waiting = self.waiting_with(author, &keys).await?;
-        if let (Action::Set(action), false) = (&asked.action, waiting.is_empty()) {
-            let numbers: Vec<usize> = (1..=action.items().len()).collect();
-            let mut kept = Vec::new();
-            for item in self.ballots.set_items(action, &BTreeMap::new(), &numbers, |_| false).await? {
-                let Some(other) = RequestKey::of_command(&item.action).and_then(|key| waiting.get(&key)) else {
-                    kept.push(item.action);
-                    continue;
-                };
-                set.left_out.push(left_out(&item.action.about().resource, item.name().to_owned(), waits(other))?);
-            }
-            if kept.is_empty() {
-                return Ok(None);
-            }
-            asked = self.ballots.ask_set(author, kept)?;
-        }
+        let keys: Vec<Option<RequestKey>> = set.commands().iter().map(RequestKey::of_command).collect();
+        let waiting = self.waiting_with(author, &keys.iter().flatten().cloned().collect()).await?;
+        let refusals = keys.iter().map(|key| Some(waits(waiting.get(key.as_ref()?)?))).collect();
+        self.ballots.leave_out(set, refusals).await?;
+        let Some(asked) = set.asked.take() else { return Ok(None) };
         let approval = self.store_request(asked, &author.chain, request).await?;
         drop(requesting);
         self.view_of_request(approval).await.map(Some)

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::CommandAction;
+use comity_core::action::{Action, CommandAction};
+use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::proposal::lost::Parts;
+use comity_core::reason::Reason;
 use comity_core::same_subject::Profile;
 use comity_core::subject::SourceRecord;
 use comity_core::whole_text::Amendment;
@@ -17,6 +19,7 @@ use comity_core::{RecordId, SpiffeId};
 use crate::ballots::listed_already::record;
 use crate::ballots::proposals::{proposal_of, tabled_by};
 use crate::ballots::set_items::text_digests;
+use crate::ballots::set_requests::AskedSet;
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -224,6 +227,36 @@ impl Ballots {
             found.extend(known.other_spellings(mentions, amends));
         }
         Ok(())
+    }
+
+    /// Leaves out of a set what tables or votes for the listing of a subject that seems to have been annulled.
+    ///
+    /// INVARIANT: a filter relists no annulled subject. It takes one along only to object, or to vote against it.
+    ///
+    /// # Errors
+    /// A store cannot be read.
+    #[boxed]
+    pub async fn leave_out_annulled(&self, author: &SpiffeId, set: &mut AskedSet) -> Result<(), AppError> {
+        let Some(Action::Set(action)) = set.asked.as_ref().map(|asked| &asked.action) else { return Ok(()) };
+        if self.consensus.read(annulled_origins).is_empty() {
+            return Ok(());
+        }
+        let items = self.unplanned_items(action).await?;
+        let is_listing = |motion: &Motion| matches!(motion, Motion::List { .. });
+        let listings: Vec<_> =
+            items.iter().map(|item| self.supported_by(&item.action).filter(is_listing).zip(item.part.as_ref())).collect();
+        let refusal = |cautions: Vec<Attention>| match cautions.first()? {
+            Attention::DelistedBefore { entry, ground } if ground.annuls() => {
+                let problem = format!(
+                    "the subject seems to be that of {entry}, which the members have annulled ({ground}). To include \
+                     it, name it by its id"
+                );
+                Some(AppError::Precondition { reason: Reason::AnnulledBefore, problem })
+            }
+            _ => None,
+        };
+        let refusals = self.undone_by(author, &listings).await?.into_iter().map(refusal).collect();
+        self.leave_out(set, refusals).await
     }
 
     /// The motion that a command tables or votes for.

@@ -30,7 +30,7 @@ pub(super) fn distinct<T, K: Ord>(field: &str, mut items: Vec<T>, key: impl Fn(&
 
 /// # Errors
 /// A failure of the node itself is returned, because it is not about one item.
-pub(crate) fn left_out(id: &str, name: String, error: AppError) -> Result<LeftOut, AppError> {
+pub(super) fn left_out(id: &str, name: String, error: AppError) -> Result<LeftOut, AppError> {
     let problem = match &error {
         AppError::Internal(_) => return Err(error),
         AppError::Invalid(violations) => violations.as_slice().first().map(|first| first.problem.clone()),

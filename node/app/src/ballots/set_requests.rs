@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{CommandAction, SetAction, SetKind};
+use comity_core::action::{Action, CommandAction, SetAction, SetKind};
 use comity_core::approval::LeftOut;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
 use comity_core::reason::Reason;
@@ -14,7 +14,7 @@ use comity_store::records::StoredRecord;
 use crate::action::Asked;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::proposals::{proposal_of, tabled_by};
-use crate::ballots::set_items::{ROWS_PER_STEP, entry_of};
+use crate::ballots::set_items::{SetItem, ROWS_PER_STEP, entry_of};
 use crate::ballots::{Ballots, subject_name, text_missing};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -28,6 +28,12 @@ pub struct AskedSet {
     /// `None` if everything is left out.
     pub asked: Option<Asked>,
     pub left_out: Vec<LeftOut>,
+}
+
+impl AskedSet {
+    pub(crate) fn commands(&self) -> &[CommandAction] {
+        self.asked.as_ref().map_or(&[], |asked| asked.action.commands())
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -85,6 +91,29 @@ impl Ballots {
     ) -> Result<AskedSet, AppError> {
         let asked = if items.is_empty() { None } else { Some(self.ask_set(author, items)?) };
         Ok(AskedSet { asked, left_out })
+    }
+
+    /// Moves each item of a set that has a refusal to those that are left out. `refusals` are in the order of the items.
+    pub(crate) async fn leave_out(&self, set: &mut AskedSet, refusals: Vec<Option<AppError>>) -> Result<(), AppError> {
+        let Some(Asked { author, action: Action::Set(action), .. }) = &set.asked else { return Ok(()) };
+        if refusals.iter().all(Option::is_none) {
+            return Ok(());
+        }
+        let mut kept = Vec::new();
+        for (item, refusal) in self.unplanned_items(action).await?.into_iter().zip(refusals) {
+            match refusal {
+                Some(error) => set.left_out.push(left_out(&item.action.about().resource, item.name().into(), error)?),
+                None => kept.push(item.action),
+            }
+        }
+        set.asked = if kept.is_empty() { None } else { Some(self.ask_set(author, kept)?) };
+        Ok(())
+    }
+
+    /// All items with their texts.
+    pub(super) async fn unplanned_items(&self, set: &SetAction) -> Result<Vec<SetItem>, AppError> {
+        let numbers: Vec<usize> = (1..=set.items().len()).collect();
+        self.set_items(set, &BTreeMap::new(), &numbers, |_| false).await
     }
 
     /// Asks that proposals be tabled.

@@ -169,6 +169,47 @@ async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_an
     assert_eq!(kinds(&node, &low).await, ["missing_entry", "delisted_before"]);
 }
 
+/// Lists and annuls a subject, and erases its proposal. Only the digests know it afterwards.
+pub(super) async fn annulled(node: &TestNode, name: &str) -> EntryId {
+    let proposal = draft(node, &[name], None).await;
+    let entry = table(node, proposal, None).await;
+    delist(node, &entry, "mistaken_identity").await;
+    node.approvals.after_annulments(&mut node.agreed_list.consensus().take_annulled().await).await.unwrap();
+    node.erase(proposal).await;
+    entry
+}
+
+#[tokio::test]
+async fn an_annulled_subject_is_noticed_in_a_draft_a_gap_a_ballot_and_the_search_and_no_filter_relists_it() {
+    let node = TestNode::with_rules(3).await;
+    let entry = annulled(&node, "VERIK, Tolan").await;
+    let warning = Attention::DelistedBefore { entry: entry.clone(), ground: Ground::MistakenIdentity };
+    import(&node, &[("7", "VERIK, Tolan", "2020-02-03")]).await;
+    assert_eq!(kinds(&node, &operator()).await, ["delisted_before"]);
+    let found = node.holdings(&operator(), comity_names::NameSearch::new("Tolan Verik").unwrap()).await.unwrap().found;
+    assert!(found.iter().any(|it| it.id == entry.to_string() && it.fields.contains("annulment_digests")), "{found:?}");
+
+    let again = draft(&node, &["Tolan VERIK"], None).await;
+    let other = draft(&node, &["RASHKO, Abu"], None).await;
+    let shown = node.records.record(&operator(), again).await.unwrap();
+    assert_eq!(node.records.cautions(&shown).await.unwrap(), std::slice::from_ref(&warning));
+    let proposals = [again, other].map(|id| ProposalToTable { id, expected: None, amends: None });
+    let mut set = node.ballots.ask_table_all(&operator(), proposals.into()).await.unwrap();
+    node.ballots.leave_out_annulled(&operator(), &mut set).await.unwrap();
+    assert_eq!(set.asked.unwrap().action.records(), [other]);
+    assert_eq!((&*set.left_out[0].name, set.left_out[0].reason), ("Tolan VERIK", Reason::AnnulledBefore));
+
+    node.approve(node.ballots.ask_table(&operator(), again, None, None).await.unwrap()).await;
+    let (ballot, cautions) = open_ballot(&node).await;
+    assert_eq!(cautions, [warning]);
+    for (choice, is_taken) in [(Choice::Yes, false), (Choice::No, true)] {
+        let ballots = (vec![ballot.clone()], comity_core::tabled_together::BallotClass::Listings);
+        let mut set = node.ballots.ask_votes(&operator(), ballots, choice, None, false).await.unwrap();
+        node.ballots.leave_out_annulled(&operator(), &mut set).await.unwrap();
+        assert_eq!(set.asked.is_some(), is_taken, "{choice}");
+    }
+}
+
 #[tokio::test]
 async fn two_entries_of_one_subject_are_a_gap_and_a_merger_leaves_none() {
     let node = TestNode::with_rules(3).await;

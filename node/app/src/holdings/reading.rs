@@ -107,6 +107,10 @@ impl Candidate {
         self.texts.push(Text { field: field.to_owned(), text, marking: marking.cloned(), is_of_subject: false });
     }
 
+    pub(crate) fn add_name_of_subject(&mut self, field: &str, text: String) {
+        self.texts.push(Text { field: field.to_owned(), text, marking: None, is_of_subject: true });
+    }
+
     /// Adds every text of a JSON document under `field`, or else under its own field.
     pub(crate) fn add_json(&mut self, json: &[u8], field: Option<&str>, marking: Option<&Marking>) {
         let value = serde_json::from_slice(json).unwrap_or_else(|_| String::from_utf8_lossy(json).into());

@@ -229,7 +229,7 @@ impl OfficialLists {
         let (mut judgements, mut all) = (Vec::new(), Vec::new());
         for id in ids {
             let mut gap = Gap::clone(among.get(id).ok_or(AppError::NotFound("gap"))?);
-            // INVARIANT: nothing that is stored ties a name to an annulled entry.
+            // INVARIANT: nothing that is stored has a name beside an annulled entry. Its digests only confirm a guess.
             if gap.entry.take_if(|entry| self.consensus.read(|list| list.is_annulled(entry))).is_some() {
                 gap.what = "the members have delisted it".to_owned();
             }

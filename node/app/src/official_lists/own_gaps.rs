@@ -12,6 +12,7 @@ use comity_store::approvals::ApprovalState;
 use comity_store::judgements::ERASED_DRAFT;
 
 use crate::approvals::view::ApprovalView;
+use crate::agreed_list::suppression;
 use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -132,7 +133,7 @@ impl OfficialLists {
         let statuses = self.statuses().await?;
         let snapshots = statuses.iter().map(|status| status.newest.clone()).collect();
         // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
-        let kinds = [matches::KIND, scopes::KIND, gaps::KIND, ERASED_DRAFT];
+        let kinds = [matches::KIND, scopes::KIND, gaps::KIND, suppression::KIND, ERASED_DRAFT];
         let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions {

@@ -4,7 +4,10 @@ use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
-use comity_core::document::Document;
+use comity_core::canonical;
+use comity_core::document::{Document, ReadBody};
+use comity_core::same_subject::SuppressionList;
+use comity_core::view::{ReadView, ViewName};
 use comity_core::proposal::PublicPart;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::Approval;
@@ -24,12 +27,33 @@ impl Records {
     /// A store cannot be read.
     #[boxed]
     pub async fn cautions(&self, record: &ShownRecord) -> Result<Vec<Attention>, AppError> {
-        let Some(document) = record.own_document() else { return Ok(Vec::new()) };
+        let Some(document) = record.own_document() else { return self.cautions_of_copy(record).await };
         let mut found = self.cautions_of_document(record.id, document).await?;
         found.extend(self.lost_versions(&[record.id]).await?);
         let last_copies = self.policies.last_copies(&[record.id]).await?.into_iter();
         found.extend(last_copies.map(|(record, party)| Attention::LastCopy { record, party, is_ended: false }));
         Ok(found)
+    }
+
+    /// Warns of a partner's proposal that seems to be about an annulled subject.
+    async fn cautions_of_copy(&self, record: &ShownRecord) -> Result<Vec<Attention>, AppError> {
+        let read = record.views().into_iter().find(|(view, _)| *view == ViewName::Read);
+        let read = read.and_then(|(_, text)| canonical::from_slice::<ReadView>(text.as_bytes()).ok());
+        let Some(ReadBody::Proposal(proposal)) = read.map(|read| read.body) else { return Ok(Vec::new()) };
+        let suppressed = self.agreed_list.suppression_list().await?;
+        Ok(self.caution_of_annulled_subject(&suppressed, record.id, &proposal.subject).into_iter().collect())
+    }
+
+    /// Warns of an own proposal that seems to be about an annulled subject. An amendment lists nobody anew.
+    async fn caution_of_relisting(
+        &self,
+        suppressed: &SuppressionList,
+        id: RecordId,
+        document: &Document,
+    ) -> Result<Option<Attention>, AppError> {
+        let Document::Proposal(proposal) = document else { return Ok(None) };
+        let Some(caution) = self.caution_of_annulled_subject(suppressed, id, &proposal.subject) else { return Ok(None) };
+        Ok(self.amended(id).await?.is_none().then_some(caution))
     }
 
     /// The annulled entries that the records of a share are about, as far as the reader may know, and the
@@ -63,6 +87,7 @@ impl Records {
     async fn cautions_of_document(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
         let mut found = self.cautions_of_links(id, document).await?;
         found.extend(self.cautions_of_text(id, document).await?);
+        found.extend(self.caution_of_relisting(&self.agreed_list.suppression_list().await?, id, document).await?);
         if let Document::Proposal(proposal) = document
             && !proposal.incidents.is_empty()
             && self.agreed_list.ensure_holds_list().is_ok()
@@ -80,6 +105,13 @@ impl Records {
     #[boxed]
     pub async fn cautions_of_saved(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
         let mut found = self.cautions_of_texts(ids).await?;
+        let suppressed = self.agreed_list.suppression_list().await?;
+        for step in ids.chunks(ROWS_PER_PAGE).filter(|_| suppressed.key().is_some()) {
+            for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
+                let caution = self.caution_of_relisting(&suppressed, row.id, &row.document).await?;
+                found.entry(row.id).or_default().extend(caution);
+            }
+        }
         for caution in self.lost_versions(ids).await? {
             if let Attention::LostVersion { record, .. } = caution {
                 found.entry(record).or_default().push(caution);

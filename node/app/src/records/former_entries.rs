@@ -1,7 +1,7 @@
 //! Recognises subjects that the members have delisted.
 //!
-//! INVARIANT: an annulled entry has no text. It is recognised only by proposals that the person may read, and by the
-//! references of its measures, which are public.
+//! INVARIANT: an annulled entry has no text. It is recognised only by proposals that the person may read, by the
+//! references of its measures, which are public, and by the digests of its names and numbers, which were public.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
 use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::list::{Delisting, EntryId};
-use comity_core::same_subject::{Decision, Group, Groups, Profile, Support};
+use comity_core::same_subject::{Decision, Group, Groups, Profile, Support, SuppressionList};
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, RecordId, SpiffeId};
 
@@ -37,19 +37,35 @@ impl Records {
         }
         let mut former = self.agreed_list.names().await?.delisted.clone();
         former.extend(self.annulled_profiles(person).await?);
-        let by_measures = self.named_by_annulled_measures(&subjects).await?;
+        let mut annulled = self.named_by_annulled_measures(&subjects).await?;
+        let suppressed = self.agreed_list.suppression_list().await?;
+        for (profiles, entries) in subjects.iter().zip(&mut annulled) {
+            entries.extend(profiles.iter().flat_map(|profile| suppressed.entries_of(profile)));
+        }
         let records: BTreeMap<EntryId, Vec<SourceRecord>> =
             former.iter().filter_map(|it| Some((it.record().entry()?, it.references().to_vec()))).collect();
         let found = tokio::task::spawn_blocking(move || same_subjects(former, &subjects, &decisions)).await;
         let found = found.map_err(|error| InternalError::Stopped(error.to_string()))?;
         Ok(self.consensus.read(|list| {
-            let latest = |(entries, by_measures): (BTreeSet<EntryId>, BTreeSet<EntryId>)| {
-                let delistings = entries.union(&by_measures).filter_map(|entry| Delisting::of(list, entry));
+            let latest = |(entries, annulled): (BTreeSet<EntryId>, BTreeSet<EntryId>)| {
+                let delistings = entries.union(&annulled).filter_map(|entry| Delisting::of(list, entry));
                 let delisting = delistings.max_by_key(|it| it.at)?;
                 Some(FormerEntry { records: records.get(&delisting.entry).cloned().unwrap_or_default(), delisting })
             };
-            found.into_iter().zip(by_measures).map(latest).collect()
+            found.into_iter().zip(annulled).map(latest).collect()
         }))
+    }
+
+    /// Warns that the subject of a proposal without a ballot seems to be that of an annulled entry.
+    pub(super) fn caution_of_annulled_subject(
+        &self,
+        suppressed: &SuppressionList,
+        proposal: RecordId,
+        subject: &Subject,
+    ) -> Option<Attention> {
+        let entry = suppressed.entries_of_subject(subject).pop_last().filter(|_| self.ballot_of(proposal).is_none())?;
+        let Delisting { entry, ground, .. } = self.consensus.read(|list| Delisting::of(list, &entry))?;
+        Some(Attention::DelistedBefore { entry, ground })
     }
 
     /// Warns of the other entries, listed or delisted, that seem to be about the subject of this one.

@@ -45,14 +45,14 @@ pub struct LeftOut {
 impl RequestedSet {
     /// Requests approval to table proposals, each in the version that is named or else in its current one. A proposal that was
     /// drafted to amend an entry is tabled as that amendment.
-    pub async fn table(node: &Node, proposals: &[(RecordId, Option<VersionId>)]) -> Result<Self, CallError> {
+    pub async fn table(node: &Node, proposals: &[(RecordId, Option<VersionId>)], is_filter: bool) -> Result<Self, CallError> {
         let to_table = |(id, etag): &(RecordId, Option<VersionId>)| v1::ProposalToTable {
             id: id.to_string(),
             etag: text_or_empty(*etag),
             amends: String::new(),
         };
         let proposals = proposals.iter().map(to_table).collect();
-        let request = v1::TableProposalsRequest { proposals, request_id: node.request_id() };
+        let request = v1::TableProposalsRequest { proposals, is_filter, request_id: node.request_id() };
         Self::read(node.sets().table_proposals(request).await?.into_inner())
     }
 
@@ -61,6 +61,7 @@ impl RequestedSet {
     pub async fn vote(
         node: &Node,
         (ballots, class): (&[impl ToString + Sync], BallotClass),
+        is_filter: bool,
         choice: Choice,
         reason: &str,
         correct: bool,
@@ -70,6 +71,7 @@ impl RequestedSet {
             choice: choice_to_proto(choice).into(),
             reason: reason.to_owned(),
             correct,
+            is_filter,
             delistings: class == BallotClass::Delistings,
             request_id: node.request_id(),
         };

@@ -105,6 +105,10 @@ texts! { struct Words {
     above: "Anything above your clearance.", "Tout ce qui dépasse votre habilitation.";
     under_erased: "What is filed under an entry whose text was erased. Search for that entry’s number.",
         "Ce qui est classé sous une inscription dont le texte a été effacé. Recherchez le numéro de celle-ci.";
+    earlier_annulments: "Other spellings of an annulled subject. Annulments before the upgrade to 0.9.0, or lost with \
+        your node’s data, have no fingerprints.",
+        "Les autres graphies d’une personne ou entité dont l’inscription a été annulée. Les annulations antérieures au \
+        passage à la version 0.9.0, ou perdues avec les données de votre nœud, n’ont pas d’empreintes.";
     closed: "Copies that nobody can open: retained ones after a recall, and unconfirmed ones after a restore. Also the \
         court and case of a partner’s former consent.",
         "Les copies que personne ne peut ouvrir : celles conservées après un rappel, et celles non confirmées après \
@@ -280,6 +284,7 @@ fn not_searched(words: &Words, what: &Coded<NotSearched>) -> String {
     let text = match what.code {
         Some(NotSearched::AboveClearance) => words.above,
         Some(NotSearched::UnderErasedEntries) => words.under_erased,
+        Some(NotSearched::EarlierAnnulments) => words.earlier_annulments,
         Some(NotSearched::ClosedCopies) => words.closed,
         Some(NotSearched::Decisions) => words.decisions,
         Some(NotSearched::OfficialTexts) => words.official_texts,

@@ -324,11 +324,12 @@ impl Attention {
         matches!(self, Self::CannotBeDone { reason, .. } if reason.will_pass())
     }
 
-    /// Whether it speaks against keeping or delisting an entry, so that the approver must have been shown it.
+    /// Whether it speaks against listing, keeping or delisting a subject, so that the approver must have been shown it.
     pub const fn must_be_shown(&self) -> bool {
         matches!(
             self,
             Self::DelistingRequested
+                | Self::DelistedBefore { .. }
                 | Self::OpenGaps { .. }
                 | Self::NoMeasureLeft
                 | Self::NamesAnnulled { .. }

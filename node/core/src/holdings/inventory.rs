@@ -217,6 +217,15 @@ pub static INVENTORY: &[Kept] = &[
         removed_by: "nothing",
     },
     Kept {
+        what: "keyed digests of the names, numbers and official records of an annulled subject, so that nobody relists \
+            it unnoticed. Whoever can draft or search can test a guess",
+        home: Home::Store,
+        tables: &[],
+        is_sealed: true,
+        search: Search::Finds(Place::Entry),
+        removed_by: "nothing",
+    },
+    Kept {
         what: "keyed digests of what amendments removed, and of the words that name an annulled subject. \
             Whoever has the store's key can test a guess",
         home: Home::Store,
@@ -242,7 +251,7 @@ pub fn searched() -> Vec<Place> {
 
 /// INVARIANT: every search names all of these, so that none tells of something hidden.
 pub fn not_searched() -> Vec<NotSearched> {
-    let mut all = vec![NotSearched::AboveClearance, NotSearched::UnderErasedEntries];
+    let mut all = vec![NotSearched::AboveClearance, NotSearched::UnderErasedEntries, NotSearched::EarlierAnnulments];
     for kept in INVENTORY {
         if let Search::Skips(code) = &kept.search
             && !all.contains(code)

@@ -62,6 +62,10 @@ impl UniqueNumber {
         number.filter(|number| !number.has_form_of_shared_code(holder))
     }
 
+    pub(super) fn value(&self) -> &str {
+        &self.value
+    }
+
     /// The number of a document that its list calls forged.
     pub(super) fn forged(identifier: &Identifier) -> Option<Self> {
         Self::read(identifier).filter(|_| identifier.is_forged())

@@ -85,7 +85,7 @@ fn keyed(key: Hex32, run: &[String]) -> Hex32 {
     Hex32(sha256(format!("{key} {}", sorted(run).join(" ")).as_bytes()))
 }
 
-fn sorted(run: &[String]) -> Vec<String> {
+pub(super) fn sorted(run: &[String]) -> Vec<String> {
     let mut words = run.to_vec();
     words.sort_unstable();
     words
@@ -177,34 +177,50 @@ fn family_name(full: &str) -> Vec<String> {
     Vec::from_iter(words(full).pop())
 }
 
-/// A person is also named without middle names, and an organisation without its legal form or by the abbreviation in its brackets.
+/// The sorted words of each form of a subject's names.
 fn forms(subject: &Subject) -> BTreeSet<Vec<String>> {
-    let mut forms = Vec::new();
-    for name in subject.names.iter().filter(|name| name.quality != NameQuality::Weak) {
-        if subject.kind == SubjectKind::Person {
-            let (family, given) = name.full.split_once(',').unwrap_or(("", &name.full));
-            let all = [words(given), words(family)].concat();
-            if let [first, _, .., last] = all.as_slice() {
-                forms.push(vec![first.clone(), last.clone()]);
-            }
-            forms.push(all);
-        } else {
-            let (main, brackets) =
-                name.full.strip_suffix(')').and_then(|it| it.rsplit_once('(')).unwrap_or((&name.full, ""));
-            let (mut main, brackets) = (words(main), words(brackets));
-            let initials: String = main.iter().filter_map(|word| word.chars().next()).collect();
-            forms.extend(
-                matches!(&*brackets, [short] if short.chars().all(|c| initials.contains(c))).then_some(brackets),
-            );
-            while main.len() > 2 && main.pop_if(|word| COMMON_WORDS.contains(&word.as_str())).is_some() {}
-            forms.push(main);
-        }
-    }
-    forms.iter_mut().for_each(|form| form.sort_unstable());
-    forms.into_iter().filter(|form| form.concat().len() > 2).collect()
+    let names = subject.names.iter().filter(|name| name.quality != NameQuality::Weak);
+    let forms = names.map(|name| WordsOfName::of(&name.full, subject.kind == SubjectKind::Person));
+    forms.flat_map(|name| name.whole.into_iter().chain(name.short)).collect()
 }
 
-fn words(text: &str) -> Vec<String> {
+/// The forms of one name, each as its sorted words. Forms of one or two letters are left out.
+pub(super) struct WordsOfName {
+    /// For an organisation, without its legal form.
+    pub(super) whole: Option<Vec<String>>,
+    /// A person without middle names, or the abbreviation in an organisation's brackets.
+    pub(super) short: Option<Vec<String>>,
+}
+
+impl WordsOfName {
+    pub(super) fn of(full: &str, is_person: bool) -> Self {
+        let (whole, short) = if is_person { forms_of_person(full) } else { forms_of_body(full) };
+        let is_long_enough = |form: &Vec<String>| form.concat().len() > 2;
+        Self {
+            whole: Some(sorted(&whole)).filter(is_long_enough),
+            short: short.map(|short| sorted(&short)).filter(is_long_enough),
+        }
+    }
+}
+
+fn forms_of_person(full: &str) -> (Vec<String>, Option<Vec<String>>) {
+    let (family, given) = full.split_once(',').unwrap_or(("", full));
+    let all = [words(given), words(family)].concat();
+    let short = if let [first, _, .., last] = all.as_slice() { Some(vec![first.clone(), last.clone()]) } else { None };
+    (all, short)
+}
+
+fn forms_of_body(full: &str) -> (Vec<String>, Option<Vec<String>>) {
+    let (main, brackets) = full.strip_suffix(')').and_then(|it| it.rsplit_once('(')).unwrap_or((full, ""));
+    let mut main = words(main);
+    let brackets = words(brackets);
+    let initials: String = main.iter().filter_map(|word| word.chars().next()).collect();
+    let is_abbreviation = matches!(&*brackets, [short] if short.chars().all(|c| initials.contains(c)));
+    while main.len() > 2 && main.pop_if(|word| COMMON_WORDS.contains(&word.as_str())).is_some() {}
+    (main, is_abbreviation.then_some(brackets))
+}
+
+pub(super) fn words(text: &str) -> Vec<String> {
     let text = transliterated(text).replace("'s ", " ").replace(['\'', '`'], "");
     let words = text.split(|c: char| !c.is_ascii_alphanumeric());
     words.filter(|word| !word.is_empty() && !PARTICLES.contains(word)).map(str::to_owned).collect()

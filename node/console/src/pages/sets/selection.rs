@@ -46,6 +46,8 @@ pub(in crate::pages) struct Selection<'a> {
     pub(in crate::pages) is_confirmed: bool,
     /// Whether it is all that a filter showed.
     pub(in crate::pages) is_filter: bool,
+    /// Whether it was that at the first step.
+    pub(in crate::pages) began_as_filter: bool,
 }
 
 impl<'a> Selection<'a> {
@@ -53,16 +55,17 @@ impl<'a> Selection<'a> {
     pub(in crate::pages) fn of(visit: &'a Visit) -> Self {
         let all: BTreeSet<&str> = visit.typed("all").split(',').filter(|value| !value.is_empty()).collect();
         let ticked: BTreeSet<&str> = visit.typed.all(IDS).collect();
+        let began_as_filter = !visit.typed("filtered").is_empty();
         match visit.typed("go") {
-            "confirm" => Self { offered: all, ticked, is_confirmed: true, is_filter: false },
-            "all" => Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: true },
-            _ => Self { offered: ticked.clone(), ticked, is_confirmed: false, is_filter: false },
+            "confirm" => Self { offered: all, ticked, is_confirmed: true, is_filter: false, began_as_filter },
+            "all" => Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: true, began_as_filter: true },
+            _ => Self { offered: ticked.clone(), ticked, is_confirmed: false, is_filter: false, began_as_filter: false },
         }
     }
 
     /// The one item for which a link leads straight to the second step.
     pub(in crate::pages) fn only(id: &'a str) -> Self {
-        Self { offered: [id].into(), ticked: [id].into(), is_confirmed: false, is_filter: false }
+        Self { offered: [id].into(), ticked: [id].into(), is_confirmed: false, is_filter: false, began_as_filter: false }
     }
 
     pub(in crate::pages) fn ensure_fits(&self, language: Language) -> Result<(), Problem> {
@@ -139,6 +142,7 @@ pub(in crate::pages) struct Check {
     gone: String,
     form: Form,
     all: String,
+    began_as_filter: bool,
     ticks: Field,
     summary: String,
     is_unfolded: bool,
@@ -162,6 +166,7 @@ impl Check {
             gone: if gone == 0 { String::new() } else { fill(words.gone, &[&gone.to_string()]) },
             form: visit.form(),
             all: Vec::from_iter(selection.offered.iter().copied()).join(","),
+            began_as_filter: selection.began_as_filter,
             summary: fill(words.selected, &[&rows.to_string()]),
             is_unfolded: rows <= UNFOLDED_MAX || !ticks.error.is_empty(),
             ticks,

@@ -146,7 +146,7 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
 pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
     let proposals = selection.ticked.iter().map(|value| version(value).map(|(id, version)| (id, Some(version))));
     let proposals: Vec<_> = proposals.collect::<Option<_>>().ok_or(Problem::Missing)?;
-    let requested = RequestedSet::table(visit.node(), &proposals).await?;
+    let requested = RequestedSet::table(visit.node(), &proposals, selection.began_as_filter).await?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
     Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
