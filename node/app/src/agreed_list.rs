@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod ballot_names;
 mod digests;
 mod duplicates;
 mod erasures;
@@ -27,7 +28,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
-use comity_core::same_subject::NamedEntries;
+use comity_core::same_subject::KnownNames;
 use comity_core::whole_text::{Lineage, WholeText};
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
@@ -39,6 +40,7 @@ use crate::members::Members;
 use crate::room::room;
 use crate::watchers::Readers;
 use names::{AgreedNames, KeptNames};
+use ballot_names::KeptBallotNames;
 use network::KeptNetwork;
 use recipients_roster::RecipientsRoster;
 
@@ -59,6 +61,7 @@ pub struct Fields {
     readers: Readers,
     names: KeptNames,
     network: KeptNetwork,
+    ballot_names: KeptBallotNames,
     /// The last version that was computed.
     recipients_roster: tokio::sync::Mutex<Option<std::sync::Arc<RecipientsRoster>>>,
     /// Held while this node attests time.
@@ -152,6 +155,7 @@ impl AgreedList {
             readers,
             names,
             network: KeptNetwork::default(),
+            ballot_names: KeptBallotNames::default(),
             recipients_roster,
             attesting,
             wave_unanswered,
@@ -221,8 +225,13 @@ impl AgreedList {
         Ok(self.network.get(&self.consensus).await?.attacks)
     }
 
-    pub(crate) async fn named_entries(&self) -> Result<std::sync::Arc<NamedEntries>, AppError> {
-        Ok(self.network.get(&self.consensus).await?.named)
+    /// The names that no lasting text may have.
+    pub(crate) async fn known_names(&self) -> Result<KnownNames, AppError> {
+        Ok(KnownNames {
+            entries: self.network.get(&self.consensus).await?.named,
+            open_ballots: self.ballot_names.get(&self.consensus).await?,
+            annulled: self.suppression_list().await?,
+        })
     }
 
     #[boxed]

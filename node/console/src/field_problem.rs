@@ -49,6 +49,8 @@ texts! { struct Words {
     link_to_nothing: "A link names entry {}, which does not exist. Correct the number.", "Un lien désigne l’inscription {}, qui n’existe pas. Corrigez le numéro.";
     link_to_annulled: "A link names entry {}, which was annulled. Remove the link.", "Un lien désigne l’inscription {}, qui a été annulée. Supprimez le lien.";
     link_to_itself: "A link leads to the subject itself. Remove the link.", "Un lien renvoie à la personne ou à l’entité elle-même. Supprimez le lien.";
+    has_name: "This has a name, which nobody could erase after an annulment. Write instead: {}",
+        "Ce texte contient un nom, que personne ne pourrait effacer après une annulation. Écrivez plutôt : {}";
     not_listed: "Entry {} is not on the list.", "L’inscription {} n’est pas sur la liste.";
     not_releasable: "A chosen record is not marked as releasable to this partner: {}. Change its marking first.",
         "Le marquage d’un document choisi n’autorise pas sa communication à ce partenaire : {}. Modifiez d’abord ce \
@@ -119,6 +121,7 @@ impl Language {
             FieldProblem::OwnRecord => words.own_record.to_owned(),
             FieldProblem::LinkToNothing { entry } => fill(words.link_to_nothing, &[entry]),
             FieldProblem::LinkToAnnulled { entry } => fill(words.link_to_annulled, &[entry]),
+            FieldProblem::HasName { offered } => fill(words.has_name, &[&self.quoted(offered)]),
             FieldProblem::LinkToItself => words.link_to_itself.to_owned(),
             FieldProblem::NotListed { entry } => fill(words.not_listed, &[entry]),
         }

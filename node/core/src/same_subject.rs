@@ -13,6 +13,7 @@ mod decision_set;
 mod evidence;
 mod groups;
 mod join;
+mod known_names;
 mod mention;
 mod name;
 mod profile;
@@ -23,7 +24,8 @@ pub use self::contradiction::Contradiction;
 pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};
 pub use self::groups::{Decision, Group, Groups};
-pub use self::mention::{Mention, NameDigests, NameForms, NamedEntries};
+pub use self::known_names::KnownNames;
+pub use self::mention::{Mention, NameBearers, NameDigests, NameForms};
 pub use self::profile::Profile;
 pub use self::suppression::{SubjectDigests, SuppressionList};
 

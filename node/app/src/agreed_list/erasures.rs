@@ -11,6 +11,7 @@ use comity_core::{FieldProblem, Violations};
 use tokio_util::sync::CancellationToken;
 
 use crate::agreed_list::AgreedList;
+use crate::agreed_list::names::NamedEntry;
 use crate::boxed::boxed;
 use crate::error::AppError;
 
@@ -59,16 +60,22 @@ impl AgreedList {
         self.consensus.erase_text(digest).await.map(drop)
     }
 
-    /// Only an earlier text shows that an amendment has removed or weakened what a merged entry still has.
-    pub(crate) async fn ensure_erasure_brings_nothing_back(&self, motion: &Motion) -> Result<(), AppError> {
-        let Motion::EraseTexts { entry, count } = motion else { return Ok(()) };
+    /// The entry that would get a merged detail back by an erasure of texts. Only an earlier text shows that an amendment
+    /// has removed or weakened what a merged entry still has.
+    async fn restored_by_erasure(&self, motion: &Motion) -> Result<Option<NamedEntry>, AppError> {
+        let Motion::EraseTexts { entry, count } = motion else { return Ok(None) };
         let mut erased = self.consensus.read(|list| list.entry_texts(entry)).digests;
         erased.truncate(*count as usize);
         let present = self.consensus.read(|list| Some(list.after_mergers(entry)?.id.clone()));
         let names = self.names().await?;
-        if let Some((named, _)) = names.indexed.iter().find(|(named, _)| Some(&named.id) == present.as_ref())
-            && named.needs(&self.consensus, &erased).await?
-        {
+        let Some((named, _)) = names.indexed.iter().find(|(named, _)| Some(&named.id) == present.as_ref()) else {
+            return Ok(None);
+        };
+        Ok(named.needs(&self.consensus, &erased).await?.then(|| named.clone()))
+    }
+
+    pub(crate) async fn ensure_erasure_brings_nothing_back(&self, motion: &Motion) -> Result<(), AppError> {
+        let Some(named) = self.restored_by_erasure(motion).await? else { return Ok(()) };
             let id = &named.id;
             let advice = if named.status == EntryStatus::Listed {
                 format!(
@@ -82,9 +89,7 @@ impl AgreedList {
                 "a merged entry keeps a name, date or number that an amendment has removed, made weak or marked as \
                  forged. Without these texts, banks would screen for it again. {advice}"
             );
-            return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
-        }
-        Ok(())
+        Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into())
     }
 
     /// Each text that a motion would erase, with what the entry would lose.
@@ -108,6 +113,8 @@ impl AgreedList {
                 fields,
             }));
         }
+        // The proposer's node refuses this, unless it is of an earlier release, or the merger has come since.
+        found.extend(self.restored_by_erasure(motion).await?.map(|named| Attention::ErasureRestores { entry: named.id }));
         Ok(found)
     }
 }

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use comity_consensus::Consensus;
 use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
-use comity_core::list::{Entry, EntryStatus, ListState};
+use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
 use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::proposal::{IncidentMention, PublicPart};
-use comity_core::same_subject::{NameForms, NamedEntries};
+use comity_core::same_subject::{NameBearers, NameForms};
 use tokio::sync::Mutex;
 
 use crate::error::InternalError;
@@ -32,7 +32,7 @@ struct Kept {
 pub(super) struct Derived {
     pub(super) network: Arc<Network>,
     pub(super) attacks: Arc<KnownAttacks>,
-    pub(super) named: Arc<NamedEntries>,
+    pub(super) named: Arc<NameBearers<EntryId>>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -70,7 +70,7 @@ impl KeptNetwork {
                 }
             }
             let (mut linked, mut attacks) = (Vec::new(), KnownAttacks::default());
-            let mut named = NamedEntries::default();
+            let mut named = NameBearers::default();
             for (id, standing, digest) in entries {
                 let text = digest.and_then(|digest| texts.get(&digest)).cloned().unwrap_or_default();
                 if standing == Standing::Listed {

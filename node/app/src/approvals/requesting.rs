@@ -1,4 +1,4 @@
-//! Stores a request, unless a live one with the same key waits.
+//! Stores a request, unless a live one with the same key waits, or it would publish a name for ever.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +31,7 @@ impl Approvals {
         self.ask_as(author, asked, None).await
     }
 
-    /// Like [`Self::ask_by`], without a certificate, and as if every other request were hidden from its author.
+    /// Like [`Self::ask_by`], without a certificate and without its checks, as releases up to 0.8.0 stored a request.
     #[cfg(test)]
     #[boxed]
     pub(crate) async fn ask(&self, asked: Asked) -> Result<ApprovalView, AppError> {
@@ -46,6 +46,9 @@ impl Approvals {
         asked: Asked,
         request: Option<RequestId>,
     ) -> Result<ApprovalView, AppError> {
+        if let Some(refusal) = self.ballots.refusals_of_names(asked.action.commands()).await?.into_iter().flatten().next() {
+            return Err(refusal);
+        }
         let requesting = self.requesting.lock().await;
         self.ensure_none_waits(author, self.keys_of(author, &asked.action).await?).await?;
         let approval = self.store_request(asked, &author.chain, request).await?;
@@ -53,7 +56,7 @@ impl Approvals {
         self.view_of_request(approval).await
     }
 
-    /// Stores a set without the items for which another request waits. Those join the ones that are left out.
+    /// Stores a set without the items that would be refused alone. Those join the ones that are left out.
     #[boxed]
     pub(super) async fn ask_set_as(
         &self,
@@ -61,6 +64,8 @@ impl Approvals {
         set: &mut AskedSet,
         request: Option<RequestId>,
     ) -> Result<Option<ApprovalView>, AppError> {
+        let refusals = self.ballots.refusals_of_names(set.commands()).await?;
+        self.ballots.leave_out(set, refusals).await?;
         let requesting = self.requesting.lock().await;
         let keys: Vec<Option<RequestKey>> = set.commands().iter().map(RequestKey::of_command).collect();
         let waiting = self.waiting_with(author, &keys.iter().flatten().cloned().collect()).await?;

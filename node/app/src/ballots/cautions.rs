@@ -20,6 +20,7 @@ use crate::ballots::listed_already::record;
 use crate::ballots::proposals::{proposal_of, tabled_by};
 use crate::ballots::set_items::text_digests;
 use crate::ballots::set_requests::AskedSet;
+use crate::ballots::wording::names_in_wording;
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -129,8 +130,9 @@ impl Ballots {
                 }
             }
         }
+        let known = self.names_for_wording(actions.iter().copied()).await?;
         for ((action, part), found) in commands.iter().zip(&mut found) {
-            found.extend(self.names_in_wording(action, *part).await?);
+            found.extend(known.iter().flat_map(|known| names_in_wording(known, action, *part)));
             if let CommandAction::Table { proposal, .. } = action
                 && part.is_some_and(|part| !part.translations.is_empty())
             {

@@ -37,7 +37,7 @@ impl Ballots {
         }
         let warning = match &motion {
             Motion::Delist { ground, .. } if ground.annuls() => {
-                ". The entry's text is erased, but this statement stays public for ever, so it should not name the subject"
+                ". The entry's text is erased, but this statement stays public for ever"
             }
             Motion::EraseTexts { .. } => ". This statement is published, so it should not repeat what is erased",
             _ => "",

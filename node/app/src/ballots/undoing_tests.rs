@@ -32,7 +32,7 @@ fn document(names: &[&str], record: Option<&str>) -> Vec<u8> {
     document.to_string().into_bytes()
 }
 
-async fn draft(node: &TestNode, names: &[&str], record: Option<&str>) -> RecordId {
+pub(super) async fn draft(node: &TestNode, names: &[&str], record: Option<&str>) -> RecordId {
     node.records.create_record(&operator(), RecordKind::Proposal, &document(names, record), None).await.unwrap().id
 }
 
@@ -40,7 +40,7 @@ async fn listed(node: &TestNode, names: &[&str], record: Option<&str>) -> EntryI
     table(node, draft(node, names, record).await, None).await
 }
 
-async fn motion(node: &TestNode, motion: Value, statement: &str) -> Result<Asked, AppError> {
+pub(super) async fn motion(node: &TestNode, motion: Value, statement: &str) -> Result<Asked, AppError> {
     node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), statement.into()).await
 }
 
@@ -92,7 +92,7 @@ async fn open_ballot(node: &TestNode) -> (String, Vec<Attention>) {
     (id, node.ballots.cautions_of_ballot(&operator(), &view).await.unwrap())
 }
 
-fn measure(id: &str, legal_act: &str) -> Measure {
+pub(super) fn measure(id: &str, legal_act: &str) -> Measure {
     let measure = json!({
         "id": id, "programme": "CW", "legal_act": legal_act, "reference": "7", "imposes": ["asset_freeze"],
         "from": "2020",

@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::designation::{Designation, marks_weak_aliases};
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_core::same_subject::{Decision, Groups, Profile};
+use comity_core::same_subject::{KnownNames, NameForms, Decision, Groups, Profile};
 use comity_core::scope::{Scope, Standing};
 use comity_core::subject::{NameQuality, Slug};
 use comity_store::official::Snapshot;
@@ -33,6 +33,7 @@ pub(crate) struct Subjects {
     /// The agreed list.
     pub(crate) entries: Vec<EntryView>,
     pub(crate) names: Arc<AgreedNames>,
+    known_names: KnownNames,
     /// What people have decided on matches.
     pub(crate) decisions: Vec<Decision>,
     pub(crate) retired: BTreeSet<Slug>,
@@ -49,12 +50,31 @@ pub(crate) struct Subjects {
 }
 
 impl Subjects {
-    /// Removes former ids, and references to records of another subject, which are errors of the authority.
+    /// Removes former ids, and references to records of another subject, which are errors of the authority. The
+    /// titles of acts lose their names, because a measure keeps its act for ever.
     pub(super) fn cleaned(&self, mut designation: Designation) -> Designation {
         designation.remove_former_ids();
         let own = self.groups.position(&designation.record);
         designation.subject.source_records.retain(|other| self.groups.position(other).is_none_or(|at| Some(at) == own));
+        if designation.legal_act().is_some() {
+            let own = self.names_of(&designation);
+            for title in &mut designation.legal_basis {
+                if let Some(without_names) = self.known_names.replace_in(title, &own) {
+                    *title = without_names;
+                }
+            }
+        }
         designation
+    }
+
+    /// The names that a record has for its subject, and those of that subject's entry.
+    fn names_of(&self, designation: &Designation) -> NameForms {
+        let mut names = NameForms::of(&designation.subject);
+        let entry = self.groups.of(&designation.record).and_then(|group| group.entry());
+        if let Some(text) = entry.and_then(|entry| self.entry(&entry)?.whole_text.as_ref()) {
+            names.add(&text.subject);
+        }
+        names
     }
 
     pub(crate) fn entry(&self, id: &EntryId) -> Option<&EntryView> {
@@ -95,6 +115,7 @@ impl OfficialLists {
             lapsed_rules,
             entries,
             names,
+            known_names: self.agreed_list.known_names().await?,
             decisions,
             retired: lists_that(&statuses, |it| it.is_retired),
             whole,

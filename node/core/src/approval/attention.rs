@@ -83,6 +83,16 @@ crate::code::codes! {
             listed(.entries)
         )]
         NamesOthers = "NAMES_OTHERS" { entries: Vec<EntryId> },
+        #[error(
+            "its wording names the subject of ballot {:.10}, and would stay in the members' log whatever becomes of that",
+            .ballot.to_string()
+        )]
+        NamesTabled = "NAMES_TABLED" { ballot: BallotId },
+        #[error(
+            "without these texts, banks would screen again for a name, date or number that an amendment has removed \
+             from {entry}, and that a merged entry keeps"
+        )]
+        ErasureRestores = "ERASURE_RESTORES" { entry: EntryId },
         /// For those who annul an entry, or erase its last text.
         #[error("the name stays for ever in statements, reasons or measures on {}", listed(.cases))]
         NameInWording = "NAME_IN_WORDING" { cases: Vec<String> },

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use crate::designation::Designation;
 use crate::edtf::PartialDate;
 use crate::list::{Measure, MeasureId};
+use crate::same_subject::{KnownNames, NameForms};
 use crate::subject::{Slug, SourceRecord, Subject, check_text};
 use crate::violation::Violations;
 
@@ -44,7 +45,10 @@ pub struct ListedMeasure {
     listed_act: Option<String>,
     /// Those of its programmes that a person has selected.
     selected: Vec<String>,
+    /// Empty if the list refers to the subject by its name.
     pub reference: String,
+    /// Those of the subject.
+    names: NameForms,
     pub legal_act: Option<String>,
     pub from: Option<PartialDate>,
     pub imposes: Vec<Slug>,
@@ -122,13 +126,15 @@ impl ListedMeasure {
         let freezes_nothing = !is_overruled && sources.iter().all(Designation::freezes_nothing);
         let mut imposes = given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default();
         imposes.retain(|imposed| !(freezes_nothing && Measure::is_freeze(imposed)));
+        let names = NameForms::of(&source.subject);
         Self {
             record: source.record.clone(),
             programmes: codes(source),
             listed_from: source.first_listed_on(),
             listed_act: source.legal_act(),
             selected: selected(source, programmes),
-            reference: source.reference().to_owned(),
+            reference: if has_name(source.reference(), &names) { "" } else { source.reference() }.to_owned(),
+            names,
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
             from: given.or_listed(given.from, source.first_listed_on()),
             imposes,
@@ -138,12 +144,16 @@ impl ListedMeasure {
     }
 
     /// An id made from the record's name, and numbered if it is taken. A long name is shortened and ends with its digest, because many
-    /// records of a list begin alike.
+    /// records of a list begin alike. So does one that has the name of the subject, without that.
     pub fn unused_id(&self, is_used: impl Fn(&MeasureId) -> bool) -> Option<MeasureId> {
         let record = self.record.to_string();
         let fits = |c: char| if c.is_ascii_alphanumeric() || "-._/".contains(c) { c } else { '-' };
         let mut base: String = record.chars().map(fits).collect();
-        if base.len() > ID_BASE_MAX_CHARS {
+        let is_named = has_name(&self.record.id, &self.names);
+        if is_named {
+            base.truncate(self.record.list.as_str().len());
+        }
+        if is_named || base.len() > ID_BASE_MAX_CHARS {
             base.truncate(ID_BASE_MAX_CHARS - ID_DIGEST_CHARS - 1);
             base.push('-');
             base.extend(hex::encode(crate::sha256(record.as_bytes())).chars().take(ID_DIGEST_CHARS));
@@ -182,7 +192,7 @@ impl ListedMeasure {
     pub fn successor_of(&self, old: &Measure, id: MeasureId, given: &GivenParts) -> Result<Measure, MissingParts> {
         let counts = |code: &&String| self.selected.is_empty() || self.selected.contains(code) || is_under(old, code);
         let codes = Vec::from_iter(self.programmes.iter().filter(counts).cloned());
-        let (programme, reference) = (joined(&codes), Some(self.reference.clone()));
+        let (programme, reference) = (joined(&codes), self.reference());
         let new = Measure { id, programme, reference, ..self.corrected(old) };
         let imposes = new.imposes.is_empty();
         if !imposes && codes.iter().all(|code| is_under(old, code)) {
@@ -213,12 +223,22 @@ impl ListedMeasure {
         self.corrected(old).imposes.is_empty()
     }
 
+    fn reference(&self) -> Option<String> {
+        Some(self.reference.clone()).filter(|reference| !reference.is_empty())
+    }
+
+    /// A measure from a release up to 0.8.0 can have the name that an imported title has lost. Another measure would not
+    /// remove it from the members' log.
+    fn is_act_of(&self, act: &str, old: &Measure) -> bool {
+        act == old.legal_act || KnownNames::default().replace_in(&old.legal_act, &self.names).is_some_and(|it| it == act)
+    }
+
     fn corrected(&self, old: &Measure) -> Measure {
         let may_stay = |imposed: &&Slug| self.keeps_kinds && !(self.freezes_nothing && Measure::is_freeze(imposed));
         let kinds = BTreeSet::from_iter(self.imposes.iter().chain(old.imposes.iter().filter(may_stay)));
         let is_same = kinds == BTreeSet::from_iter(&old.imposes);
         Measure {
-            legal_act: self.legal_act.as_ref().unwrap_or(&old.legal_act).clone(),
+            legal_act: self.legal_act.as_ref().filter(|act| !self.is_act_of(act, old)).unwrap_or(&old.legal_act).clone(),
             from: self.from.unwrap_or(old.from),
             imposes: if is_same { old.imposes.clone() } else { kinds.into_iter().cloned().collect() },
             ..old.clone()
@@ -241,9 +261,13 @@ impl ListedMeasure {
             [] => self.record.list.to_string(),
             codes => joined(codes),
         };
-        let (reference, imposes) = (Some(self.reference.clone()), self.imposes.clone());
+        let (reference, imposes) = (self.reference(), self.imposes.clone());
         Ok(Measure { id, programme, legal_act, reference, imposes, from, until: None })
     }
+}
+
+fn has_name(text: &str, own: &NameForms) -> bool {
+    KnownNames::default().replace_in(text, own).is_some()
 }
 
 /// Whether the programme of a measure is this code, or a list of codes with it.

@@ -20,15 +20,20 @@ pub struct Mention {
 }
 
 /// The forms in which prose names a subject.
-#[derive(Debug, Default)]
-pub struct NameForms(BTreeSet<Vec<String>>);
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct NameForms {
+    pub(super) forms: BTreeSet<Vec<String>>,
+    is_person: bool,
+}
 
-/// Finds the entries whose subjects a text names, in a time that does not depend on their number.
-#[derive(Debug, Default)]
-pub struct NamedEntries {
+/// Finds the entries or ballots whose subjects a text names, in a time that does not depend on their number.
+#[derive(Debug)]
+pub struct NameBearers<T> {
     /// By the sorted words of a form.
-    entries: BTreeMap<Vec<String>, BTreeSet<EntryId>>,
-    lengths: BTreeSet<usize>,
+    all: BTreeMap<Vec<String>, BTreeSet<T>>,
+    /// One bearer of each form of a person's name that has two words or more.
+    pub(super) people: BTreeMap<Vec<String>, T>,
+    pub(super) lengths: BTreeSet<usize>,
 }
 
 /// Recognises a name that is no longer known. Whoever has this can test a guess.
@@ -42,24 +47,38 @@ pub struct NameDigests {
 
 impl NameForms {
     pub fn of(subject: &Subject) -> Self {
-        Self(forms(subject))
+        Self { forms: forms(subject), is_person: subject.kind == SubjectKind::Person }
+    }
+
+    /// Adds the names that another text has for the same subject.
+    pub fn add(&mut self, subject: &Subject) {
+        self.forms.extend(forms(subject));
     }
 }
 
-impl NamedEntries {
-    pub fn add(&mut self, entry: &EntryId, forms: &NameForms) {
-        for form in &forms.0 {
+impl<T> Default for NameBearers<T> {
+    fn default() -> Self {
+        Self { all: BTreeMap::new(), people: BTreeMap::new(), lengths: BTreeSet::new() }
+    }
+}
+
+impl<T: Clone + Ord> NameBearers<T> {
+    pub fn add(&mut self, bearer: &T, names: &NameForms) {
+        for form in &names.forms {
             self.lengths.insert(form.len());
-            self.entries.entry(form.clone()).or_default().insert(entry.clone());
+            self.all.entry(form.clone()).or_default().insert(bearer.clone());
+            if names.is_person && form.len() > 1 {
+                self.people.entry(form.clone()).or_insert_with(|| bearer.clone());
+            }
         }
     }
 
-    /// The entries that a text names. A name that `own` has, too, is taken to be that of `own`.
-    pub fn in_text(&self, text: &str, own: Option<&Subject>) -> BTreeSet<EntryId> {
+    /// Those that a text names. A name that `own` has, too, is taken to be that of `own`.
+    pub fn in_text(&self, text: &str, own: Option<&Subject>) -> BTreeSet<T> {
         let words = words(text);
         let own = own.map(forms).unwrap_or_default();
         let runs = self.lengths.iter().flat_map(|length| words.windows(*length)).map(sorted);
-        runs.filter(|run| !own.contains(run)).filter_map(|run| self.entries.get(&run)).flatten().cloned().collect()
+        runs.filter(|run| !own.contains(run)).filter_map(|run| self.all.get(&run)).flatten().cloned().collect()
     }
 }
 

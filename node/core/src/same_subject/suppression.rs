@@ -29,7 +29,7 @@ pub struct SuppressionList {
     /// A node has one key, unless its notes come from several stores.
     keys: BTreeSet<Hex32>,
     entries: BTreeMap<Hex32, BTreeSet<EntryId>>,
-    name_lengths: BTreeSet<usize>,
+    pub(super) name_lengths: BTreeSet<usize>,
 }
 
 /// What a digest is made of.
@@ -110,6 +110,13 @@ impl SuppressionList {
         found
     }
 
+    /// An annulled entry whose subject is a person with these sorted words as a name.
+    pub(super) fn person_named(&self, words: &[String]) -> Option<&EntryId> {
+        let is_possible = words.len() > 1 && self.name_lengths.contains(&words.len());
+        let named = |is_whole| self.having(Trait::Name { words, is_person: true, is_whole }).next();
+        if is_possible { named(true).or_else(|| named(false)) } else { None }
+    }
+
     fn entries_with<'a>(
         &self,
         kind: SubjectKind,
@@ -142,8 +149,9 @@ impl SuppressionList {
         found
     }
 
-    fn having(&self, wanted: Trait<'_>) -> impl Iterator<Item = &EntryId> {
-        self.keys.iter().filter_map(move |key| self.entries.get(&wanted.digest(*key))).flatten()
+    fn having(&self, wanted: Trait<'_>) -> impl Iterator<Item = &EntryId> + use<'_> {
+        let digests: Vec<Hex32> = self.keys.iter().map(|key| wanted.digest(*key)).collect();
+        digests.into_iter().filter_map(|digest| self.entries.get(&digest)).flatten()
     }
 }
 

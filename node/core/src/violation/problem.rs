@@ -84,6 +84,9 @@ crate::code::codes! {
         LinkToAnnulled = "LINK_TO_ANNULLED" { entry: String },
         #[error("links the subject to itself: remove the link")]
         LinkToItself = "LINK_TO_ITSELF",
+        /// `offered` is the text, or its first such passage, without the names.
+        #[error("has a name, which nobody could erase after an annulment. Write instead: {offered}")]
+        HasName = "HAS_NAME" { offered: String },
     }
 }
 

@@ -167,6 +167,8 @@ impl Writer {
             }
             A::NamesSubject => say(words.has_name, words.names_subject, &[]),
             A::NamesOthers { entries } => say(words.has_name, words.names_others, &[&self.list(entries)]),
+            A::NamesTabled { ballot } => say(words.has_name, words.names_tabled, &[]).see(See::Ballot(*ballot)),
+            A::ErasureRestores { entry } => say(words.screening_goes_on, words.screened_again, &[entry]),
             A::NameInWording { cases } => say(words.name_stays, words.in_wording, &[&self.list(cases)]),
             A::NameStays { entries } => say(words.name_stays, words.in_entries, &[&self.list(entries)]),
             A::OtherEntries { entries } => say(words.other_entries, words.not_covered, &[&self.list(entries)]),

@@ -72,6 +72,8 @@ texts! { pub(super) struct Words {
         "Reformulez-le sans le nom de la personne ou de l’entité visée.";
     names_others: "It names the subject of {}: write the entry’s number instead.",
         "Il nomme la personne ou l’entité visée par {} : indiquez plutôt le numéro de l’inscription.";
+    names_tabled: "It names the subject of an open ballot: reword it.",
+        "Il nomme la personne ou l’entité visée par un scrutin ouvert : reformulez-le.";
     name_stays: "This does not remove the name everywhere", "Le nom ne disparaîtra pas partout";
     in_wording: "It stays for ever in statements, reasons or measures on {}.",
         "Il reste pour toujours dans des exposés, des motifs ou des mesures concernant {}.";
@@ -210,6 +212,8 @@ texts! { pub(super) struct Words {
     amend_first: "Amend {} first if these should stay: {}.", "Modifiez d’abord {} si ceux-ci doivent subsister : {}.";
     screening_goes_on: "Banks go on screening for what only the merged entry has",
         "Les banques continueront de filtrer sur ce qui figure seulement dans l’inscription fusionnée";
+    screened_again: "Without these texts, {} gets back a name, date or number that an amendment has removed.",
+        "Sans ces textes, {} retrouve un nom, une date ou un numéro qu’une modification avait supprimé.";
     still_hits: "Customers can match {} by {}.", "Des clients pourront correspondre à {} par {}.";
     screening_ends: "An amendment also ends or weakens screening for details of the merged entry",
         "Une modification supprime ou affaiblit aussi le filtrage sur des données de l’inscription fusionnée";
