@@ -357,7 +357,11 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
         // Before a signature, the question is about the command that is signed.
         if asks && !approval.needs_signature() {
             let without = if strike.is_empty() { String::new() } else { format!(", without {}", strike.join(", ")) };
-            session.confirm(&format!("this approves {id}: {}{without}", clean(&summary::of(&approval))), "yes", false)?;
+            session.confirm(
+                &format!("this approves {id}: {}{without}", clean(&summary::of(&approval))),
+                "yes",
+                false,
+            )?;
         }
     }
     warnings::warn(session, &approval);

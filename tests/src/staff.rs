@@ -95,8 +95,13 @@ impl Staff {
     /// The error of the node or of the connection.
     pub async fn revise(&self, found: &v1::Record, document: &str) -> Result<v1::Record, Status> {
         let (id, etag) = (found.id.clone(), found.etag.clone());
-        let message =
-            v1::UpdateRecordRequest { id, etag, document: document.as_bytes().to_vec(), end_shares: true, ..Default::default() };
+        let message = v1::UpdateRecordRequest {
+            id,
+            etag,
+            document: document.as_bytes().to_vec(),
+            end_shares: true,
+            ..Default::default()
+        };
         Ok(self.records.clone().update_record(asked(message)).await?.into_inner())
     }
 

@@ -183,7 +183,9 @@ fn ensure_same(id: &ApprovalId, seen: Option<String>, now: Option<String>) -> Re
         return Ok(());
     }
     let message = format!("approval {id}: what it is about has changed since you looked at it; nothing was approved");
-    Err(Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged).next(format!("comity approve show {id}")))
+    Err(Failure::new(Exit::Conflict, message)
+        .because(Reason::ApprovalChanged)
+        .next(format!("comity approve show {id}")))
 }
 
 /// Removes the stored etag of a decided approval.

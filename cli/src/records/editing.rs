@@ -1,8 +1,8 @@
 //! Printing the document of an own record, and replacing it.
 
 use clap::Args;
-use comity_client::{CallError, Node};
 use comity_client::answer::{Record, RecordChange, RecordState, Share};
+use comity_client::{CallError, Node};
 use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
@@ -124,7 +124,8 @@ pub(super) async fn replace(
         return correct(session, node, etag, before, document).await;
     }
     confirm_other_marking(session, before, document)?;
-    let updated = Record::update(node, id, etag, document, shares.end_shares).await.map_err(|error| refused(before, error))?;
+    let updated =
+        Record::update(node, id, etag, document, shares.end_shares).await.map_err(|error| refused(before, error))?;
     show_saved(session, etag, &updated)?;
     if updated.etag == etag {
         return Ok(());

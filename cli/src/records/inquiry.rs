@@ -121,8 +121,14 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
             ensure_kind(KIND, id)?;
             let Versioned { version, document } = read_document(session, KIND, &file).await?;
             warn_if_overdue(session, &document);
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, Shares { end_shares, ..Shares::default() })
-                .await
+            editing::edit(
+                session,
+                id,
+                Replaced { etag, file: &file, in_file: version },
+                &document,
+                Shares { end_shares, ..Shares::default() },
+            )
+            .await
         }
         InquiryCommand::Share(options) => super::share(session, KIND, options).await,
         InquiryCommand::List { open, selection } => list(session, open, &selection).await,

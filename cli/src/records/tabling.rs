@@ -50,7 +50,8 @@ pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> R
         let failure = Failure::new(Exit::Conflict, "there is no such draft to table; nothing was done");
         return Err(failure.next("comity proposal list"));
     }
-    let requested = RequestedSet::table(&node, &proposals, is_filter).await.map_err(|error| set_refused("proposals", error))?;
+    let requested =
+        RequestedSet::table(&node, &proposals, is_filter).await.map_err(|error| set_refused("proposals", error))?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
     let is_incomplete = |item: &LeftOut| matches!(item.problem, Some(FieldProblem::NoCase | FieldProblem::Unfinished));

@@ -39,8 +39,8 @@ use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::room::room;
 use crate::watchers::Readers;
-use names::{AgreedNames, KeptNames};
 use ballot_names::KeptBallotNames;
+use names::{AgreedNames, KeptNames};
 use network::KeptNetwork;
 use recipients_roster::RecipientsRoster;
 

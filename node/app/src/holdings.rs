@@ -6,6 +6,7 @@ mod work;
 use std::collections::BTreeMap;
 
 use comity_core::document::LinkTarget;
+use comity_core::gaps::GapId;
 use comity_core::holdings::{Ended, Place, Searched, inventory};
 use comity_core::list::{BallotState, CaseId, EntryId, EntryStatus};
 use comity_core::mentioned_ids::mentioned_ids;
@@ -56,7 +57,8 @@ impl Node {
                 // Ballots are read with the entries, and a recipient has neither.
                 Place::Entry | Place::Ballot | Place::Unknown => {}
                 Place::OfficialList => {
-                    let (holdings, official) = self.official_lists.holdings(name.clone()).await?;
+                    let (mut holdings, official) = self.official_lists.holdings(name.clone()).await?;
+                    self.add_erased_drafts(person, &mut holdings).await?;
                     found.extend(holdings);
                     searched.push(official);
                 }
@@ -69,6 +71,19 @@ impl Node {
         });
         found.sort_by_cached_key(Holding::key);
         Ok(Holdings { found, searched })
+    }
+
+    /// Says of each official record whether the erasure of a draft has dismissed its gap.
+    async fn add_erased_drafts(&self, person: &SpiffeId, records: &mut [Holding]) -> Result<(), AppError> {
+        let erased = self.records.erased_drafts(person).await?;
+        for holding in records {
+            let gap = holding.id.parse().ok().map(|record| GapId::of_subject(&record).to_string());
+            if let Some(draft) = gap.and_then(|gap| erased.get(&gap)) {
+                holding.fields.insert("erased_draft".to_owned());
+                holding.marking.clone_from(&draft.marking);
+            }
+        }
+        Ok(())
     }
 
     /// What has the name, and what mentions an id of the case of a subject with that name.
@@ -89,7 +104,11 @@ impl Node {
         Ok(all.into_iter().filter_map(|it| it.into_holding(|id| fits.get(id).copied())).collect())
     }
 
-    async fn send_texts_of_list(&self, searched: &NameSearch, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
+    async fn send_texts_of_list(
+        &self,
+        searched: &NameSearch,
+        candidates: &Candidates,
+    ) -> Result<[Searched; 2], AppError> {
         let suppressed = self.agreed_list.suppression_list().await?.entries_of_typed(searched.lower_case());
         let mut entries = BTreeMap::new();
         for view in self.agreed_list.entries(None, true, usize::MAX).await? {

@@ -124,8 +124,15 @@ enum KeptGaps {
     #[default]
     None,
     Failed,
-    /// The gaps differ by the proposals of annulled entries that a person may know of.
-    Of(InputVersions, BTreeMap<Vec<(RecordId, EntryId)>, Arc<OwnGaps>>),
+    Of(InputVersions, BTreeMap<KnownToPerson, Arc<OwnGaps>>),
+}
+
+/// What the gaps differ by from one person to another.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct KnownToPerson {
+    annulled_proposals: Vec<(RecordId, EntryId)>,
+    /// The positions of the notes on erased drafts.
+    erased_drafts: Vec<u64>,
 }
 
 /// The open gaps that concern this member.

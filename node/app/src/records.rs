@@ -17,6 +17,7 @@ pub(crate) mod draft_writes;
 pub(crate) mod drafting;
 mod dropped_links;
 pub(crate) mod early_links;
+mod erased_drafts;
 pub(crate) mod feed;
 pub(crate) mod former_entries;
 pub(crate) mod holders;

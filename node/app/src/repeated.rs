@@ -150,7 +150,11 @@ mod tests {
         let (first, second) = tokio::join!(create(&text), create(&spaced));
         assert_eq!(first.id, second.id);
         let later = proposal("Later");
-        let revised = node.records.update_record(&author, first.id, first.version, later.as_bytes(), crate::IfShared::EndShares).await.unwrap();
+        let revised = node
+            .records
+            .update_record(&author, first.id, first.version, later.as_bytes(), crate::IfShared::EndShares)
+            .await
+            .unwrap();
         assert_eq!(create(&text).await.version, revised.version);
     }
 

@@ -160,7 +160,10 @@ impl TestNode {
     /// Replaces a record's document, as [`operator`].
     pub(crate) async fn edit(&self, record: RecordId, document: &str) {
         let version = self.stored(record).await.version;
-        self.records.update_record(&operator(), record, version, document.as_bytes(), crate::IfShared::EndShares).await.unwrap();
+        self.records
+            .update_record(&operator(), record, version, document.as_bytes(), crate::IfShared::EndShares)
+            .await
+            .unwrap();
     }
 
     /// Stores a new version of a partner's record, or its retraction, without an exchange.

@@ -5,10 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
+use comity_core::canonical::{self, Hex32};
 use comity_core::document::{Document, Recall};
 use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
 use comity_core::gaps::GapId;
+use comity_core::marking::{Marking, Tier};
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::boxed::boxed;
@@ -236,9 +237,13 @@ async fn dismiss_gaps(
     let (gaps, notes) = gaps_of(connection, sealer, id).await?;
     select_in(connection, "DELETE FROM judgement WHERE id IN ", None, &notes, "").await?;
     let row = query("SELECT author FROM record WHERE id = $1").bind(id.to_string()).fetch_one(connection).await?;
+    // The marking of a damaged draft cannot be read, and may have been the highest.
+    let draft = sealer.unless_damaged(id, rows::load(connection, sealer, id).await)?.flatten();
+    let marking = draft.map_or_else(|| Marking::originator_only(Tier::TopSecret), |row| row.document.marking().clone());
     for matter in gaps {
         let (position, author) = (judgements::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);
-        let note = Judgement { position, kind: ERASED_DRAFT, matter, document: Vec::new(), author, at };
+        let note =
+            Judgement { position, kind: ERASED_DRAFT, matter, document: canonical::to_vec(&marking), author, at };
         judgements::insert(connection, sealer, note).await?;
     }
     Ok(())

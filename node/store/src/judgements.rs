@@ -19,7 +19,8 @@ pub const MATTERS_MAX: usize = 100_000;
 
 /// The kind of the note that a proposal was drafted for a gap. Its document has the proposal's id.
 pub const GAP_DRAFT: &str = "draft";
-/// The kind of the note that dismisses a gap, because its draft was erased. Its document is empty.
+/// The kind of the note that dismisses a gap, because its draft was erased. Its document is the draft's marking.
+/// Up to 0.8.0 it was empty.
 pub const ERASED_DRAFT: &str = "erased_draft";
 
 /// The kind of the note on the entry that a draft is meant to amend. Its document has only that entry's number.

@@ -76,19 +76,19 @@ impl AgreedList {
 
     pub(crate) async fn ensure_erasure_brings_nothing_back(&self, motion: &Motion) -> Result<(), AppError> {
         let Some(named) = self.restored_by_erasure(motion).await? else { return Ok(()) };
-            let id = &named.id;
-            let advice = if named.status == EntryStatus::Listed {
-                format!(
-                    "First add it to {id} by one amendment, and remove or mark it by another. Then erase only the \
+        let id = &named.id;
+        let advice = if named.status == EntryStatus::Listed {
+            format!(
+                "First add it to {id} by one amendment, and remove or mark it by another. Then erase only the \
                      texts before those two (--up-to)"
-                )
-            } else {
-                format!("Once all measures on {id} have ended, erase all its texts (--all)")
-            };
-            let problem = format!(
-                "a merged entry keeps a name, date or number that an amendment has removed, made weak or marked as \
+            )
+        } else {
+            format!("Once all measures on {id} have ended, erase all its texts (--all)")
+        };
+        let problem = format!(
+            "a merged entry keeps a name, date or number that an amendment has removed, made weak or marked as \
                  forged. Without these texts, banks would screen for it again. {advice}"
-            );
+        );
         Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into())
     }
 
@@ -114,7 +114,9 @@ impl AgreedList {
             }));
         }
         // The proposer's node refuses this, unless it is of an earlier release, or the merger has come since.
-        found.extend(self.restored_by_erasure(motion).await?.map(|named| Attention::ErasureRestores { entry: named.id }));
+        found.extend(
+            self.restored_by_erasure(motion).await?.map(|named| Attention::ErasureRestores { entry: named.id }),
+        );
         Ok(found)
     }
 }

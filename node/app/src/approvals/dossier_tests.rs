@@ -112,7 +112,8 @@ async fn a_restricted_exhibit_stays_out_and_is_listed_unless_it_is_named() {
     };
     let tape = |marking, links| json!({"title": "A tape", "marking": marking, "material": "audio", "links": links});
     let orcon = json!({"tier": "official", "caveats": ["orcon"]});
-    let attack = json!({"title": "An attack", "marking": orcon, "date": "2017-04-04", "place": "Tellban", "country": "SY"});
+    let attack =
+        json!({"title": "An attack", "marking": orcon, "date": "2017-04-04", "place": "Tellban", "country": "SY"});
     let attack = create(RecordKind::Incident, attack).await;
     let on_attack = create(RecordKind::Evidence, tape(json!({"tier": "official"}), json!([entry, attack]))).await;
     let mut restricted = vec![attack];
@@ -138,7 +139,10 @@ async fn an_edit_ends_a_dossier_before_and_after_its_approval() {
     approve(&node, &approved).await.unwrap();
     let row = node.stored(tape).await;
     let edited = json!({ "title": "The tape", "marking": row.document.marking(), "material": "audio", "sha256": Hex32([7; 32]) }).to_string();
-    node.records.update_record(&operator(), tape, row.version, edited.as_bytes(), crate::IfShared::EndShares).await.unwrap();
+    node.records
+        .update_record(&operator(), tape, row.version, edited.as_bytes(), crate::IfShared::EndShares)
+        .await
+        .unwrap();
     assert_eq!(approve(&node, &pending).await, Err(Reason::VersionChanged));
     assert_eq!(write(&node, operator(), &approved, |_| ()).await, Err(Reason::VersionChanged));
     let again = node.approvals.approval(&operator(), &ask(&node, &entry).await.unwrap()).await.unwrap();

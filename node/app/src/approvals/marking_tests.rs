@@ -133,7 +133,11 @@ async fn each_version_is_shown_only_to_those_who_are_cleared_for_it() {
     let id = draft(&node, RESTRICTED).await;
     let first = node.stored(id).await.version;
     let raised = marked(TIGER);
-    let second = node.records.update_record(&operator(), id, first, raised.as_bytes(), crate::IfShared::EndShares).await.unwrap();
+    let second = node
+        .records
+        .update_record(&operator(), id, first, raised.as_bytes(), crate::IfShared::EndShares)
+        .await
+        .unwrap();
 
     assert!(node.records.show_in_approval(&low, id, first).await.unwrap().is_some());
     assert_eq!(node.records.show_in_approval(&low, id, second.version).await.unwrap(), None);

@@ -46,7 +46,9 @@ impl Approvals {
         asked: Asked,
         request: Option<RequestId>,
     ) -> Result<ApprovalView, AppError> {
-        if let Some(refusal) = self.ballots.refusals_of_names(asked.action.commands()).await?.into_iter().flatten().next() {
+        if let Some(refusal) =
+            self.ballots.refusals_of_names(asked.action.commands()).await?.into_iter().flatten().next()
+        {
             return Err(refusal);
         }
         let requesting = self.requesting.lock().await;

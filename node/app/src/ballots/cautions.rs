@@ -7,9 +7,10 @@ use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
 use comity_core::common_words::{common_words, in_public};
+use comity_core::gaps::GapId;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
-use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::proposal::lost::Parts;
+use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::same_subject::Profile;
 use comity_core::subject::SourceRecord;
@@ -120,6 +121,7 @@ impl Ballots {
         self.add_other_spellings(&supported, &mut found).await?;
         self.add_lost_versions(commands, &mut found).await?;
         self.add_changed_sources(commands, &mut found).await?;
+        self.add_erased_drafts(reader, commands, &mut found).await?;
         let actions = Vec::from_iter(commands.iter().map(|(action, _)| *action));
         self.add_against_entries(reader, &actions, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
@@ -177,6 +179,27 @@ impl Ballots {
             let records =
                 Vec::from_iter(part.subject.source_records.iter().filter(has_changed).map(ToString::to_string));
             found.extend((!records.is_empty()).then_some(Attention::SourceChanged { records }));
+        }
+        Ok(())
+    }
+
+    /// Warns of listing a subject whose earlier draft was erased. Its gap stays open for whoever may not know that.
+    async fn add_erased_drafts(
+        &self,
+        reader: &SpiffeId,
+        commands: &[WithText<'_>],
+        found: &mut [Vec<Attention>],
+    ) -> Result<(), AppError> {
+        let is_listing = |action: &CommandAction| matches!(action, CommandAction::Table { amends: None, .. });
+        if !commands.iter().any(|(action, _)| is_listing(action)) {
+            return Ok(());
+        }
+        let erased = self.records.erased_drafts(reader).await?;
+        for ((_, part), found) in commands.iter().zip(found).filter(|((action, _), _)| is_listing(action)) {
+            let records = part.iter().flat_map(|part| &part.subject.source_records);
+            let markings = records.filter_map(|it| erased.get(&GapId::of_subject(it).to_string())?.marking.clone());
+            let marking = markings.reduce(|all, next| all.combine(&next));
+            found.extend(marking.map(|marking| Attention::ErasedBefore { marking: marking.to_string() }));
         }
         Ok(())
     }
@@ -245,8 +268,10 @@ impl Ballots {
         }
         let items = self.unplanned_items(action).await?;
         let is_listing = |motion: &Motion| matches!(motion, Motion::List { .. });
-        let listings: Vec<_> =
-            items.iter().map(|item| self.supported_by(&item.action).filter(is_listing).zip(item.part.as_ref())).collect();
+        let listings: Vec<_> = items
+            .iter()
+            .map(|item| self.supported_by(&item.action).filter(is_listing).zip(item.part.as_ref()))
+            .collect();
         let refusal = |cautions: Vec<Attention>| match cautions.first()? {
             Attention::DelistedBefore { entry, ground } if ground.annuls() => {
                 let problem = format!(

@@ -14,7 +14,7 @@ use comity_store::records::StoredRecord;
 use crate::action::Asked;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::proposals::{proposal_of, tabled_by};
-use crate::ballots::set_items::{SetItem, ROWS_PER_STEP, entry_of};
+use crate::ballots::set_items::{ROWS_PER_STEP, SetItem, entry_of};
 use crate::ballots::{Ballots, subject_name, text_missing};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

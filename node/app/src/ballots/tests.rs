@@ -30,7 +30,10 @@ async fn a_proposal_that_was_edited_after_the_request_is_not_tabled() {
     let draft = node.draft().await;
     let asked = node.ballots.ask_table(&author, draft.id, None, None).await.unwrap();
     let approval = node.approvals.ask(asked).await.unwrap().approval.id;
-    node.records.update_record(&author, draft.id, draft.version, proposal("Edited").as_bytes(), crate::IfShared::EndShares).await.unwrap();
+    node.records
+        .update_record(&author, draft.id, draft.version, proposal("Edited").as_bytes(), crate::IfShared::EndShares)
+        .await
+        .unwrap();
     let refused = node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert!(node.ballots.ballots(false, None, 10).await.unwrap().is_empty());

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
+use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement, entry_of_ballot};
 use comity_core::proposal::PublicPart;
-use comity_core::canonical::Hex32;
 use comity_core::same_subject::{KnownNames, Mention, NameForms};
 use comity_core::{FieldProblem, Violations};
 
@@ -23,7 +23,10 @@ impl Ballots {
     /// For each command, the refusal of a name in its free texts.
     ///
     /// INVARIANT: this is checked only at a request. Nodes of 0.8.0 submit such texts, and the log has them.
-    pub(crate) async fn refusals_of_names(&self, commands: &[CommandAction]) -> Result<Vec<Option<AppError>>, AppError> {
+    pub(crate) async fn refusals_of_names(
+        &self,
+        commands: &[CommandAction],
+    ) -> Result<Vec<Option<AppError>>, AppError> {
         let Some(known) = self.names_for_wording(commands.iter()).await? else {
             return Ok(commands.iter().map(|_| None).collect());
         };
@@ -100,7 +103,11 @@ fn first_change(text: &str, offered: &str) -> String {
 }
 
 /// Warns of the names in a command's free texts that do not refuse it. `part` is the text of its own subject.
-pub(super) fn names_in_wording(known: &KnownNames, action: &CommandAction, part: Option<&PublicPart>) -> Vec<Attention> {
+pub(super) fn names_in_wording(
+    known: &KnownNames,
+    action: &CommandAction,
+    part: Option<&PublicPart>,
+) -> Vec<Attention> {
     let texts: Vec<String> = wording_of_command(action).into_iter().map(|(_, text)| text).collect();
     let subject = part.map(|part| &part.subject);
     let is_named = subject.is_some_and(|subject| {

@@ -73,7 +73,8 @@ impl NewDossier {
         for id in self.with_sources.iter().filter(|id| selection.exhibits.iter().all(|it| it.record != **id)) {
             violations.push(
                 "with_sources",
-                FieldProblem::NotFound.explained(format!("{id} is not an exhibit of this dossier: name it with --add, too")),
+                FieldProblem::NotFound
+                    .explained(format!("{id} is not an exhibit of this dossier: name it with --add, too")),
             );
         }
         for id in self.add.iter().filter(|id| rows.iter().all(|row| row.id != **id)) {

@@ -53,7 +53,10 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
     let work = async |who: &SpiffeId| node.named_work(who, NameSearch::new("Orlo").unwrap()).await.unwrap().found.len();
     assert_eq!([work(&operator()).await, work(&senior).await], [0, 1]);
 
-    node.records.update_record(&senior, row.id, row.version, lower.as_bytes(), crate::IfShared::EndShares).await.unwrap();
+    node.records
+        .update_record(&senior, row.id, row.version, lower.as_bytes(), crate::IfShared::EndShares)
+        .await
+        .unwrap();
     assert_eq!(found(&node, &operator(), "tape").await, ["own-record title"]);
     assert_eq!(found(&node, &operator(), "Anna Orlo").await, [""; 0]);
     assert_eq!(found(&node, &senior, "Anna Orlo").await, ["own-record conditions earlier_version"]);

@@ -11,7 +11,6 @@ use comity_core::same_subject::Group;
 use comity_core::subject::{SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
 use comity_names::NameSearch;
-use comity_store::judgements::{ERASED_DRAFT, Judgement};
 use serde::{Deserialize, Serialize};
 
 use crate::agreed_list::EntryView;
@@ -105,7 +104,7 @@ impl OfficialLists {
     /// Kinds that the filter does not want may be left out.
     pub(super) async fn survey_of(&self, person: &SpiffeId, filter: &GapFilter) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
-        let judged = self.judged_gaps().await?;
+        let judged = self.judged_gaps(person).await?;
         let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);
         let dismissed: BTreeMap<GapId, Timestamp> =
             dismissed.filter_map(|judged| Some((judged.gap.id.parse().ok()?, judged.at))).collect();
@@ -263,7 +262,7 @@ impl OfficialLists {
     pub async fn dismissed_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
         let SurveyResult { dismissed: valid, report, .. } = self.survey(person).await?;
         let own: BTreeSet<GapId> = report.dismissed.iter().map(|gap| gap.id).collect();
-        let mut judged = self.judged_gaps().await?;
+        let mut judged = self.judged_gaps(person).await?;
         // INVARIANT: that a subject was delisted is shown only to people who recognise it themselves.
         judged.retain(|GapJudged { gap, .. }| {
             let among = if gap.kind == GapKind::DelistedBefore.as_str() { &own } else { &valid };
@@ -273,28 +272,24 @@ impl OfficialLists {
         Ok(judged)
     }
 
-    /// What people last decided on each gap, oldest first.
-    async fn judged_gaps(&self) -> Result<Vec<GapJudged>, AppError> {
-        let mut last = BTreeMap::<String, Judgement>::new();
-        for kind in [KIND, ERASED_DRAFT] {
-            for judgement in self.store.judgements().in_force(kind).await.map_err(InternalError::Store)? {
-                if last.get(&judgement.matter).is_none_or(|other| other.position < judgement.position) {
-                    last.insert(judgement.matter.clone(), judgement);
-                }
+    /// What people last decided on each gap, as far as a person may know, oldest first.
+    async fn judged_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
+        let mut last = BTreeMap::<String, (u64, GapJudged)>::new();
+        for note in self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)? {
+            let judged = GapJudged { gap: parse_judgement(&note)?, author: note.author, at: note.at };
+            last.insert(note.matter, (note.position, judged));
+        }
+        for (id, erased) in self.records.erased_drafts(person).await? {
+            if last.get(&id).is_none_or(|(position, _)| *position < erased.position) {
+                // The draft and its author are erased, so neither is named.
+                let because = "two people have decided that it is not to be drafted".to_owned();
+                let gap = JudgedGap { id: id.clone(), because, is_dismissed: true, ..JudgedGap::default() };
+                last.insert(id, (erased.position, GapJudged { gap, author: self.members.node_id()?, at: erased.at }));
             }
         }
-        let mut found = Vec::from_iter(last.into_values());
-        found.sort_by_key(|judgement| judgement.position);
-        let read = |judgement: Judgement| {
-            if judgement.kind == KIND {
-                return Ok(GapJudged { gap: parse_judgement(&judgement)?, author: judgement.author, at: judgement.at });
-            }
-            // Everybody reads this, so it names neither the draft nor its author.
-            let because = "two people have decided that it is not to be drafted".to_owned();
-            let gap = JudgedGap { id: judgement.matter, because, is_dismissed: true, ..JudgedGap::default() };
-            Ok(GapJudged { gap, author: self.members.node_id()?, at: judgement.at })
-        };
-        found.into_iter().map(read).collect()
+        let mut found: Vec<_> = last.into_values().collect();
+        found.sort_by_key(|(position, _)| *position);
+        Ok(found.into_iter().map(|(_, judged)| judged).collect())
     }
 }
 

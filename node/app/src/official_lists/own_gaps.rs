@@ -7,19 +7,20 @@ use std::time::Duration;
 use comity_core::gaps::{Gap, GapKind, Remedy};
 use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
-use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_core::{MemberId, SpiffeId};
 use comity_store::approvals::ApprovalState;
-use comity_store::judgements::ERASED_DRAFT;
 
-use crate::approvals::view::ApprovalView;
 use crate::agreed_list::suppression;
+use crate::approvals::view::ApprovalView;
 use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::status::lists_that;
 use crate::official_lists::subjects::Subjects;
-use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, OwnGaps, OwnTasks, gaps, matches, scopes};
+use crate::official_lists::{
+    InputVersions, KeptGaps, KnownToPerson, OfficialLists, OwnGaps, OwnTasks, gaps, matches, scopes,
+};
 
 /// How long every caller waits for a comparison that needs no new index of the official lists.
 const SHORT_WAIT: Duration = Duration::from_millis(250);
@@ -68,7 +69,7 @@ impl OfficialLists {
         if versions.snapshots.is_empty() && !self.consensus.read(has_bare_entry) {
             return Ok(Some(Arc::default()));
         }
-        let known = self.records.annulled_proposals(person).await?;
+        let known = self.known_to(person).await?;
         if let Some(gaps) = self.kept_for(&versions, &known) {
             return Ok(Some(gaps));
         }
@@ -90,7 +91,7 @@ impl OfficialLists {
         let _comparing = self.comparing.lock().await;
         // INVARIANT: the versions are read before the lists, so a change in between is seen by the next call.
         let versions = self.input_versions().await?;
-        let known = self.records.annulled_proposals(person).await?;
+        let known = self.known_to(person).await?;
         if let Some(gaps) = self.kept_for(&versions, &known) {
             return Ok(gaps);
         }
@@ -124,7 +125,14 @@ impl OfficialLists {
         Ok(gaps)
     }
 
-    fn kept_for(&self, versions: &InputVersions, known: &[(RecordId, EntryId)]) -> Option<Arc<OwnGaps>> {
+    async fn known_to(&self, person: &SpiffeId) -> Result<KnownToPerson, AppError> {
+        Ok(KnownToPerson {
+            annulled_proposals: self.records.annulled_proposals(person).await?,
+            erased_drafts: self.records.erased_drafts(person).await?.values().map(|draft| draft.position).collect(),
+        })
+    }
+
+    fn kept_for(&self, versions: &InputVersions, known: &KnownToPerson) -> Option<Arc<OwnGaps>> {
         let KeptGaps::Of(of, kept) = &*self.kept_gaps() else { return None };
         kept.get(known).filter(|_| of == versions).cloned()
     }
@@ -133,7 +141,7 @@ impl OfficialLists {
         let statuses = self.statuses().await?;
         let snapshots = statuses.iter().map(|status| status.newest.clone()).collect();
         // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
-        let kinds = [matches::KIND, scopes::KIND, gaps::KIND, suppression::KIND, ERASED_DRAFT];
+        let kinds = [matches::KIND, scopes::KIND, gaps::KIND, suppression::KIND];
         let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions {

@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::designation::{Designation, marks_weak_aliases};
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_core::same_subject::{KnownNames, NameForms, Decision, Groups, Profile};
+use comity_core::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
 use comity_core::scope::{Scope, Standing};
 use comity_core::subject::{NameQuality, Slug};
 use comity_store::official::Snapshot;

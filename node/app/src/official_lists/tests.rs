@@ -186,3 +186,45 @@ async fn the_gap_of_an_erased_draft_is_dismissed_until_somebody_reopens_it() {
         node.official_lists.judge_gaps(&author, &drafted.gaps, "new facts".to_owned(), true).await.unwrap();
     }
 }
+
+#[tokio::test]
+async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared() {
+    use comity_core::approval::Attention;
+
+    use crate::test_node::{approver, person, policy_officer};
+
+    let node = node_with_a_gap().await;
+    let trainee = person("operator", "trainee");
+    let people = br#"{"default": {"tier": "secret"}, "people": {"trainee": {"tier": "restricted"}}}"#;
+    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    let draft = async |author: &comity_core::SpiffeId, tier| {
+        let drafting = Drafting::Singly(Marking::originator_only(tier));
+        let done = node.official_lists.draft_gaps(&author.clone().into(), &missing_entries(), &drafting).await.unwrap();
+        let crate::Drafted::Proposal(id) = done.drafts[0].what else { panic!("{done:?}") };
+        id
+    };
+    let seen_by = async |person: &comity_core::SpiffeId| {
+        let report = node.official_lists.gaps(person, &missing_entries()).await.unwrap();
+        let tasks = node.official_lists.own_tasks(person, std::time::Duration::from_secs(60)).await.unwrap().unwrap();
+        let found = node.holdings(person, comity_names::NameSearch::new("Ada Doe").unwrap()).await.unwrap().found;
+        let rows = found.iter().filter(|holding| holding.fields.contains("erased_draft")).count();
+        let dismissed = node.official_lists.dismissed_gaps(person).await.unwrap().len();
+        [report.gaps.len(), tasks.gaps.len(), report.dismissed, dismissed, rows]
+    };
+    node.erase(draft(&operator(), Tier::Secret).await).await;
+    assert_eq!(seen_by(&operator()).await, [0, 0, 1, 1, 1]);
+    assert_eq!(seen_by(&trainee).await, [1, 1, 0, 0, 0]);
+
+    let again = node.stored(draft(&trainee, Tier::Restricted).await).await;
+    let tabling = comity_core::action::CommandAction::Table {
+        proposal: again.id,
+        version: again.version,
+        amends: None,
+        command_id: crate::fresh::command_id().unwrap(),
+        salt: crate::fresh::salt().unwrap(),
+    };
+    for (reader, is_warned) in [(approver(), true), (trainee, false)] {
+        let cautions = node.ballots.cautions(&reader, &tabling).await.unwrap();
+        assert_eq!(cautions.iter().any(|it| matches!(it, Attention::ErasedBefore { .. })), is_warned, "{reader}");
+    }
+}

@@ -6,9 +6,9 @@ use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
 use comity_core::canonical;
 use comity_core::document::{Document, ReadBody};
+use comity_core::proposal::PublicPart;
 use comity_core::same_subject::SuppressionList;
 use comity_core::view::{ReadView, ViewName};
-use comity_core::proposal::PublicPart;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::Approval;
 
@@ -52,7 +52,9 @@ impl Records {
         document: &Document,
     ) -> Result<Option<Attention>, AppError> {
         let Document::Proposal(proposal) = document else { return Ok(None) };
-        let Some(caution) = self.caution_of_annulled_subject(suppressed, id, &proposal.subject) else { return Ok(None) };
+        let Some(caution) = self.caution_of_annulled_subject(suppressed, id, &proposal.subject) else {
+            return Ok(None);
+        };
         Ok(self.amended(id).await?.is_none().then_some(caution))
     }
 

@@ -306,8 +306,10 @@ async fn an_edit_ends_a_share_only_if_it_says_so_or_makes_the_marking_stricter()
         ("A title", "A better title", EndShares, true),
     ] {
         let record = evidence(&node, "confidential", &[]).await;
-        node.approve(node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap())
-            .await;
+        node.approve(
+            node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
+        )
+        .await;
         let row = node.stored(record).await;
         let document = String::from_utf8(row.document.to_json()).unwrap().replace(old, new);
         let saved = node.records.update_record(&operator(), record, row.version, document.as_bytes(), if_shared).await;

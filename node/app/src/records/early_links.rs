@@ -98,7 +98,11 @@ impl Records {
     }
 
     /// A caution for each link of a stored document that counts for nothing.
-    pub(super) async fn cautions_of_links(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
+    pub(super) async fn cautions_of_links(
+        &self,
+        id: RecordId,
+        document: &Document,
+    ) -> Result<Vec<Attention>, AppError> {
         let unknown = self.unknown_numbers(document).into_iter().map(|entry| Attention::UnknownEntry { entry });
         let mut found: Vec<Attention> = unknown.collect();
         let listed_at = self.listing_times(numbers(document.links()));
@@ -131,7 +135,8 @@ impl Records {
         let mut known = self.early_among(&own.into_iter().collect::<Vec<_>>(), &listed_at).await?;
         // These notes also cover the links that an edit has removed since.
         for (record, EarlyLinks { entries }) in self.all_notes().await? {
-            known.extend(record.parse().into_iter().flat_map(|id| entries.iter().map(move |entry| (id, entry.clone()))));
+            known
+                .extend(record.parse().into_iter().flat_map(|id| entries.iter().map(move |entry| (id, entry.clone()))));
         }
         for (record, EarlyLinksOfCopy { mut since }) in self.all_notes().await? {
             since.retain(|entry, since| listed_at.get(entry).is_some_and(|listed| may_precede(*since, *listed)));
@@ -151,9 +156,12 @@ impl Records {
             let keys: Vec<String> = step.iter().map(RecordId::to_string).collect();
             let notes = self.note_of_each::<EarlyLinks>(&keys).await?;
             let created = self.store.records().creation_times(step).await.map_err(InternalError::Store)?;
-            for ((id, created), (entry, listed)) in created.iter().flat_map(|it| listed_at.iter().map(move |to| (it, to))) {
+            for ((id, created), (entry, listed)) in
+                created.iter().flat_map(|it| listed_at.iter().map(move |to| (it, to)))
+            {
                 let is_noted = notes.get(&id.to_string()).is_some_and(|note| note.entries.contains(entry));
-                if is_noted || (is_long_before(*created, *listed) && self.has_linked_since(*id, entry, *listed).await?) {
+                if is_noted || (is_long_before(*created, *listed) && self.has_linked_since(*id, entry, *listed).await?)
+                {
                     found.insert((*id, entry.clone()));
                 }
             }
@@ -185,8 +193,10 @@ pub(crate) fn numbers_in_page(list: &ListState, page: &ReceivedPage) -> BTreeMap
     for item in page.items.iter().map(|received| &received.item) {
         let (RecordKind::Evidence, Change::Upsert(documents)) = (item.record.kind(), &item.change) else { continue };
         let views = documents.iter().filter(|document| document.view == ViewName::Links);
-        let links: Vec<LinkTarget> =
-            views.flat_map(|view| canonical::from_slice::<LinksView>(view.text.as_bytes())).flat_map(|it| it.links).collect();
+        let links: Vec<LinkTarget> = views
+            .flat_map(|view| canonical::from_slice::<LinksView>(view.text.as_bytes()))
+            .flat_map(|it| it.links)
+            .collect();
         let entries = numbers(&links).map(|entry| (entry.clone(), list.entry(entry).is_some()));
         found.insert(item.record.to_string(), entries.collect());
     }

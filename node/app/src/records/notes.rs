@@ -181,7 +181,10 @@ impl Records {
 }
 
 /// The newest note with each of these keys.
-pub(super) async fn last_notes<T: Note>(store: &NationalStore, keys: &[String]) -> Result<BTreeMap<String, T>, AppError> {
+pub(super) async fn last_notes<T: Note>(
+    store: &NationalStore,
+    keys: &[String],
+) -> Result<BTreeMap<String, T>, AppError> {
     let notes = store.judgements().last_of(T::KIND, keys).await.map_err(InternalError::Store)?;
     notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
 }

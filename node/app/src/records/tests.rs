@@ -14,8 +14,15 @@ async fn an_edit_of_an_older_version_is_refused() {
     let (node, author) = (TestNode::new().await, operator());
     let first = node.draft().await;
     let (text, other_text) = (proposal("Second"), proposal("Third"));
-    let second = node.records.update_record(&author, first.id, first.version, text.as_bytes(), crate::IfShared::EndShares).await.unwrap();
-    let refused = node.records.update_record(&author, first.id, first.version, other_text.as_bytes(), crate::IfShared::EndShares).await;
+    let second = node
+        .records
+        .update_record(&author, first.id, first.version, text.as_bytes(), crate::IfShared::EndShares)
+        .await
+        .unwrap();
+    let refused = node
+        .records
+        .update_record(&author, first.id, first.version, other_text.as_bytes(), crate::IfShared::EndShares)
+        .await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert_eq!(node.stored(first.id).await.document.to_json(), second.document_json().unwrap());
 }

@@ -45,7 +45,11 @@ pub struct LeftOut {
 impl RequestedSet {
     /// Requests approval to table proposals, each in the version that is named or else in its current one. A proposal that was
     /// drafted to amend an entry is tabled as that amendment.
-    pub async fn table(node: &Node, proposals: &[(RecordId, Option<VersionId>)], is_filter: bool) -> Result<Self, CallError> {
+    pub async fn table(
+        node: &Node,
+        proposals: &[(RecordId, Option<VersionId>)],
+        is_filter: bool,
+    ) -> Result<Self, CallError> {
         let to_table = |(id, etag): &(RecordId, Option<VersionId>)| v1::ProposalToTable {
             id: id.to_string(),
             etag: text_or_empty(*etag),

@@ -49,6 +49,9 @@ crate::code::codes! {
         Replaces = "REPLACES" { legal_act: String, from: PartialDate },
         #[error("the subject seems to be that of {entry}, which the members have delisted ({ground})")]
         DelistedBefore = "DELISTED_BEFORE" { entry: EntryId, ground: Ground },
+        /// `marking` is that of the erased draft, in one line.
+        #[error("two people have erased an earlier draft on this subject ({marking})")]
+        ErasedBefore = "ERASED_BEFORE" { marking: String },
         /// `removed` are the first parts of the entry's present text that the new one lacks.
         #[error("the amendment removes or changes these parts of {entry}: {}", .removed.join("; "))]
         Removes = "REMOVES" { entry: EntryId, removed: Vec<String>, fields: Vec<String> },
@@ -340,6 +343,7 @@ impl Attention {
             self,
             Self::DelistingRequested
                 | Self::DelistedBefore { .. }
+                | Self::ErasedBefore { .. }
                 | Self::OpenGaps { .. }
                 | Self::NoMeasureLeft
                 | Self::NamesAnnulled { .. }

@@ -230,7 +230,8 @@ impl ListedMeasure {
     /// A measure from a release up to 0.8.0 can have the name that an imported title has lost. Another measure would not
     /// remove it from the members' log.
     fn is_act_of(&self, act: &str, old: &Measure) -> bool {
-        act == old.legal_act || KnownNames::default().replace_in(&old.legal_act, &self.names).is_some_and(|it| it == act)
+        act == old.legal_act
+            || KnownNames::default().replace_in(&old.legal_act, &self.names).is_some_and(|it| it == act)
     }
 
     fn corrected(&self, old: &Measure) -> Measure {
@@ -238,7 +239,12 @@ impl ListedMeasure {
         let kinds = BTreeSet::from_iter(self.imposes.iter().chain(old.imposes.iter().filter(may_stay)));
         let is_same = kinds == BTreeSet::from_iter(&old.imposes);
         Measure {
-            legal_act: self.legal_act.as_ref().filter(|act| !self.is_act_of(act, old)).unwrap_or(&old.legal_act).clone(),
+            legal_act: self
+                .legal_act
+                .as_ref()
+                .filter(|act| !self.is_act_of(act, old))
+                .unwrap_or(&old.legal_act)
+                .clone(),
             from: self.from.unwrap_or(old.from),
             imposes: if is_same { old.imposes.clone() } else { kinds.into_iter().cloned().collect() },
             ..old.clone()

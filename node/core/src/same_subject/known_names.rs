@@ -25,7 +25,8 @@ impl KnownNames {
     pub fn replace_in(&self, text: &str, own: &NameForms) -> Option<String> {
         let (words, places): (Vec<String>, Vec<Range<usize>>) = placed_words(text).into_iter().unzip();
         let known = [&self.entries.lengths, &self.open_ballots.lengths, &self.annulled.name_lengths];
-        let lengths: BTreeSet<usize> = known.into_iter().flatten().copied().chain(own.forms.iter().map(Vec::len)).collect();
+        let lengths: BTreeSet<usize> =
+            known.into_iter().flatten().copied().chain(own.forms.iter().map(Vec::len)).collect();
         let mut replaced = String::new();
         let mut copied_to = 0;
         let mut at = 0;
@@ -50,7 +51,8 @@ impl KnownNames {
             return Some(OWN_SUBJECT.to_owned());
         }
         let entry = self.entries.people.get(name).or_else(|| self.annulled.person_named(name));
-        let of_ballot = || Some(format!("the subject of ballot {:.10}", self.open_ballots.people.get(name)?.to_string()));
+        let of_ballot =
+            || Some(format!("the subject of ballot {:.10}", self.open_ballots.people.get(name)?.to_string()));
         entry.map(EntryId::to_string).or_else(of_ballot)
     }
 }
@@ -58,8 +60,9 @@ impl KnownNames {
 /// The words of a text as names are compared, each with its place in the text.
 fn placed_words(text: &str) -> Vec<(String, Range<usize>)> {
     // Combining marks have no letters of their own.
-    let is_of_word =
-        |c: char| c.is_alphanumeric() || "'’ʼ‘`".contains(c) || (!c.is_ascii() && any_ascii::any_ascii_char(c).is_empty());
+    let is_of_word = |c: char| {
+        c.is_alphanumeric() || "'’ʼ‘`".contains(c) || (!c.is_ascii() && any_ascii::any_ascii_char(c).is_empty())
+    };
     let mut found = Vec::new();
     let mut next = 0;
     // The beginning of a particle that a hyphen joins to the next word, as in `Al-Orlo`.
@@ -96,7 +99,9 @@ mod tests {
     #[test]
     fn the_own_subject_and_other_people_are_replaced_and_nothing_else_changes() {
         let mut entries = NameBearers::default();
-        for (number, kind, name) in [(1, "person", "VEK, Milo"), (2, "organization", "Tellban Pumps"), (3, "person", "Rim")] {
+        for (number, kind, name) in
+            [(1, "person", "VEK, Milo"), (2, "organization", "Tellban Pumps"), (3, "person", "Rim")]
+        {
             entries.add(&format!("CW-2026-000{number}").parse().unwrap(), &NameForms::of(&subject(kind, name)));
         }
         let mut known = KnownNames { entries: Arc::new(entries), ..KnownNames::default() };

@@ -127,7 +127,8 @@ impl SuppressionList {
         if self.keys.is_empty() {
             return BTreeSet::new();
         }
-        let mut found: BTreeSet<EntryId> = names.flat_map(|name| self.named(name, kind == SubjectKind::Person)).collect();
+        let mut found: BTreeSet<EntryId> =
+            names.flat_map(|name| self.named(name, kind == SubjectKind::Person)).collect();
         for number in numbers {
             found.extend(self.having(Trait::Number(number.value())).cloned());
         }

@@ -251,7 +251,13 @@ impl Play {
         let row = test_node
             .node()
             .records
-            .update_record(&test_node.operator, id(&record.id), before, bytes.as_bytes(), comity_app::IfShared::EndShares)
+            .update_record(
+                &test_node.operator,
+                id(&record.id),
+                before,
+                bytes.as_bytes(),
+                comity_app::IfShared::EndShares,
+            )
             .await
             .unwrap();
         let known = self.oracle.record_mut(&record.id);

@@ -130,7 +130,10 @@ impl Desk {
 
     pub(super) async fn edit(&self, node: &Node, record: usize, number: usize) -> Result<(), AppError> {
         let (shown, document) = self.retitled(node, record, number).await;
-        node.records.update_record(&operator(), shown.id, shown.version, document.as_bytes(), comity_app::IfShared::EndShares).await.map(drop)
+        node.records
+            .update_record(&operator(), shown.id, shown.version, document.as_bytes(), comity_app::IfShared::EndShares)
+            .await
+            .map(drop)
     }
 
     /// A record, and its document with this number in the title.

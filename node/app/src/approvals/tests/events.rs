@@ -75,7 +75,9 @@ impl Event {
             Self::Edit => {
                 let row = node.stored(record).await;
                 let document = String::from_utf8(row.document.to_json()).unwrap().replace("A title", "Another title");
-                node.records.update_record(author, record, row.version, document.as_bytes(), crate::IfShared::EndShares).await?;
+                node.records
+                    .update_record(author, record, row.version, document.as_bytes(), crate::IfShared::EndShares)
+                    .await?;
             }
             Self::Handover => {
                 if let Some(asked) = rows::hand_over(node, record).await? {

@@ -73,7 +73,11 @@ impl Case {
         let row = self.node.records.own_row(&operator(), self.record).await?;
         let document =
             proposal("A title").replace("DOE, Ada", &format!("ROE, Ben {}", "I".repeat(row.ordinal as usize)));
-        self.node.records.update_record(&operator(), self.record, row.version, document.as_bytes(), crate::IfShared::EndShares).await.map(drop)
+        self.node
+            .records
+            .update_record(&operator(), self.record, row.version, document.as_bytes(), crate::IfShared::EndShares)
+            .await
+            .map(drop)
     }
 
     async fn withdraw(&self) -> Result<(), AppError> {

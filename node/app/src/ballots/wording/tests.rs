@@ -23,7 +23,8 @@ async fn a_lasting_text_with_a_whole_name_is_refused_with_another_wording() {
     node.approve(node.ballots.ask_table(&operator(), tabled, None, None).await.unwrap()).await;
     let ballot = node.records.ballot_of(tabled).unwrap().to_string();
 
-    let annul = async |text| motion(&node, json!({"delist": {"entry": own, "ground": "mistaken_identity"}}), text).await;
+    let annul =
+        async |text| motion(&node, json!({"delist": {"entry": own, "ground": "mistaken_identity"}}), text).await;
     for (text, offered) in [
         ("Tolan Verik is a baker.", "the subject is a baker.".to_owned()),
         ("Abu Rashko was meant.", format!("{other} was meant.")),

@@ -15,13 +15,17 @@ fn tape(title: &str, links: &[&EntryId]) -> String {
 
 /// The number that the first entry will get.
 fn first_number(node: &TestNode) -> EntryId {
-    format!("CW-{}-0001", node.agreed_list.consensus().read(|list| list.list_time().year()).max(comity_system::now().year()))
-        .parse()
-        .unwrap()
+    format!(
+        "CW-{}-0001",
+        node.agreed_list.consensus().read(|list| list.list_time().year()).max(comity_system::now().year())
+    )
+    .parse()
+    .unwrap()
 }
 
 async fn about(node: &TestNode, entry: &EntryId) -> Vec<RecordId> {
-    let filter = RecordFilter { about: Some(LinkTarget::Entry(entry.clone())), ..RecordFilter::of_kind(RecordKind::Evidence) };
+    let filter =
+        RecordFilter { about: Some(LinkTarget::Entry(entry.clone())), ..RecordFilter::of_kind(RecordKind::Evidence) };
     node.records.records(&operator(), &filter, "", 10).await.unwrap().records.iter().map(|record| record.id).collect()
 }
 
@@ -34,7 +38,8 @@ async fn a_new_link_to_an_unused_number_is_refused() {
 
     let plain = tape("A tape", &[]);
     let row = node.records.create_record(&operator(), RecordKind::Evidence, plain.as_bytes(), None).await.unwrap();
-    let edited = node.records.update_record(&operator(), row.id, row.version, linked.as_bytes(), IfShared::Refuse).await;
+    let edited =
+        node.records.update_record(&operator(), row.id, row.version, linked.as_bytes(), IfShared::Refuse).await;
     assert!(edited.unwrap_err().to_string().contains("does not exist"));
 }
 

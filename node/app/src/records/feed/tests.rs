@@ -72,7 +72,10 @@ async fn a_hidden_record_moves_no_cursor_and_a_raised_one_goes_without_a_reason(
     assert!(news(&node, &mut cursor).await.is_empty());
     assert_eq!(cursor, before);
 
-    node.records.update_record(&senior, row.id, row.version, secret.as_bytes(), crate::IfShared::EndShares).await.unwrap();
+    node.records
+        .update_record(&senior, row.id, row.version, secret.as_bytes(), crate::IfShared::EndShares)
+        .await
+        .unwrap();
     node.records.withdraw_record(&senior, row.id, None).await.unwrap();
     assert_eq!(news(&node, &mut cursor).await, [format!("NotStated {}", row.id)]);
 }

@@ -277,7 +277,8 @@ impl<'a, T: Draft> StepPage<'a, T> {
         if correction::is_pressed(visit) {
             return correction::request(visit, record, &document, format!("{}/{}", T::PATH, record.id), on_page).await;
         }
-        let saved = Record::update(visit.node(), record.id, record.etag, &document, correction::ends_shares(visit)).await;
+        let saved =
+            Record::update(visit.node(), record.id, record.etag, &document, correction::ends_shares(visit)).await;
         let saved = saved.map_err(on_page)?;
         let sentences = [
             Some(self::saved(language, record, (self.step.title)(language))),

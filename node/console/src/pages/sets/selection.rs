@@ -58,14 +58,24 @@ impl<'a> Selection<'a> {
         let began_as_filter = !visit.typed("filtered").is_empty();
         match visit.typed("go") {
             "confirm" => Self { offered: all, ticked, is_confirmed: true, is_filter: false, began_as_filter },
-            "all" => Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: true, began_as_filter: true },
-            _ => Self { offered: ticked.clone(), ticked, is_confirmed: false, is_filter: false, began_as_filter: false },
+            "all" => {
+                Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: true, began_as_filter: true }
+            }
+            _ => {
+                Self { offered: ticked.clone(), ticked, is_confirmed: false, is_filter: false, began_as_filter: false }
+            }
         }
     }
 
     /// The one item for which a link leads straight to the second step.
     pub(in crate::pages) fn only(id: &'a str) -> Self {
-        Self { offered: [id].into(), ticked: [id].into(), is_confirmed: false, is_filter: false, began_as_filter: false }
+        Self {
+            offered: [id].into(),
+            ticked: [id].into(),
+            is_confirmed: false,
+            is_filter: false,
+            began_as_filter: false,
+        }
     }
 
     pub(in crate::pages) fn ensure_fits(&self, language: Language) -> Result<(), Problem> {

@@ -150,7 +150,9 @@ pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<
         Some(_) => return Box::pin(acknowledge(visit, &ballots)).await,
         None => return Err(Problem::field("choice", words.choose)),
     };
-    let requested = RequestedSet::vote(visit.node(), (&ballots, class(visit)), selection.began_as_filter, choice, reason, false).await?;
+    let requested =
+        RequestedSet::vote(visit.node(), (&ballots, class(visit)), selection.began_as_filter, choice, reason, false)
+            .await?;
     let action = BallotAction::Vote { choice, reason: reason.to_owned(), correct: false };
     let is_asked =
         |command: &Command| command.ballot().is_some_and(|id| ballots.contains(&id) && action.matches(command, id));

@@ -127,6 +127,7 @@ impl Writer {
                 let ground = language.term("ground", ground.as_str());
                 say(words.delisted, words.listed_again, &[entry, &ground]).see(See::Entry(entry.clone()))
             }
+            A::ErasedBefore { marking } => say(words.erased_before, words.erased_marking, &[marking]),
             A::UnknownEntry { entry } => say(words.unknown_entry, words.correct_link, &[entry]),
             A::OtherSpelling { written, known } => {
                 let written = self.attacks(std::slice::from_ref(written));

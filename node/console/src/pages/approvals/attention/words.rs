@@ -118,6 +118,10 @@ texts! { pub(super) struct Words {
     kept_before: "The states have rejected its delisting before", "Les États ont déjà rejeté sa radiation";
     what_is_new: "Check that something has changed since that ballot.",
         "Vérifiez qu’un élément nouveau est intervenu depuis ce scrutin.";
+    erased_before: "Two people have erased an earlier draft on this subject",
+        "Deux personnes ont effacé un projet antérieur sur cette personne ou entité";
+    erased_marking: "It was marked {}, and the author of this one may not know of it. Check that their reason has ended.",
+        "Il était marqué {}, et l’auteur de celui-ci peut en ignorer l’existence. Vérifiez que leur motif a disparu.";
     unknown_entry: "A link has a number that no entry has",
         "Un lien porte un numéro qui n’est celui d’aucune inscription";
     correct_link: "The link to {} counts for nothing, also once somebody gets that number. Correct it.",
