@@ -214,7 +214,7 @@ pub struct ApprovalObstacles {
 /// What author and approver should know. It does not prevent the approval.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ApprovalWarnings {
-    /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
+    /// Always false: the release of a record that may never be used in proceedings gets the use `lead`.
     #[prost(bool, tag = "1")]
     pub use_not_named: bool,
     /// The parties whose present share of a record would end earlier than it does now.
@@ -249,14 +249,15 @@ pub struct Caution {
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
     /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
-    /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
+    /// For a statement, a reason or a measure: NAMES_OTHERS (entries) and NAMES_TABLED (ballot).
+    /// For an erasure of texts: ERASURE_RESTORES (entry), ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
     /// For a recall or a taking back: BALLOT_MAY_OPEN (approval), LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
     /// For the admission of an expelled party: SHARES_RETURN (party).
     /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
     /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
     /// For that, or the end of a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
-    /// For a tabling: SOURCE_CHANGED (records).
+    /// For a tabling: SOURCE_CHANGED (records), SECRET_WORDS (words) and ERASED_BEFORE (marking).
     /// For a merger or an amendment: SCREENING_GOES_ON and SCREENING_ENDS (entry, details).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
@@ -1278,6 +1279,9 @@ pub struct UpdateRecordRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// Lets the edit end the record's shares. Without it, a shared record is only saved with a stricter marking.
+    #[prost(bool, tag = "5")]
+    pub end_shares: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CorrectRecordRequest {
@@ -1444,7 +1448,7 @@ pub struct SaveDraftsRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DraftWrite {
-    /// The proposal that is replaced. Empty for a new one. A shared proposal becomes a draft, and partners lose it.
+    /// The proposal that is replaced. Empty for a new one. A shared proposal is refused with SHARES_WOULD_END, unless its marking gets stricter.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
     /// The version that is replaced.
@@ -1829,7 +1833,7 @@ pub mod record_service_client {
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Replaces the document of one of this member's records, unless it is withdrawn or recalled, or its ballot is open or adopted it. Custody events can only be added.
-        /// A shared record becomes a draft, and partners lose it.
+        /// While a share holds, it is refused unless it has `end_shares` or a stricter marking. Partners then lose the record.
         pub async fn update_record(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateRecordRequest>,
@@ -2265,7 +2269,7 @@ pub mod record_service_server {
             request: tonic::Request<super::CreateRecordRequest>,
         ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
         /// Replaces the document of one of this member's records, unless it is withdrawn or recalled, or its ballot is open or adopted it. Custody events can only be added.
-        /// A shared record becomes a draft, and partners lose it.
+        /// While a share holds, it is refused unless it has `end_shares` or a stricter marking. Partners then lose the record.
         async fn update_record(
             &self,
             request: tonic::Request<super::UpdateRecordRequest>,
@@ -23703,6 +23707,9 @@ pub struct TableProposalsRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
+    /// A filter has chosen them, and no person. A subject that seems to have been annulled is then left out.
+    #[prost(bool, tag = "3")]
+    pub is_filter: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ProposalToTable {
@@ -23734,6 +23741,9 @@ pub struct CastVotesRequest {
     /// The ballots are delistings, and not listings and amendments. Annulments are left out.
     #[prost(bool, tag = "6")]
     pub delistings: bool,
+    /// A filter has chosen them, and no person. A subject that seems to have been annulled then gets no yes.
+    #[prost(bool, tag = "7")]
+    pub is_filter: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AttachMeasuresRequest {

@@ -134,7 +134,9 @@ async fn request_and_approve(
 ) -> Result<Vec<u64>, Problem> {
     let begin = Instant::now();
     let approval = runner.text(&host.context(Role::Operator, "desk-1"), request, "/id").await?;
-    let result = runner.json(&host.context(Role::Approver, "desk-2"), &["approve", "yes", &approval]).await?;
+    let approver = host.context(Role::Approver, "desk-2");
+    runner.json(&approver, &["approve", "show", &approval]).await?;
+    let result = runner.json(&approver, &["approve", "yes", &approval]).await?;
     let latency_us = micros(begin.elapsed());
     let done = result.pointer("/set/done").and_then(Value::as_u64).unwrap_or_default();
     if done != items as u64 {

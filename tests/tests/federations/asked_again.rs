@@ -24,6 +24,7 @@ async fn a_repeated_request_is_carried_out_once() {
         etag: draft.etag,
         document: DRAFT.replace("A draft", "Another title").into_bytes(),
         request_id: "revise-1".to_owned(),
+        end_shares: false,
     };
     let first = staff.records().update_record(revise.clone()).await.unwrap().into_inner();
     let second = staff.records().update_record(revise.clone()).await.unwrap().into_inner();

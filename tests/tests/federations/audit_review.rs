@@ -410,7 +410,7 @@ async fn the_report_has_what_the_feed_sent_and_each_change_of_a_clearance_once()
     let apply = ["policy", "people", "--apply", &people];
     let twin = setup.ok("FR", Policy, &apply).await;
     setup.approved("FR", Policy, &apply).await;
-    setup.ok("FR", Role::Approver, &["approve", "yes", twin["id"].as_str().unwrap()]).await;
+    setup.approve("FR", twin["id"].as_str().unwrap()).await;
     setup.ok("FR", Operator, &["changes", "--cursor", &format!("{people}.cursor")]).await;
 
     let report = setup.runner.until("a proof", &setup.context("FR", Auditor), &["audit", "report"], |_| true).await;

@@ -44,7 +44,7 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
     let asked = setup.ok("DE", Operator, &register).await;
     let (approval, id) = (asked["id"].as_str().unwrap(), asked["resource"].as_str().unwrap());
     until(&setup, "DE", id, "not_sent").await;
-    setup.ok("DE", Approver, &["approve", "yes", approval]).await;
+    setup.approve("DE", approval).await;
     until(&setup, "DE", id, "not_sent").await;
     allow_by_policy(&setup, "DE", "FR").await;
     let at_home = until(&setup, "DE", id, "waiting").await;
@@ -68,7 +68,7 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
     allow_by_policy(&setup, "FR", "DE").await;
     let refused = setup.ok("FR", Operator, &refuse).await;
     until(&setup, "FR", id, "waiting").await;
-    setup.ok("FR", Approver, &["approve", "yes", refused["id"].as_str().unwrap()]).await;
+    setup.approve("FR", refused["id"].as_str().unwrap()).await;
     for member in ["FR", "DE"] {
         assert_eq!(until(&setup, member, id, "refused").await["because"], "The reasons hold.");
     }

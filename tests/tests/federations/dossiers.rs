@@ -160,7 +160,7 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
     }
     assert!(shown.contains(&secret[3]), "the approver is cleared for what the requester is not: {shown}");
     assert!(!setup.read("FR", Operator, &["approve", "show", &approval]).await.contains(&secret[3]));
-    setup.ok("FR", Approver, &["approve", "yes", &approval]).await;
+    setup.approve("FR", &approval).await;
     setup.refused(Exit::Ok, "FR", Operator, &write, &["exhibit 3", "gets no material"]).await;
 
     let written = files(dir.as_ref());

@@ -185,10 +185,12 @@ impl<'a> Ministry<'a> {
     }
 
     fn approve_one(&self, requested: &Value) {
+        self.run(Approver, &["approve", "show", requested["id"].as_str().unwrap()]);
         self.run(Approver, &["approve", "yes", requested["id"].as_str().unwrap()]);
     }
 
     fn approve(&self, approval: &Value) -> usize {
+        self.run(Approver, &["approve", "show", approval.as_str().unwrap()]);
         let set = self.json(Approver, &["approve", "yes", approval.as_str().unwrap()])["set"].clone();
         assert_eq!(set["done"], set["items"], "{set}");
         usize::try_from(set["done"].as_u64().unwrap()).unwrap()

@@ -149,10 +149,11 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     assert_eq!(setup.ok("AU", Operator, &draft).await["drafted_before"], 2);
 
     // A struck measure is a gap again.
+    setup.ok("AU", Approver, &["approve", "show", set["approvals"][0].as_str().unwrap()]).await;
     setup.ok("AU", Approver, &["approve", "yes", set["approvals"][0].as_str().unwrap(), "--strike", "2"]).await;
     let struck = setup.ok("AU", Operator, &draft).await;
     assert_eq!(struck["drafts"].as_array().unwrap().len(), 1, "{struck}");
-    setup.ok("AU", Approver, &["approve", "yes", struck["approvals"][0].as_str().unwrap()]).await;
+    setup.approve("AU", struck["approvals"][0].as_str().unwrap()).await;
 
     // The remaining gaps are dismissed with a reason. Then none is left.
     let fr = setup.context("FR", Operator);
@@ -303,7 +304,7 @@ async fn the_official_lists_show_what_the_present_list_misses() {
         assert_eq!(singly["approvals"].as_array().unwrap().len(), singly["drafts"].as_array().unwrap().len());
         let rest = setup.ok(member, Operator, &["gaps", "draft", "--legal-act", "Regulations 2011"]).await;
         for approval in [singly, rest].iter().flat_map(|asked| asked["approvals"].as_array().unwrap()) {
-            setup.ok(member, Approver, &["approve", "yes", approval.as_str().unwrap()]).await;
+            setup.approve(member, approval.as_str().unwrap()).await;
         }
     }
     let fr = setup.context("FR", Operator);

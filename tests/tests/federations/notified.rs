@@ -112,7 +112,7 @@ async fn people_are_notified_once_and_without_details() {
     }
 
     // Once it is tabled, it waits for the operators of both members. One member's mail program fails at first.
-    setup.ok("FR", Approver, &["approve", "yes", &first]).await;
+    setup.approve("FR", &first).await;
     let operator = "desk-1@fr.example operator/desk-1";
     until_notified(&tell, operator, 1).await;
     let warned = |status: &Value| {
@@ -137,7 +137,7 @@ async fn people_are_notified_once_and_without_details() {
     };
     let second = table("DOE, Ada").await;
     until_notified(&tell, "Quelque chose", 2).await;
-    setup.ok("FR", Approver, &["approve", "yes", &second]).await;
+    setup.approve("FR", &second).await;
     // Both ballots count as tabled together. When somebody else is notified of a third item, the node has completed another check.
     table("ROE, Max").await;
     until_notified(&tell, "Quelque chose", 3).await;

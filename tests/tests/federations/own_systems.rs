@@ -42,7 +42,7 @@ async fn the_command_prints_each_change_once_and_starts_again_after_a_crash() {
     }
     let text = std::fs::read_to_string(setup.file_at("draft.json")).unwrap();
     let edited = setup.file("edited.json", &text.replace("quiet", "second"));
-    setup.ok("FR", Operator, &["proposal", "edit", &id, "-f", &edited]).await;
+    setup.ok("FR", Operator, &["proposal", "edit", &id, "-f", &edited, "--end-shares"]).await;
     wait_until("the retraction", async || changes(&setup, "DE").await == [format!("gone {id}")]).await;
     setup.approved("FR", Operator, &["recall", "start", &id, "--reason", "a source is at risk", "--yes"]).await;
     wait_until("the recall", async || setup.ok("DE", Operator, &["recall", "list"]).await.to_string().contains(&id))

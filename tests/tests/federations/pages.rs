@@ -62,7 +62,7 @@ async fn a_list_names_only_partners_that_can_see_the_record() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let proposal = setup.draft("FR", &["DE"]).await;
     let asked = setup.ok("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    setup.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+    setup.approve("FR", asked["id"].as_str().unwrap()).await;
     // No policy lets Germany see it.
     let listed = &setup.ok("FR", Operator, &["proposal", "list"]).await["records"][0];
     assert_eq!((&listed["state"], &listed["shared_with"]), (&"draft".into(), &serde_json::json!([])));

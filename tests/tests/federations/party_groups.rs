@@ -21,7 +21,7 @@ async fn a_group_is_expanded_at_the_request_and_a_new_member_needs_a_decision() 
     let id = asked["id"].as_str().unwrap();
     let shown = setup.run("FR", Approver, &["approve", "show", id]).await.out;
     assert!(flat(&shown).contains("DE: first policy"), "{shown}");
-    setup.ok("FR", Approver, &["approve", "yes", id]).await;
+    setup.approve("FR", id).await;
 
     let example = setup.run("FR", Operator, &["incident", "add", "--example"]).await.out;
     let incident = setup.file("incident.yaml", &example.replace("[DE, CA]", "[@all]"));

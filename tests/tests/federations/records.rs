@@ -140,7 +140,7 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
         let saved = setup.read("FR", Role::Operator, &[noun, "show", id, "--document"]).await;
         let lines = saved.lines().map(|line| if line.starts_with("title:") { "title: Corrected" } else { line });
         let taken = setup.file("taken.yaml", &Vec::from_iter(lines).join("\n"));
-        let edit = [noun, "edit", id, "-f", &taken];
+        let edit = [noun, "edit", id, "-f", &taken, "--end-shares"];
         let edited = setup.run("FR", Role::Operator, &edit).await;
         assert!(edited.exit == Exit::Ok && edited.err.contains("is withdrawn from DE"), "{}", edited.err);
         setup.refused(Exit::Conflict, "FR", Role::Operator, &edit, &["has changed since", "--document"]).await;

@@ -138,7 +138,7 @@ async fn declare(setup: &Setup, name: &str) {
         let asked = setup.run(name, Role::Admin, &restore).await;
         if asked.exit == Exit::Ok {
             let asked: Value = serde_json::from_str(&asked.out).unwrap();
-            let done = setup.ok(name, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+            let done = setup.approve(name, asked["id"].as_str().unwrap()).await;
             assert!(done["outcome"].as_str().unwrap().contains("these can be recalled"), "{done}");
         }
         Err(format!("{status}\n{}", asked.err))
@@ -162,6 +162,7 @@ fn lost(listed: &Value) -> Ids {
 
 async fn approved(joined: &Joined, arguments: &[&str]) {
     let asked = joined.ok(Role::Operator, arguments).await;
+    joined.ok(Role::Approver, &["approve", "show", asked["id"].as_str().unwrap()]).await;
     joined.ok(Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
 }
 

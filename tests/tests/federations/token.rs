@@ -89,7 +89,7 @@ async fn with_key_in_token(rule: &str) -> (Setup, Hsm) {
     let asked: Value = serde_json::from_str(&hsm.run(&mut setup.process("FR", Admin, &rotate))).unwrap();
     let row = || fs::read(hsm.folder.join("fr/data/roster-row.json")).unwrap();
     let before = row();
-    setup.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+    setup.approve("FR", asked["id"].as_str().unwrap()).await;
     wait_until("the node to switch", async || row() != before).await;
     fs::remove_file(hsm.folder.join("fr/signing-decision.key")).unwrap();
     (setup, hsm)

@@ -57,7 +57,7 @@ async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
             .unwrap()
             .replace("What we think.", "What one person thinks."),
     );
-    setup.ok("FR", Role::Operator, &["proposal", "edit", &proposal, "-f", &edited]).await;
+    setup.ok("FR", Role::Operator, &["proposal", "edit", &proposal, "-f", &edited, "--end-shares"]).await;
     until_hidden(&setup, "DE", &proposal).await;
     setup.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
     let read = |p: &serde_json::Value| p.to_string().contains("What one person thinks");
@@ -136,7 +136,7 @@ async fn nobody_approves_their_own_request() {
     assert_eq!(answer.exit, Exit::NotAuthenticated, "{}", answer.err);
     // Nothing has happened so far. Another person can approve it, but only once.
     assert_eq!(setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await["ballot"], "");
-    setup.ok("FR", Role::Approver, &["approve", "yes", id]).await;
+    setup.approve("FR", id).await;
     setup.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", id], &["already"]).await;
     // A second vote is only accepted as a correction. A closed ballot accepts no vote.
     let shown = setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;

@@ -271,7 +271,11 @@ impl Setup {
     /// One person of a member asks, and another approves.
     pub async fn approved(&self, member: &str, role: Role, arguments: &[&str]) -> Value {
         let asked = self.ok(member, role, arguments).await;
-        let id = asked["id"].as_str().unwrap();
+        self.approve(member, asked["id"].as_str().unwrap()).await
+    }
+
+    /// The member's approver reads a request, and approves it.
+    pub async fn approve(&self, member: &str, id: &str) -> Value {
         self.ok(member, Role::Approver, &["approve", "show", id]).await;
         self.ok(member, Role::Approver, &["approve", "yes", id]).await
     }

@@ -171,7 +171,7 @@ impl v1::record_service_server::RecordService for Records {
         let result = match call.answer_once(correct).await?.id.as_str() {
             "" => {
                 let saved = self.node.records.record(author, id).await.map_err(status::of)?;
-                Answer::Record(self.stored(author, saved, &scope).await?)
+                Answer::Record(self.stored(saved, &scope).await?)
             }
             waits => Answer::Approval(self.waiting(author, waits, &scope).await?),
         };

@@ -123,6 +123,10 @@ async fn a_name_that_is_made_weak_becomes_so_in_the_merged_entry_and_its_proof_i
     let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
     let refusal = node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Old.".into()).await.err().unwrap();
     assert!(refusal.to_string().contains("made weak"), "{refusal}");
+
+    // A node of an earlier release tables it, so the voters' nodes warn.
+    let found = node.agreed_list.cautions_of_erasure(&serde_json::from_str(&erasure).unwrap()).await.unwrap();
+    assert_eq!(found.last(), Some(&Attention::ErasureRestores { entry }));
 }
 
 #[tokio::test]

@@ -311,3 +311,13 @@ async fn a_replacement_cites_the_record_from_which_it_was_made() {
     follow_routine(&node).await;
     assert_eq!(Vec::from_iter(measures(&node, &entry).into_iter().filter_map(|it| it.reference)), ["70"]);
 }
+
+#[tokio::test]
+async fn an_imported_title_of_an_act_loses_the_name_and_leaves_no_gap() {
+    let mut record = whole_record();
+    let name = record.subject.names[0].full.clone();
+    record.legal_basis = vec![format!("Order of 2 January 2020 on {name}")];
+    let (node, entry) = listed_by("FR", &record).await;
+    assert_eq!(measures(&node, &entry)[0].legal_act, "Order of 2 January 2020 on the subject");
+    assert_eq!(gaps(&node).await, []);
+}

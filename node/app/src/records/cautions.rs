@@ -108,7 +108,8 @@ impl Records {
     pub async fn cautions_of_saved(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
         let mut found = self.cautions_of_texts(ids).await?;
         let suppressed = self.agreed_list.suppression_list().await?;
-        for step in ids.chunks(ROWS_PER_PAGE).filter(|_| suppressed.key().is_some()) {
+        let compared = if suppressed.key().is_some() { ids } else { &[] };
+        for step in compared.chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
                 let caution = self.caution_of_relisting(&suppressed, row.id, &row.document).await?;
                 found.entry(row.id).or_default().extend(caution);

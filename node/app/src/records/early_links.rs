@@ -156,13 +156,14 @@ impl Records {
             let keys: Vec<String> = step.iter().map(RecordId::to_string).collect();
             let notes = self.note_of_each::<EarlyLinks>(&keys).await?;
             let created = self.store.records().creation_times(step).await.map_err(InternalError::Store)?;
-            for ((id, created), (entry, listed)) in
-                created.iter().flat_map(|it| listed_at.iter().map(move |to| (it, to)))
-            {
-                let is_noted = notes.get(&id.to_string()).is_some_and(|note| note.entries.contains(entry));
-                if is_noted || (is_long_before(*created, *listed) && self.has_linked_since(*id, entry, *listed).await?)
-                {
-                    found.insert((*id, entry.clone()));
+            for (id, created) in created {
+                let noted = notes.get(&id.to_string());
+                for (entry, listed) in listed_at {
+                    let is_noted = noted.is_some_and(|note| note.entries.contains(entry));
+                    let may_be_early = is_long_before(created, *listed);
+                    if is_noted || (may_be_early && self.has_linked_since(id, entry, *listed).await?) {
+                        found.insert((id, entry.clone()));
+                    }
                 }
             }
         }

@@ -111,6 +111,7 @@ async fn declare_loss(federation: &mut Federation, runner: &CommandRunner, host:
         }
         if let Ok(asked) = runner.json(&admin, &restore).await {
             let id = asked.get("id").and_then(Value::as_str).unwrap_or_default();
+            runner.json(&approver, &["approve", "show", id]).await?;
             runner.json(&approver, &["approve", "yes", id]).await?;
         }
         if begin.elapsed() > PATIENCE {

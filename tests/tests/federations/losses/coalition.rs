@@ -248,7 +248,9 @@ impl Coalition {
             let asked = self.setup.run(member, Role::Admin, &restore).await;
             if asked.exit == Exit::Ok {
                 let asked: Value = serde_json::from_str(&asked.out).unwrap();
-                self.setup.run(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+                for step in ["show", "yes"] {
+                    self.setup.run(member, Role::Approver, &["approve", step, asked["id"].as_str().unwrap()]).await;
+                }
             }
             Err(format!("{status}\n{}", asked.err))
         })
@@ -299,7 +301,7 @@ impl Coalition {
         let asked = asked.await;
         // They may be recalled already, but not deleted yet.
         let Ok(asked) = serde_json::from_str::<Value>(&asked.out) else { return };
-        self.setup.ok(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+        self.setup.approve(member, asked["id"].as_str().unwrap()).await;
         // What was recalled is not shared again by an older copy.
         self.copies[host].retain(|copied| copied.own.keys().all(|id| !lost.contains(id)));
     }

@@ -76,7 +76,7 @@ async fn a_node_that_has_stopped_following_sends_only_withdrawals_and_then_recov
     let new = setup.draft("FR", &["DE", "OPCW"]).await;
     let asked = setup.ok("FR", Operator, &["proposal", "share", &new, "--with", "DE,OPCW"]).await;
     assert!(asked.to_string().contains("partners get nothing new"), "{asked}");
-    setup.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+    setup.approve("FR", asked["id"].as_str().unwrap()).await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &withdrawn, "--yes"]).await;
     until_gone(&setup, "DE", &withdrawn).await;
     setup.ok("FR", Operator, &["proposal", "edit", &narrowed, "-f", &without_partners(&setup, &narrowed).await]).await;
@@ -137,7 +137,7 @@ async fn without_a_leader_members_and_recipients_go_on_sharing_and_read_since_wh
         for answer in [&asked, &shown] {
             assert!(answer.to_string().contains("roster since 20"), "{answer}");
         }
-        setup.ok(member, Approver, &["approve", "yes", approval]).await;
+        setup.approve(member, approval).await;
         until_read(&setup, party, &id).await;
     }
 }
@@ -152,7 +152,9 @@ async fn a_refused_record_ends_its_older_copy_stops_nothing_else_and_can_be_shar
     let raised = shared_with_france(&setup, None).await;
     until_read(&setup, "FR", &raised).await;
 
-    setup.ok("DE", Operator, &["proposal", "edit", &raised, "-f", &draft_file(&setup, Some(WORDING))]).await;
+    setup
+        .ok("DE", Operator, &["proposal", "edit", &raised, "-f", &draft_file(&setup, Some(WORDING)), "--end-shares"])
+        .await;
     share(&setup, "DE", &raised, "FR").await;
     until_gone(&setup, "FR", &raised).await;
     let show = ["proposal", "show", raised.as_str()];

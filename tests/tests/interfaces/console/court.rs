@@ -82,7 +82,9 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, edited.to_string()).unwrap();
     desk.act_as(FRANCE).until(&format!("/releases/{again}"), "Paris").await;
-    desk.setup.ok("FR", Operator, &["evidence", "edit", &tape, "-f", file.path().to_str().unwrap()]).await;
+    desk.setup
+        .ok("FR", Operator, &["evidence", "edit", &tape, "-f", file.path().to_str().unwrap(), "--end-shares"])
+        .await;
     desk.open(&release).says("the access has ended");
     let granted = desk.setup.process("FR", Operator, &["release", "grant", again]).output().unwrap();
     assert!(String::from_utf8_lossy(&granted.stderr).contains("is not shared with it"), "{granted:?}");

@@ -27,7 +27,7 @@ async fn a_lawyer_checks_the_material_and_downloads_a_dossier_that_verifies() {
     desk.fill("[name='case']", "17/26").fill("[value='lead']", "").fill("[name='with_sources']", "").click(CONFIRM);
     let approval = pending(&desk.setup, "FR").await;
     desk.open(&format!("/dossiers/{approval}")).says("It is not approved");
-    desk.setup.ok("FR", Approver, &["approve", "yes", &approval]).await;
+    desk.setup.approve("FR", &approval).await;
 
     desk.open("/dossiers").follow("/dossiers/A-").says("contains no material").look("dossier-download");
     assert!(!text(&mut desk.browser).contains("CANARY"));

@@ -149,7 +149,7 @@ async fn drafts_are_written_page_by_page_and_nobodys_text_is_lost() {
         .await;
     visitor.send(&shown, "parties=DE");
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
-    setup.ok("FR", Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await;
+    setup.approve("FR", waiting["approvals"][0]["id"].as_str().unwrap()).await;
     let unchanged = visitor.send(&format!("{shown}/edit?page=facts"), "title=The+attack").text;
     assert!(unchanged.contains("no changes to save") && unchanged.contains("is shared with Germany"), "{unchanged}");
     visitor.send(&page("incidents"), &format!("recorded={incident}"));

@@ -42,7 +42,7 @@ impl Desk {
             .await;
         for request in [&["proposal", "table", "--all-drafts"][..], &["ballot", "vote", "--all-open", "yes"]] {
             let approval = self.run(request).await;
-            self.setup.ok("US", Approver, &["approve", "yes", approval["id"].as_str().unwrap()]).await;
+            self.setup.approve("US", approval["id"].as_str().unwrap()).await;
         }
     }
 

@@ -89,7 +89,9 @@ async fn one_member_answers_and_a_decline_is_the_same_with_and_without_a_record(
     // A reply is to one version of the request.
     let stale = setup.ok("FR", Operator, &["inquiry", "answer", id, &tape]).await;
     request["wanted"] = json!("More.");
-    setup.ok("OPCW", Operator, &["inquiry", "edit", id, "-f", &setup.file("new.json", &request.to_string())]).await;
+    let edit = ["inquiry", "edit", id, "-f", &setup.file("new.json", &request.to_string())];
+    setup.refused(Exit::Conflict, "OPCW", Operator, &edit, &["--end-shares"]).await;
+    setup.ok("OPCW", Operator, &[&edit[..], &["--end-shares"]].concat()).await;
     setup.approved("OPCW", Operator, &["inquiry", "share", id, "--with", "FR"]).await;
     wait_for_states(setup, "FR", json!({"FR": "waiting"})).await;
     setup

@@ -39,7 +39,7 @@ fn choose(browser: &mut Browser, visitor: &Visitor, records: &[(&str, bool)]) ->
 async fn approve(setup: &Setup) {
     let waiting = setup.ok("FR", Role::Approver, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
-    setup.ok("FR", Role::Approver, &["approve", "yes", id]).await;
+    setup.approve("FR", id).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -98,7 +98,7 @@ async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
         let asked = visitor.send(&page, &format!("choice={choice}&reason=Doubts.")).text;
         assert!(!asked.contains(then), "{asked}");
         let id = asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
-        setup.ok("FR", Role::Approver, &["approve", "yes", id]).await;
+        setup.approve("FR", id).await;
         assert!(visitor.get(&page).text.contains(then), "{choice}");
     }
 }

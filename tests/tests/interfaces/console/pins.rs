@@ -115,12 +115,12 @@ async fn a_stream_ends_with_its_pin(setup: &Setup) {
     let watch = v1::WatchAccessRecordsRequest { follow: true, ..Default::default() };
     let mut client = v1::audit_service_client::AuditServiceClient::new(channel);
     let mut leaves = client.watch_access_records(watch).await.unwrap().into_inner();
-    setup.ok("FR", Approver, &["approve", "yes", &request(setup, &PEOPLE[..3]).await]).await;
+    setup.approve("FR", &request(setup, &PEOPLE[..3]).await).await;
     let read_all = async {
         while leaves.message().await?.is_some() {}
         Ok::<_, tonic::Status>(())
     };
     let end = tokio::time::timeout(PATIENCE, read_all).await.unwrap().unwrap_err();
     assert!(end.message().contains("not pinned"), "{end:?}");
-    setup.ok("FR", Approver, &["approve", "yes", &request(setup, &PEOPLE).await]).await;
+    setup.approve("FR", &request(setup, &PEOPLE).await).await;
 }

@@ -215,7 +215,7 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
     let asked = visitor.send(&page, "grant=no&purpose=Not+now.");
     assert!(asked.text.contains("It now awaits a colleague’s approval"), "{}", asked.text);
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
-    setup.ok("FR", Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await;
+    setup.approve("FR", waiting["approvals"][0]["id"].as_str().unwrap()).await;
     let start = visitor.get("/").text;
     assert!(!start.contains("/releases/"), "{start}");
     assert!(visitor.get(&page).text.contains("Not now."));
@@ -251,7 +251,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
     visitor.send(&say, "stance=question&text=On+what+does+it+rest%3F");
     let approve = async |member: &str| {
         let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
-        setup.ok(member, Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await
+        setup.approve(member, waiting["approvals"][0]["id"].as_str().unwrap()).await
     };
     visitor.act_as("de-approver-desk-2");
     let start = visitor.get("/").text;
@@ -335,7 +335,7 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
     assert!(shown.contains("Send the request") && shown.contains("Withdraw the request"), "{shown}");
     let asked = visitor.send(&page, "").text;
     assert!(!asked.contains("Send the request") && !visitor.get("/").text.contains(&to_send), "{asked}");
-    setup.ok("DE", Approver, &["approve", "yes", &approval_in(&asked)]).await;
+    setup.approve("DE", &approval_in(&asked)).await;
     let start = visitor.get("/").text;
     assert!(start.contains(held_back) && start.contains("3 May 2026, 24:00"), "{start}");
 

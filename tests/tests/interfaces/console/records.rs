@@ -30,7 +30,7 @@ pub(super) async fn pending(setup: &Setup, member: &str) -> String {
 }
 
 pub(super) async fn approve(setup: &Setup, member: &str) {
-    setup.ok(member, Approver, &["approve", "yes", &pending(setup, member).await]).await;
+    setup.approve(member, &pending(setup, member).await).await;
 }
 
 pub(super) async fn permit(setup: &Setup, member: &str, party: &str) {

@@ -15,7 +15,7 @@ async fn newest_approval(setup: &Setup, member: &str) -> String {
 }
 
 async fn approve_newest(setup: &Setup, member: &str) {
-    setup.ok(member, Approver, &["approve", "yes", &newest_approval(setup, member).await]).await;
+    setup.approve(member, &newest_approval(setup, member).await).await;
 }
 
 /// The actions by which Germany's people have accessed a record.
@@ -81,7 +81,7 @@ async fn two_people_keep_the_staff_table_and_the_auditor_sees_who_read_what() {
 
 async fn lists_open_nothing(setup: &Setup, visitor: &Visitor, record: &str, title: &str) {
     let opinion = setup.ok("DE", Operator, &["opinion", "give", record, "--stance", "support"]).await;
-    setup.ok("DE", Approver, &["approve", "yes", opinion["id"].as_str().unwrap()]).await;
+    setup.approve("DE", opinion["id"].as_str().unwrap()).await;
     visitor.act_as("de-approver-desk-2");
     let (list, _) = (visitor.get("/approvals").text, visitor.get("/"));
     assert!(list.contains(title), "{list}");

@@ -26,7 +26,7 @@ pub(super) fn assert_shows(visitor: &Visitor, page: &str, words: &str) {
 pub(super) async fn approve(setup: &Setup, member: &str) {
     let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
-    assert_eq!(setup.ok(member, Approver, &["approve", "yes", id]).await["state"], "done");
+    assert_eq!(setup.approve(member, id).await["state"], "done");
 }
 
 /// Lets a partner read all of a member's records, without their sources.

@@ -21,7 +21,9 @@ async fn a_released_backup_is_verified_and_restored() {
         let kept = Kept::spawn_after(&release, lose_and_restore_the_store).await;
         let declare = "node restore --declare-loss --reason Lost. --yes";
         let asked = wait_until("the request", async || kept.ask("fr-admin-ops-1", declare)).await;
-        kept.ask("fr-approver-desk-2", &format!("approve yes {}", asked["id"].as_str().unwrap())).unwrap();
+        for step in ["show", "yes"] {
+            kept.ask("fr-approver-desk-2", &format!("approve {step} {}", asked["id"].as_str().unwrap())).unwrap();
+        }
 
         let answer =
             |name: &str| -> Value { serde_json::from_str(&release.read(&format!("expected/{name}.json"))).unwrap() };

@@ -33,7 +33,7 @@ async fn a_suspended_node_of_the_released_version_deletes_what_is_withdrawn_or_t
     let asked = setup.ok("CA", Operator, &["recall", "take-back", &taken, "--from", "DE"]).await;
     // An approver with the older program still sees what waits.
     assert!(old.output(&setup, "CA", Approver, &["approve", "list"]).status.success());
-    setup.ok("CA", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+    setup.approve("CA", asked["id"].as_str().unwrap()).await;
     until_germany_holds(1).await;
     let left = setup.ok("DE", Operator, &["--stale-ok", "proposal", "list"]).await.to_string();
     assert_eq!([&kept, &withdrawn, &taken].map(|id| left.contains(id)), [true, false, false]);

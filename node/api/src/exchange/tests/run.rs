@@ -5,11 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
+use comity_core::VersionId;
 use comity_core::approval::Attention;
 use comity_core::holder::HolderState;
+use comity_core::reason::Reason;
 use comity_core::release::Action as View;
 use comity_core::testing::member;
-use comity_core::{Reason, VersionId};
 use comity_system::simulation::Clock;
 use serde_json::json;
 
