@@ -17,6 +17,7 @@ mod known_names;
 mod mention;
 mod name;
 mod profile;
+mod prose;
 mod suppression;
 
 pub use self::candidate::{Candidate, Candidates, NamePair, SimilarNames, Support};

@@ -1,10 +1,10 @@
 //! Replaces the names in a text that can never be erased, such as a statement, a reason or the title of an act.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::sync::Arc;
 
-use super::mention::{NameBearers, NameForms, sorted, words};
+use super::mention::{NameBearers, NameForms};
+use super::prose::Prose;
 use super::suppression::SuppressionList;
 use crate::list::{BallotId, EntryId};
 
@@ -23,24 +23,24 @@ impl KnownNames {
     /// The text without the whole names of its `own` subject, and without any other person's name of two words or
     /// more. `None` if it has no such name.
     pub fn replace_in(&self, text: &str, own: &NameForms) -> Option<String> {
-        let (words, places): (Vec<String>, Vec<Range<usize>>) = placed_words(text).into_iter().unzip();
+        let prose = Prose::of(text);
         let known = [&self.entries.lengths, &self.open_ballots.lengths, &self.annulled.name_lengths];
         let lengths: BTreeSet<usize> =
             known.into_iter().flatten().copied().chain(own.forms.iter().map(Vec::len)).collect();
         let mut replaced = String::new();
         let mut copied_to = 0;
         let mut at = 0;
-        while let Some(first) = places.get(at) {
+        while at < prose.word_count() {
             let name_of = |length: &usize| {
-                let substitute = self.substitute(&sorted(words.get(at..at + length)?), own)?;
-                Some((*length, places.get(at + length - 1)?.end, substitute))
+                let mut runs = prose.runs_at(at, *length).into_iter();
+                runs.find_map(|run| Some((*length, run.bytes, self.substitute(&run.words, own)?)))
             };
-            let Some((length, end, substitute)) = lengths.iter().rev().find_map(name_of) else {
+            let Some((length, bytes, substitute)) = lengths.iter().rev().find_map(name_of) else {
                 at += 1;
                 continue;
             };
-            replaced.extend([text.get(copied_to..first.start).unwrap_or_default(), &substitute]);
-            copied_to = end;
+            replaced.extend([text.get(copied_to..bytes.start).unwrap_or_default(), &substitute]);
+            copied_to = bytes.end;
             at += length;
         }
         (copied_to > 0).then(|| replaced + text.get(copied_to..).unwrap_or_default())
@@ -55,32 +55,6 @@ impl KnownNames {
             || Some(format!("the subject of ballot {:.10}", self.open_ballots.people.get(name)?.to_string()));
         entry.map(EntryId::to_string).or_else(of_ballot)
     }
-}
-
-/// The words of a text as names are compared, each with its place in the text.
-fn placed_words(text: &str) -> Vec<(String, Range<usize>)> {
-    // Combining marks have no letters of their own.
-    let is_of_word = |c: char| {
-        c.is_alphanumeric() || "'’ʼ‘`".contains(c) || (!c.is_ascii() && any_ascii::any_ascii_char(c).is_empty())
-    };
-    let mut found = Vec::new();
-    let mut next = 0;
-    // The beginning of a particle that a hyphen joins to the next word, as in `Al-Orlo`.
-    let mut joined = None;
-    for piece_and_end in text.split_inclusive(|c: char| !is_of_word(c)) {
-        let with_quotes = piece_and_end.trim_end_matches(|c: char| !is_of_word(c));
-        let opened = with_quotes.trim_start_matches(['\'', '‘', '`']);
-        let piece = ["'s", "’s", "'", "’"].into_iter().find_map(|end| opened.strip_suffix(end)).unwrap_or(opened);
-        let start = next + with_quotes.len() - opened.len();
-        let place = joined.take().unwrap_or(start)..start + piece.len();
-        let words = words(piece);
-        if words.is_empty() && !piece.is_empty() && piece_and_end.ends_with('-') {
-            joined = Some(place.start);
-        }
-        found.extend(words.into_iter().map(|word| (word, place.clone())));
-        next += piece_and_end.len();
-    }
-    found
 }
 
 #[cfg(test)]
@@ -115,6 +89,8 @@ mod tests {
             ("Not 'Anna Mari\u{301}a Orlo'.", Some("Not 'the subject'.")),
             ("مع بسام الحسن", Some("مع the subject of ballot ababababab")),
             ("Like Ilo Varnek.", Some("Like CW-2026-0004.")),
+            ("Les avoirs d'Anna Orlo, qu’Ilo Varnek gère", Some("Les avoirs d'the subject, qu’CW-2026-0004 gère")),
+            ("Milo Veks Firma", Some("CW-2026-0001 Firma")),
             ("Mrs Orlo of Tellban Pumps knows Rim.", None),
             ("", None),
         ] {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::name::{COMMON_WORDS, PARTICLES, transliterated};
+use super::prose::Prose;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
@@ -75,9 +76,9 @@ impl<T: Clone + Ord> NameBearers<T> {
 
     /// Those that a text names. A name that `own` has, too, is taken to be that of `own`.
     pub fn in_text(&self, text: &str, own: Option<&Subject>) -> BTreeSet<T> {
-        let words = words(text);
+        let prose = Prose::of(text);
         let own = own.map(forms).unwrap_or_default();
-        let runs = self.lengths.iter().flat_map(|length| words.windows(*length)).map(sorted);
+        let runs = self.lengths.iter().flat_map(|length| prose.runs(*length)).map(|run| run.words);
         runs.filter(|run| !own.contains(run)).filter_map(|run| self.all.get(&run)).flatten().cloned().collect()
     }
 }
@@ -85,10 +86,11 @@ impl<T: Clone + Ord> NameBearers<T> {
 impl NameDigests {
     /// Whether a text has one of the names, in any of its passages.
     pub fn are_in(&self, part: &PublicPart) -> bool {
-        Mention::passages(part).map(words).any(|words| {
-            let is_there =
-                |(length, digest): &(usize, Hex32)| words.windows(*length).any(|run| keyed(self.key, run) == *digest);
-            self.digests.iter().filter(|(length, _)| *length > 0).any(is_there)
+        Mention::passages(part).map(Prose::of).any(|prose| {
+            let is_there = |(length, digest): &(usize, Hex32)| {
+                prose.runs(*length).any(|run| keyed(self.key, &run.words) == *digest)
+            };
+            self.digests.iter().any(is_there)
         })
     }
 }
@@ -175,11 +177,8 @@ impl Mention {
 }
 
 fn has_name(passage: &str, names: &[&Vec<String>]) -> bool {
-    let words = words(passage);
-    let is_name = |run: &[String], name: &[String]| {
-        run.iter().all(|it| name.contains(it)) && name.iter().all(|it| run.contains(it))
-    };
-    names.iter().any(|name| words.windows(name.len()).any(|run| is_name(run, name)))
+    let prose = Prose::of(passage);
+    names.iter().any(|name| prose.has(&sorted(name)))
 }
 
 /// What stands before the comma, or in capitals among other words, or else last.
@@ -285,6 +284,7 @@ mod tests {
         let entry = "CW-2026-0001".parse().unwrap();
         for (kind, name, prose, is_found) in [
             ("person", "AL-ORLO, Anna Maria", "He is Anna Orlo’s deputy.", true),
+            ("person", "SA'ID, Ali", "Le frère d’Ali Sa'id.", true),
             ("person", "José MÜLLER", "Works for Muller,\nJose.", true),
             ("person", "بسام الحسن", "يعمل لدى بسام الحسن", true),
             ("person", "ORLO, Anna", "Anna Vek met Milo Orlo and Joanna Orlov.", false),
