@@ -133,6 +133,16 @@ async fn a_restricted_exhibit_stays_out_and_is_listed_unless_it_is_named() {
 }
 
 #[tokio::test]
+async fn a_condition_after_the_approval_ends_a_dossier() {
+    let (node, entry, tape) = with_evidence().await;
+    let approved = ask(&node, &entry).await.unwrap();
+    approve(&node, &approved).await.unwrap();
+    let condition = comity_core::conditions::ConditionChange::Add("Never to a prosecutor.".into());
+    node.records.change_conditions(&operator(), tape, condition).await.unwrap();
+    assert_eq!(write(&node, operator(), &approved, |_| ()).await, Err(Reason::ApprovalExpired));
+}
+
+#[tokio::test]
 async fn an_edit_ends_a_dossier_before_and_after_its_approval() {
     let (node, entry, tape) = with_evidence().await;
     let (approved, pending) = (ask(&node, &entry).await.unwrap(), ask(&node, &entry).await.unwrap());

@@ -46,6 +46,13 @@ impl Dossiers {
             return Err(AppError::Precondition { reason: Reason::ApprovalExpired, problem });
         }
         let exhibits = self.exhibits(person, selection, &enclosures.material).await?;
+        // INVARIANT: nothing leaves under a provider's condition that the approver has not seen.
+        for record in selection.exhibits.iter().map(|exhibit| exhibit.record).collect::<Vec<_>>() {
+            if self.records.has_new_condition(record, approved).await? {
+                let problem = format!("{record} has got a condition since the approval: it must be requested again");
+                return Err(AppError::Precondition { reason: Reason::ApprovalExpired, problem });
+            }
+        }
         let size_before = self.consensus.read(|list| list.public_log().size());
         let view = self.agreed_list.entry(&selection.entry).await?;
         let network = self.agreed_list.network().await?;

@@ -6,7 +6,7 @@ use comity_core::action::{PolicyAction, RecordAction};
 use comity_core::approval::Attention;
 use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
-use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations, canonical};
+use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations, canonical};
 use comity_policy::Cap;
 use comity_store::judgements::Judgement;
 
@@ -144,6 +144,13 @@ impl Records {
     pub(crate) async fn has_condition(&self, record: RecordId) -> Result<bool, AppError> {
         let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
         Ok(conditions.iter().any(|it| matches!(it, Attention::Condition { .. })))
+    }
+
+    /// Whether a condition is in force on a record whose conditions have changed since then.
+    pub(crate) async fn has_new_condition(&self, record: RecordId, since: Timestamp) -> Result<bool, AppError> {
+        let last = self.store.judgements().history(Conditions::KIND, &record.to_string(), None, 1).await;
+        let has_changed = last.map_err(InternalError::Store)?.first().is_some_and(|last| last.at > since);
+        Ok(has_changed && self.has_condition(record).await?)
     }
 
     pub(super) async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {
