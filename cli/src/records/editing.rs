@@ -28,6 +28,7 @@ pub(super) async fn print_document(session: &mut Session<'_>, kind: RecordKind, 
         Ok(Document::Proposal(document)) => print_draft(session, &Versioned { version, document }),
         Ok(Document::Incident(document)) => print_draft(session, &Versioned { version, document }),
         Ok(Document::Evidence(document)) => print_draft(session, &Versioned { version, document }),
+        Ok(Document::Inquiry(document)) => print_draft(session, &Versioned { version, document }),
         _ => Err(Failure::error(format!("{id}: only a part of it was released: there is nothing to edit"))
             .next(show_command(id))),
     }
