@@ -94,8 +94,8 @@ pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result
     }
     ensure_same(id, seen, version(approval))?;
     let shown_warnings = read(warnings_file(session, id)).unwrap_or_default();
-    if !warnings.is_subset(&shown_warnings.lines().collect()) {
-        return Err(unread(id, "it", "a new warning").because(Reason::ApprovalChanged));
+    if let Some(new) = warnings.difference(&shown_warnings.lines().collect()).next() {
+        return Err(unread(id, "it", &format!("a new warning (“{new}”)")).because(Reason::ApprovalChanged));
     }
     let endings = read(endings_file(session, id));
     if endings.is_some_and(|shown| approval.consequences.ends_more_than(&shown)) {
@@ -146,12 +146,13 @@ pub(super) fn remember_items(session: &mut Session<'_>, id: &ApprovalId, mut sho
     }
 }
 
-/// Like [`ensure_shown`], for each item of a set.
+/// Like [`ensure_shown`], for each item of a set. Its author signs it before anybody has read its warnings.
 ///
 /// INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone.
 pub(super) fn ensure_items_shown<'a>(
     session: &Session<'_>,
     id: &ApprovalId,
+    is_author: bool,
     mut items: impl Iterator<Item = &'a SetItem>,
 ) -> Result<(), Failure> {
     let mut shown = shown_items(session, id);
@@ -168,7 +169,7 @@ pub(super) fn ensure_items_shown<'a>(
             return changed("has a new warning since you looked at it");
         }
         // The summary has the warnings of all items, and none of their texts.
-        let has_unread_warning = !was_summary_shown && item.attention.iter().any(is_warning);
+        let has_unread_warning = !is_author && !was_summary_shown && item.attention.iter().any(is_warning);
         let why = why_it_must_be_read(has_unread_warning, item.details.as_ref(), item.has_unknown_details());
         match (shown.versions.remove(&item.number), why) {
             (None, Some(why)) => Err(unread(id, &format!("item {}", item.number), why)),

@@ -51,7 +51,7 @@ async fn decide(
         Failure::usage(format!("--strike: {problem}; nothing was approved")).next(format!("comity approve show {id}"))
     })?;
     let kept = items.iter().filter(|item| item.is_open() && !struck.contains(&item.number));
-    seen::ensure_items_shown(session, id, kept.clone())?;
+    seen::ensure_items_shown(session, id, approval.is_by(node.caller()), kept.clone())?;
     let kept = kept.map(|item| (item.number, !item.attention.is_empty()));
     if let Some(warning) = seen::shown_items(session, id).never_shown(kept) {
         session.output.note(&warning);

@@ -109,7 +109,7 @@ pub(super) async fn sign(
 async fn checked(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<SetToSign, Failure> {
     session.output.working("checking each command against its text");
     let items = SetItem::all(node, &approval.id).await.map_err(|error| about(&approval.id).refused(error))?;
-    seen::ensure_items_shown(session, &approval.id, items.iter())?;
+    seen::ensure_items_shown(session, &approval.id, approval.is_by(node.caller()), items.iter())?;
     SetToSign::check(node, approval, &items, &BTreeSet::new()).explained()
 }
 
