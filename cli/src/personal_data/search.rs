@@ -13,7 +13,8 @@ use comity_offline::page::{Page, Style, one_line};
 use crate::client_errors::Explained as _;
 use crate::session::Session;
 
-const NOT_SEARCHED: &str = "what is above your clearance, logs, files and more: see docs/personal-data.md";
+const NOT_SEARCHED: &str = "what is above your clearance, annulments before 0.9.0 or lost with a store (they have no \
+                            digests), logs, files and more: see docs/personal-data.md";
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SearchOptions {

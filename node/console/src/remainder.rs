@@ -35,11 +35,11 @@ texts! { pub(crate) struct Words {
         "Le document {}, qui renvoie à lui ou à son inscription, subsiste. Une recherche par le nom risque de ne \
         plus le trouver.";
     dismissal: "If it was drafted for a gap or from a spreadsheet, that gap is dismissed and a fingerprint of its row is \
-        kept. Every colleague, whatever their clearance, sees the name among the dismissed gaps, and can guess that \
-        there was a draft.",
+        kept. Colleagues who are cleared for the draft see the name among the dismissed gaps. For the others, the gap \
+        stays open.",
         "S’il a été rédigé pour une lacune ou à partir d’un tableur, cette lacune est écartée et une empreinte de sa \
-        ligne est conservée. Chaque collègue, quelle que soit son habilitation, voit le nom parmi les lacunes écartées \
-        et peut en déduire qu’un projet a existé.";
+        ligne est conservée. Les collègues habilités pour le projet voient le nom parmi les lacunes écartées. Pour les \
+        autres, la lacune reste ouverte.";
     other_sources: "As always, backups, exports, other records with the name, and traces such as its number stay: \
         see “Personal data” in the manual.",
         "Comme toujours, les sauvegardes, les exports, les autres documents portant ce nom et des traces telles que \

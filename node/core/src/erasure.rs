@@ -64,8 +64,8 @@ crate::code::codes! {
         OtherSources = "OTHER_SOURCES",
         #[error("its id, its marking, its entries in the access log, and the reason for this erasure")]
         Traces = "TRACES",
-        #[error("a digest of its spreadsheet key and the dismissal of its gap, if it has these. Every colleague, \
-                 whatever their clearance, sees the name in that dismissal, and can guess that there was a draft")]
+        #[error("a digest of its spreadsheet key and the dismissal of its gap, if it has these. Colleagues who are \
+                 cleared for the draft see the name in that dismissal. For the others, the gap stays open")]
         Dismissal = "DISMISSAL",
         #[error("this node's backups, for up to {days} days")]
         Backups = "BACKUPS" { days: u32 },
