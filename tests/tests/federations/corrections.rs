@@ -69,7 +69,7 @@ async fn wrong_dates_are_replaced_by_two_sets_and_no_entry_is_ever_without_a_mea
         "{shown}"
     );
     for approval in [&one, &rest["approvals"][0]] {
-        as_approver(setup, "yes", approval).await;
+        setup.approve("FR", approval.as_str().unwrap()).await;
     }
     for line in ["gaps draft --replace", "gaps draft --replace --from 2081"] {
         assert_eq!(ok(setup, line).await["approvals"], json!([]));
@@ -90,7 +90,7 @@ async fn wrong_dates_are_replaced_by_two_sets_and_no_entry_is_ever_without_a_mea
     assert_eq!(dates(setup).await, "2018 2017 2017+2018");
     let sets = ok(setup, replace).await["approvals"].clone();
     for (set, items) in [(&sets[0], 1), (&sets[1], 2)] {
-        assert_eq!(as_approver(setup, "yes", set).await["set"]["done"], items);
+        assert_eq!(setup.approve("FR", set.as_str().unwrap()).await["set"]["done"], items);
     }
     assert_eq!(dates(setup).await, "2018 2018 2018");
 

@@ -2,7 +2,7 @@
 //! proposed the entry answers it.
 
 use comity_cli::Exit;
-use comity_core::Role::{self, Approver, Operator};
+use comity_core::Role::{self, Operator};
 use comity_proto::v1::RecordKind;
 use comity_tests::staff::Staff;
 use serde_json::{Value, json};

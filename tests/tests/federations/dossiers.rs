@@ -11,7 +11,7 @@ use comity_core::sha256;
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 
-use crate::corrections::{as_approver, draft_all, list_all, ok, with_a_list, words};
+use crate::corrections::{draft_all, list_all, ok, with_a_list, words};
 use crate::support::Setup;
 
 const AUTHORITY: &str = "Parquet <national>";
@@ -105,7 +105,7 @@ async fn records(setup: &Setup, entry: &str) -> ([String; 4], Vec<String>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mistyped_number_is_flagged_and_later_evidence_reaches_the_writer_and_becomes_a_task() {
+async fn a_mistyped_number_is_refused_and_later_evidence_reaches_the_writer_and_becomes_a_task() {
     let setup = &with_a_list().await;
     draft_all(setup).await;
     let entry = format!("CW-{}-0001", comity_system::now().to_jiff().strftime("%Y"));
@@ -116,11 +116,11 @@ async fn a_mistyped_number_is_flagged_and_later_evidence_reaches_the_writer_and_
         format!("evidence add --sha256 {} -f {file}", "7".repeat(64))
     };
     let warned = async |line: &str, said: &[&str]| setup.refused(Exit::Ok, "FR", Operator, &words(line), said).await;
-    warned(&evidence("A confession"), &[&entry, "a number that no entry has"]).await;
+    setup.refused(Exit::Error, "FR", Operator, &words(&evidence("A confession")), &[&entry, "does not exist"]).await;
     list_all(setup).await;
+    ok(setup, &evidence("A confession")).await;
     let asked = ok(setup, &format!("dossier make {entry} --for Prosecutor --case 1/26 --use lead")).await;
-    assert!(asked["cautions"].to_string().contains("before this entry did"), "{asked}");
-    as_approver(setup, "yes", &asked["id"]).await;
+    setup.approve("FR", &id(&asked)).await;
     ok(setup, &evidence("A retraction")).await;
     let (approval, dir) = (id(&asked), path(setup, "usb"));
     fs::create_dir(&dir).unwrap();

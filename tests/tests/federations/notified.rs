@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use comity_cli::NODE_PROCESS;
-use comity_core::Role::{Admin, Approver, Operator};
+use comity_core::Role::{Admin, Operator};
 use comity_testkit::wait_until;
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Paging through filtered lists, and through lists whose items are removed between two pages.
 
 use crate::support::Setup;
-use comity_core::Role::{Approver, Operator};
+use comity_core::Role::Operator;
 use comity_proto::v1;
 use comity_proto::v1::ballot_service_client::BallotServiceClient;
 use comity_proto::v1::gap_service_client::GapServiceClient;

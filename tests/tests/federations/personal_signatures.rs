@@ -225,6 +225,7 @@ async fn sets_are_signed_item_by_item(setup: &Setup, desk_1: &Signer, desk_2: &S
     assert_eq!(acknowledged["acknowledged"].as_array().unwrap().len(), 2, "{acknowledged}");
     let votes = desk_1.asks(setup, &["ballot", "vote", "--all-open", "yes", "--from", "CA"]).await;
     assert_eq!(votes["signed_by"], serde_json::json!(["desk-1"]));
+    desk_2.asks(setup, &["approve", "show", votes["id"].as_str().unwrap()]).await;
     let voted = desk_2.asks(setup, &["approve", "yes", votes["id"].as_str().unwrap()]).await;
     assert_eq!(voted["set"]["done"], 2, "{voted}");
 }

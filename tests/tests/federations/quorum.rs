@@ -75,6 +75,7 @@ async fn a_lost_leader_causes_a_short_delay_and_nothing_is_done_twice() {
         let id = asked["id"].as_str().unwrap();
         let led = leader(&setup.federation).await.unwrap();
         let host = setup.host_of(led.as_str());
+        setup.ok("FR", Approver, &["approve", "show", id]).await;
         let approve = ["approve", "yes", id];
         if led.as_str() == "FR" {
             // The caller's own node is the leader. It hands over the leadership, and is back before the call.

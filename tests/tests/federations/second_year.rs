@@ -28,7 +28,7 @@ async fn with_entries() -> Setup {
     draft_all(&setup).await;
     list_all(&setup).await;
     let drafted = ok(&setup, "gaps draft --legal-act Act-1 --imposes asset_freeze --from 2017").await;
-    as_approver(&setup, "yes", &drafted["approvals"][0]).await;
+    setup.approve("FR", drafted["approvals"][0].as_str().unwrap()).await;
     setup
 }
 
@@ -99,7 +99,7 @@ async fn a_freeze_that_its_list_has_lifted_is_ended_like_a_dropped_one() {
     draft_all(setup).await;
     list_all(setup).await;
     let drafted = ok(setup, "gaps draft --legal-act Act-1 --imposes asset_freeze --from 2017").await;
-    as_approver(setup, "yes", &drafted["approvals"][0]).await;
+    setup.approve("FR", drafted["approvals"][0].as_str().unwrap()).await;
     import("Sectoral Sanctions Identifications List (SSI) - Treasury Department").await;
     let ended = approved(setup, "FR", "measure end --dropped").await;
     assert_eq!(texts(&ended["items"], "id"), [&entry_of(setup, "Zarvand").await]);
@@ -148,6 +148,7 @@ async fn hundreds_are_reviewed_and_delisted_with_one_approval_each_also_after_a_
     let listed = ok(&setup, "list list").await;
     let file = setup.file("entries.txt", &texts(&listed["entries"], "id")[..200].join("\n"));
     let requested = ok(&setup, &format!("list delist -f {file} {DELIST}")).await;
+    as_approver(&setup, "show", &requested["id"]).await;
     let approve = ["approve", "yes", requested["id"].as_str().unwrap()];
     let france = Reader::at(&setup.federation, setup.federation.host("FR").unwrap()).unwrap();
     let some = france.status().await.unwrap().commands + 25;

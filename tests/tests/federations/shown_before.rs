@@ -35,7 +35,7 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
     assert!(page.contains("old The case for publication. new She paid for the laboratory."), "{page}");
 
     // Another amendment replaces the text that this one was compared with.
-    let done = setup.ok("FR", Approver, &["approve", "yes", id(&first)]).await;
+    let done = setup.approve("FR", id(&first)).await;
     let ballot = done["outcome"].as_str().unwrap().rsplit(' ').next().unwrap().to_owned();
     for voter in VOTERS {
         setup.vote(voter, &ballot).await;
@@ -49,7 +49,7 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
     setup.refused(Exit::Conflict, "FR", Approver, &yes, &["was amended after this was drafted"]).await;
     let proposal = shown["resource"].as_str().unwrap();
     let again = setup.ok("FR", Operator, &["proposal", "table", proposal, "--amends", &entry, "--confirm-base"]).await;
-    assert_eq!(setup.ok("FR", Approver, &["approve", "yes", id(&again)]).await["state"], "done");
+    assert_eq!(setup.approve("FR", id(&again)).await["state"], "done");
 
     // Everybody who was given the public part is listed as having seen it.
     let saw = setup.ok("FR", Auditor, &["audit", "who-saw", proposal]).await;

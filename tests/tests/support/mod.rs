@@ -274,10 +274,16 @@ impl Setup {
         self.approve(member, asked["id"].as_str().unwrap()).await
     }
 
-    /// The member's approver reads a request, and approves it.
+    /// The member's approver reads a request, and approves it. She reads it again if a warning has come in between,
+    /// such as that her node is cut off.
     pub async fn approve(&self, member: &str, id: &str) -> Value {
-        self.ok(member, Role::Approver, &["approve", "show", id]).await;
-        self.ok(member, Role::Approver, &["approve", "yes", id]).await
+        loop {
+            self.ok(member, Role::Approver, &["approve", "show", id]).await;
+            match self.runner.json(&self.context(member, Role::Approver), &["approve", "yes", id]).await {
+                Err(error) if error.to_string().contains("a new warning") => {}
+                answer => return answer.unwrap(),
+            }
+        }
     }
 
     /// As [`Self::refused`], for an action that fails when it is approved.

@@ -121,11 +121,11 @@ async fn save_in_bulk(node: &TestNode, id: RecordId, document: &str) -> VersionI
 }
 
 #[tokio::test]
-async fn an_edit_in_bulk_keeps_the_terms_that_it_ends() {
+async fn a_stricter_marking_in_bulk_keeps_the_terms_that_it_ends() {
     let node = node().await;
     let record = shared(&node, "restricted").await;
     node.approve(ask_grant(&node, record).await.unwrap()).await;
-    save_in_bulk(&node, record, &text().replace("A title", "Another title")).await;
+    save_in_bulk(&node, record, &text().replace("restricted", "confidential")).await;
     assert_eq!(node.stored(record).await.shares, [].into());
     assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "an inquiry")]);
     let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();

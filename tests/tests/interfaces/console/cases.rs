@@ -42,11 +42,12 @@ async fn evidence_and_incidents(setup: &Setup, visitor: &Visitor, entry: &str, p
         setup.approved("FR", Operator, &[noun, "share", &id, "--with", "DE"]).await;
         id
     };
+    let unrelated = add("incident", "Another attack", "restricted", "date: 2018-04-04\nplace: A town").await;
     let mut ids = Vec::new();
     for (title, tier, on, place) in [
         ("Photo", "restricted", proposal, "Tellban"),
         ("Tape", "secret", entry, "Orvat"),
-        ("Stray", "restricted", "CW-2020-0099", "Elsewhere"),
+        ("Stray", "restricted", &unrelated, "Elsewhere"),
     ] {
         let incident = add("incident", place, "restricted", "date: 2017-04-04\nplace: A village").await;
         ids.push(add("evidence", title, tier, &format!("material: audio\nlinks: [{on}, {incident}]")).await);

@@ -22,7 +22,7 @@ async fn a_shared_proposal_is_corrected_with_one_approval_and_can_be_recalled_af
     setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE", "--until", "90d"]).await;
     let page = visitor.get(&editor).text;
     assert!(page.rfind(BUTTON).unwrap() < page.find("Save, and end the sharing").unwrap(), "{page}");
-    assert!(!visitor.get(&format!("/proposals/{proposal}/edit?page=marking")).text.contains(BUTTON));
+    assert!(visitor.get(&format!("/proposals/{proposal}/edit?page=marking")).text.contains(BUTTON));
     let asked = visitor.send(&editor, "statement_of_case=The+case+for+correction.&correct=yes").text;
     assert!(asked.contains("Awaiting approval"), "{asked}");
     let own = visitor.get(&format!("/approvals/{}", pending(&setup, "FR").await)).text;

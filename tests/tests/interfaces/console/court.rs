@@ -45,7 +45,7 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
     desk.act_as(FRANCE).until(&request, "The tape").await.click("a[href$='/answer']");
     desk.fill(&format!("[value='{tape}']"), "").click(CONFIRM).says(CONDITION);
     let unread = ["approve", "yes", &pending(&desk.setup, "FR").await];
-    desk.setup.refused(Exit::Conflict, "FR", Approver, &unread, &["conditions"]).await;
+    desk.setup.refused(Exit::Conflict, "FR", Approver, &unread, &["have not been shown"]).await;
     approve(desk, "FR", CONDITION).await;
     desk.act_as(ASKER).until(&request, "Declined").await.until(&request, "that may fit: 1").await.look("own-request");
 

@@ -44,8 +44,9 @@ impl Desk {
         self.click(&format!("main a[href^='{address}']"))
     }
 
-    pub fn fill(&mut self, selector: &str, text: &str) -> &mut Self {
-        self.browser.fill(selector, text).unwrap();
+    #[track_caller]
+    pub fn fill(&mut self, selector: &str, typed: &str) -> &mut Self {
+        assert!(self.browser.fill(selector, typed).is_ok(), "{selector} in {}", text(&mut self.browser));
         self
     }
 

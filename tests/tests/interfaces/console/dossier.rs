@@ -1,6 +1,6 @@
 //! From the check of a file to a downloaded dossier that verifies, in the browser.
 
-use comity_core::Role::{Approver, Auditor, Operator};
+use comity_core::Role::{Auditor, Operator};
 use comity_testkit::wait_until_blocking;
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use comity_core::Role::{Approver, Operator};
+use comity_core::Role::Operator;
 use comity_testkit::{Need, need};
 use serde_json::Value;
 
@@ -27,6 +27,7 @@ impl Desk {
     /// The approver approves the open set, which must have so many items.
     async fn approve(&mut self, items: usize) {
         let approval = path(&mut self.browser);
+        assert!(approval.starts_with("/approvals/"), "{approval}: {}", text(&mut self.browser));
         self.act_as("us-approver-desk-2");
         self.open(&format!("{approval}/items")).open(&approval).fill("input[value='yes']", "").click(CONFIRM);
         self.until(&approval, &format!("Done: {items}. Not done: 0.")).await.act_as("us-operator-desk-1");
@@ -70,7 +71,12 @@ impl Desk {
     async fn amend(&mut self) {
         self.all("/gaps/amend").look_at_answer("amend").click(CONFIRM).says("Drafts created: 1.");
         self.follow("/sets/table").click("button[value='all']").click(CONFIRM).approve(1).await;
-        self.open("/sets/votes").click("button[value='all']").fill("[value='yes']", "").click(CONFIRM).approve(1).await;
+        self.open("/sets/votes")
+            .click("button[value='all']")
+            .fill("[type='radio'][value='yes']", "")
+            .click(CONFIRM)
+            .approve(1)
+            .await;
     }
 }
 

@@ -88,6 +88,7 @@ async fn one_member_answers_and_a_decline_is_the_same_with_and_without_a_record(
 
     // A reply is to one version of the request.
     let stale = setup.ok("FR", Operator, &["inquiry", "answer", id, &tape]).await;
+    assert!(setup.read("OPCW", Operator, &["inquiry", "show", id, "--document"]).await.contains("wanted:"));
     request["wanted"] = json!("More.");
     let edit = ["inquiry", "edit", id, "-f", &setup.file("new.json", &request.to_string())];
     setup.refused(Exit::Conflict, "OPCW", Operator, &edit, &["--end-shares"]).await;
@@ -147,6 +148,7 @@ async fn france_answers(setup: &Setup, visitor: &Visitor, id: &str, entry: &str)
     let overtaken = setup.ok("FR", Operator, &["inquiry", "answer", id, &earlier]).await;
     let overtaken = overtaken["id"].as_str().unwrap();
     setup.approved("FR", Operator, &["incident", "share", &earlier, "--with", "OPCW", "--until", "90d"]).await;
+    setup.ok("FR", Approver, &["approve", "show", overtaken]).await;
     setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", overtaken], &["DECIDED_SINCE"]).await;
 
     let people = setup.file("people.yaml", "default: {tier: secret}\npeople: {desk-1: {tier: official}}");

@@ -22,6 +22,7 @@ fn assert_has(page: &str, expected: &[&str]) {
 async fn decide(setup: &Setup, member: &str, answer: &[&str]) {
     let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
+    setup.ok(member, Approver, &["approve", "show", id]).await;
     setup.ok(member, Approver, &[&["approve"], answer, &[id]].concat()).await;
 }
 

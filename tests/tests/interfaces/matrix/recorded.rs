@@ -91,8 +91,8 @@ impl Journal {
                 if record.at < self.begun || !ours || record.action == "handshake" {
                     continue;
                 }
-                // The leaf of a connection is no call.
-                if LoggedCertificate::of_connection(&record).is_some() {
+                // The leaf of a connection is no call, and a call that has begun has another leaf for its end.
+                if LoggedCertificate::of_connection(&record).is_some() || record.begun_call().is_some() {
                     continue;
                 }
                 let who = who.to_string();

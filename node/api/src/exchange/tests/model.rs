@@ -26,6 +26,8 @@ pub(super) struct Model {
 struct Store {
     records: [Record; RECORDS],
     policies: [Option<Policy>; PARTIES.len()],
+    /// When each was applied.
+    policies_since: [Number; PARTIES.len()],
 }
 
 #[derive(Debug, Clone, Default)]
@@ -141,6 +143,8 @@ impl Model {
                 let is_held = self.parties.iter().any(|party| party.holds[record].is_some() && !party.owes_report);
                 (is_held && !self.store.records[record].is_withdrawn).then_some(true)
             }
+            // A request is void once the policy that it would replace has changed.
+            Request::Policy { party, .. } if self.store.policies_since[party] > asked => None,
             Request::Policy { policy, .. } => (self.now < policy.until).then_some(true),
         }
     }
@@ -252,6 +256,7 @@ impl Model {
     fn apply(&mut self, party: usize, policy: Policy, is_hidden: bool) {
         let before = self.views_ahead((0, party));
         self.store.policies[party] = Some(policy);
+        self.store.policies_since[party] = self.step;
         self.parties[party].had_timed_rule |= policy.first != policy.then;
         let after = self.views_ahead((0, party));
         let gives_more = before.iter().zip(after).any(|(old, new)| new > *old && new > before[0]);

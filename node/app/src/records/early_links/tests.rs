@@ -9,7 +9,7 @@ use crate::records::view::RecordFilter;
 use crate::test_node::{TestNode, operator};
 
 fn tape(title: &str, links: &[&EntryId]) -> String {
-    let marking = json!({"tier": "official", "releasable_to": ["DE"]});
+    let marking = json!({"tier": "official", "releasable_to": ["DE", "FR"]});
     json!({"title": title, "marking": marking, "material": "audio", "links": links}).to_string()
 }
 

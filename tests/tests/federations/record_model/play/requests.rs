@@ -181,16 +181,18 @@ impl Play {
                 let request = v1::AnswerCannotComplyRequest { recall, because: text, ..Default::default() };
                 ("RecallService/AnswerCannotComply", node.recalls().answer_cannot_comply(request).await)
             }
-            Action::Dossier { with_sources, .. } => {
+            Action::Dossier { exhibits, with_sources, .. } => {
                 let Request::Dossier { add, leave_out, .. } = *request else { panic!("{request:?} is no dossier") };
                 let [add, left_out] = self.choices(author, add, leave_out);
+                // Evidence whose condition is in force goes in only by its name.
+                let has_condition = |n: &&usize| self.model.records[**n].kind == Kind::Evidence && !n.is_multiple_of(2);
                 let request = v1::RequestDossierRequest {
                     entry: self.ministries.entry.clone(),
                     authority: text,
                     case: "17/26".to_owned(),
                     intended_use: "lead".to_owned(),
                     with_sources: with_sources.iter().map(id).collect(),
-                    add: add.iter().map(id).collect(),
+                    add: add.iter().chain(exhibits.keys().filter(has_condition)).map(id).collect(),
                     leave_out: Vec::from_iter(left_out.map(|n| v1::DossierOmission { record: id(&n), reason })),
                     ..Default::default()
                 };
