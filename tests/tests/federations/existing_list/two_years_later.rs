@@ -54,8 +54,10 @@ async fn a_desk_reaches_no_gaps_without_dismissing_a_true_change() {
     eprintln!("{} gaps, of which {} are about remarks and reasons", gaps.len(), to_read.len());
     desk.run(Operator, &["gaps", "draft", "--gap", &to_read.join(","), "--tier", "official"]);
     let of_texts = "missing_detail,withdrawn_detail,new_at_source,changed_at_source";
-    for _ in 0..2 {
-        desk.run(Operator, &["gaps", "draft", "--kind", of_texts, "--tier", "official"]);
+    let draft_rest = ["gaps", "draft", "--kind", of_texts, "--tier", "official"];
+    desk.run(Operator, &draft_rest);
+    adopt_drafts(&ministries).await;
+    if desk.json(Operator, &draft_rest)["drafts"] != serde_json::json!([]) {
         adopt_drafts(&ministries).await;
     }
 
