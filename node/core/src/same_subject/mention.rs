@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::name::{COMMON_WORDS, PARTICLES, transliterated};
-use super::prose::Prose;
+use super::name::COMMON_WORDS;
+use super::prose::{Prose, sorted, words};
 use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
@@ -104,12 +104,6 @@ fn with_initials(name: &[String]) -> impl Iterator<Item = Vec<String>> {
 
 fn keyed(key: Hex32, run: &[String]) -> Hex32 {
     Hex32(sha256(format!("{key} {}", sorted(run).join(" ")).as_bytes()))
-}
-
-pub(super) fn sorted(run: &[String]) -> Vec<String> {
-    let mut words = run.to_vec();
-    words.sort_unstable();
-    words
 }
 
 impl Mention {
@@ -236,12 +230,6 @@ fn forms_of_body(full: &str) -> (Vec<String>, Option<Vec<String>>) {
     let is_abbreviation = matches!(&*brackets, [short] if short.chars().all(|c| initials.contains(c)));
     while main.len() > 2 && main.pop_if(|word| COMMON_WORDS.contains(&word.as_str())).is_some() {}
     (main, is_abbreviation.then_some(brackets))
-}
-
-pub(super) fn words(text: &str) -> Vec<String> {
-    let text = transliterated(text).replace("'s ", " ").replace(['\'', '`'], "");
-    let words = text.split(|c: char| !c.is_ascii_alphanumeric());
-    words.filter(|word| !word.is_empty() && !PARTICLES.contains(word)).map(str::to_owned).collect()
 }
 
 #[cfg(test)]

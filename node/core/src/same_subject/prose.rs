@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::mention::{sorted, words};
+use super::name::{PARTICLES, transliterated};
 
 const APOSTROPHES: [char; 5] = ['\'', '’', 'ʼ', '‘', '`'];
 
@@ -97,6 +97,18 @@ impl Prose {
         }
         runs
     }
+}
+
+pub(super) fn words(text: &str) -> Vec<String> {
+    let text = transliterated(text).replace("'s ", " ").replace(['\'', '`'], "");
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric());
+    words.filter(|word| !word.is_empty() && !PARTICLES.contains(word)).map(str::to_owned).collect()
+}
+
+pub(super) fn sorted(run: &[String]) -> Vec<String> {
+    let mut words = run.to_vec();
+    words.sort_unstable();
+    words
 }
 
 fn is_of_word(c: char) -> bool {
