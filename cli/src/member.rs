@@ -38,7 +38,7 @@ pub(crate) enum MemberCommand {
     /// kinds of ballot are list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule and
     /// raise_version.
     #[command(after_long_help = "Examples:\n  \
-        comity member genesis pki/*/member.json --name 'Partnership' --rules-version 4 -O genesis.json\n  \
+        comity member genesis pki/*/member.json --name 'Partnership' -O genesis.json\n  \
         comity member genesis pki/*/member.json --name 'Partnership' --rule 'quorum(2/3)' \\\n      \
         --rule-for 'list=no_objection' --rule-for 'change_rule=unanimity' -O genesis.json\n  \
         comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      \
@@ -80,7 +80,7 @@ pub(crate) enum MemberCommand {
     /// the members have decided. With --keys, the node's folder gets only the keys that the node uses. On a server,
     /// `comity-node setup` runs this command.
     #[command(
-        after_long_help = "Examples:\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --federation 3f9a01c2 --keys /media/safe\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --operator-listen 127.0.0.1:7444 --dir jp --run"
+        after_long_help = "Examples:\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --keys /media/safe --ceiling secret\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --operator-listen 127.0.0.1:7444 --keys /media/safe --dir jp --run"
     )]
     Join(join::JoinOptions),
     /// Table a motion to admit a member or recipient; another person must approve
@@ -197,7 +197,7 @@ pub(crate) enum MemberCommand {
     /// signed command that any other member can submit with `comity member submit`. Needs version 2 of the rules or
     /// later.
     #[command(
-        after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --keys /media/safe\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir new/fr"
+        after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --keys /media/safe\n  comity member replace-node invite.json --member FR --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir new/fr"
     )]
     ReplaceNode(replace_node::ReplaceNodeOptions),
     /// Submit the command that replaces another member's lost node, signed with that member's recovery key

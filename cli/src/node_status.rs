@@ -146,7 +146,9 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
         }
         session.output.note("partners keep their copies of lost records: afterwards see comity recall lost");
         session.output.note("all pending approvals will end, because they may have been decided after the backup");
-        session.output.note("approved dossiers will end, and those approved after the backup are forgotten");
+        session.output.note(
+            "approved dossiers will end, and the addressees of those that were written after the backup are lost",
+        );
         let what = format!("{} will be declared lost, permanently and visibly to all members", lost.join("; "));
         session.confirm(&what, "lost", yes)?;
     }

@@ -23,14 +23,36 @@ pub(crate) fn party_or_group(text: &str) -> Result<PartyOrGroup, InvalidPartyOrG
 
 /// The codes, each once. Says which members of a group are left out. Calls the node only if a group is named.
 pub(crate) async fn expand(session: &mut Session<'_>, named: &[PartyOrGroup]) -> Result<Vec<MemberId>, Failure> {
+    let groups = named_groups(session, named).await?;
+    expand_with(session, named, &groups)
+}
+
+/// As [`expand`], with the suspended members of the groups.
+pub(crate) async fn expand_for_policy(
+    session: &mut Session<'_>,
+    named: &[PartyOrGroup],
+) -> Result<Vec<MemberId>, Failure> {
+    let groups: Vec<_> = named_groups(session, named).await?.into_iter().map(PartyGroup::including_suspended).collect();
+    expand_with(session, named, &groups)
+}
+
+async fn named_groups(session: &mut Session<'_>, named: &[PartyOrGroup]) -> Result<Vec<PartyGroup>, Failure> {
     let mut groups = Vec::new();
     if named.iter().any(|item| matches!(item, PartyOrGroup::Group(_))) {
         let asked = Asked::about("groups", "comity node status");
         groups = PartyGroups::get(&session.node().await?).await.map_err(|error| asked.refused(error))?.groups;
         groups.retain(|group| named.contains(&PartyOrGroup::Group(group.name.clone())));
     }
+    Ok(groups)
+}
+
+fn expand_with(
+    session: &mut Session<'_>,
+    named: &[PartyOrGroup],
+    groups: &[PartyGroup],
+) -> Result<Vec<MemberId>, Failure> {
     groups.iter().for_each(|group| note_left_out(session, group));
-    Expansion::of(named, &groups).map(|expansion| expansion.parties).map_err(unusable)
+    Expansion::of(named, groups).map(|expansion| expansion.parties).map_err(unusable)
 }
 
 pub(crate) fn note_left_out(session: &mut Session<'_>, group: &PartyGroup) {

@@ -3,6 +3,7 @@
 mod authority;
 pub(crate) mod browser;
 mod certificates;
+pub(crate) mod console_authority;
 mod encrypt;
 mod folder;
 mod founding;

@@ -32,18 +32,6 @@ pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {
     page.prose("Records above your clearance are not counted.");
 }
 
-/// Adds nothing if there are none.
-pub(crate) fn show_suspended(page: &mut Page, suspended: &[MemberId]) {
-    if !suspended.is_empty() {
-        page.heading("Suspended members do not get this policy");
-        page.prose(&format!(
-            "{}: any earlier policy stays, and applies again on readmission. To replace it too, add {} to --party.",
-            joined(suspended, ", "),
-            joined(suspended, ",")
-        ));
-    }
-}
-
 /// Records that the same partners gain are listed together.
 pub(crate) fn show_gained(page: &mut Page, gained: &GainedRecords) {
     let mut of_parties: BTreeMap<&[MemberId], Vec<String>> = BTreeMap::new();

@@ -111,6 +111,7 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::MethodUnknown => "upgrade the node, which is too old for this:  comity node status  shows its version",
         // The party may not be a member at all.
         Reason::MemberStanding => "comity member list",
+        Reason::PeopleUnconfirmed => "as a policy officer:  comity policy people, and then  comity policy confirm",
         Reason::OwnRights => "repeat this with the context of another approver",
         Reason::KeyNotPinned => {
             "if you made this key with  comity pki request, give its fingerprint to your policy officer; else make one"

@@ -80,7 +80,7 @@ def sign_in(reader):
     fr = reader.machines["fr"]
     password = reader.follow(INSTALL, "Sign in")
     words = ["nsenter", "-t", fr.pid, "-n", "curl", "--silent", "--show-error", "--fail", "--noproxy", "*"]
-    words += ["--resolve", "comity.fr.example:8443:127.0.0.1", "--cacert", fr.outside("/media/usb/ca.pem")]
+    words += ["--resolve", "comity.fr.example:8443:127.0.0.1", "--cacert", fr.outside("/media/usb/console-ca.pem")]
     words += ["--cert-type", "P12", "--cert", fr.outside("/media/usb/operator-desk-1.p12"), "--pass", password]
     page = host(*words, "https://comity.fr.example:8443/")
     check("desk-1" in page and "Your work" in page, f"this is not the lawyer's start page:\n{page}")

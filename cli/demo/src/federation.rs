@@ -1,5 +1,6 @@
 //! A federation in one folder: for each member an authority, keys, people, and a node that runs as a process of its own.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -13,7 +14,9 @@ use comity_core::{MemberId, Role, Tier, Timestamp};
 use comity_identity::{Authority, PkiError, SigningKeyError, SigningKeyFile};
 use comity_node::config::Config;
 
+use crate::people;
 use crate::ports::free_ports;
+use crate::runner::StepError;
 
 /// How to start a node: a program, and its arguments before `run --config FILE`.
 #[derive(Debug, Clone)]
@@ -64,6 +67,8 @@ pub enum FederationError {
         /// The last lines of its log.
         tail: String,
     },
+    #[error("the people of {member} could not be cleared: {source}")]
+    People { member: MemberId, source: Box<StepError> },
     /// A node did not serve in time.
     #[error("the node of {member} was not ready within {seconds} s; its log is {log}")]
     Slow { member: MemberId, seconds: u64, log: PathBuf },
@@ -129,6 +134,8 @@ pub struct Federation {
     pub genesis: Genesis,
     /// The members in the order of the plan, then the recipients.
     pub hosts: Vec<Host>,
+    /// Those whose people are cleared to SECRET as soon as their node serves.
+    pub to_clear: BTreeSet<MemberId>,
     nodes: Vec<Option<Running>>,
     programs: Vec<NodeProgram>,
 }
@@ -181,7 +188,9 @@ impl Federation {
             write(&host.config(), config_text(host, &plan.settings).as_bytes())?;
         }
         write(&folder.join("contexts.toml"), contexts_text(&hosts).as_bytes())?;
-        Ok(Self::of(folder, genesis, hosts, program))
+        let mut federation = Self::of(folder, genesis, hosts, program);
+        federation.to_clear = federation.hosts.iter().map(|host| host.member).collect();
+        Ok(federation)
     }
 
     /// Opens a federation that is in a folder already, for example from `comity demo --keep`. Does not start its nodes.
@@ -210,7 +219,7 @@ impl Federation {
     fn of(folder: &Path, genesis: Genesis, hosts: Vec<Host>, program: NodeProgram) -> Self {
         let nodes = hosts.iter().map(|_| None).collect();
         let programs = vec![program; hosts.len()];
-        Self { folder: folder.to_owned(), genesis, hosts, nodes, programs }
+        Self { folder: folder.to_owned(), genesis, hosts, to_clear: BTreeSet::new(), nodes, programs }
     }
 
     /// Sets the program for the next start of one node, for example another version.
@@ -269,6 +278,7 @@ impl Federation {
             .args(&program.arguments)
             .args(["run", "--until-stdin-closes", "--config"])
             .arg(place.config())
+            .env(comity_node::DEMONSTRATION_VARIABLE, "1")
             // The node ends when this pipe is closed. So no process stays behind, however its parent ends.
             .stdin(Stdio::piped())
             .stdout(log)
@@ -279,7 +289,7 @@ impl Federation {
         Ok(())
     }
 
-    /// Waits until one node says that it serves.
+    /// Waits until one node says that it serves. The first time, its people then apply their table.
     ///
     /// # Errors
     /// It ended, or did not serve in time.
@@ -300,6 +310,13 @@ impl Federation {
                 return Err(ended);
             }
             if is_serving(&place.health).await {
+                let member = place.member;
+                if self.to_clear.remove(&member) {
+                    let officer = place.context(Role::Policy, "legal-1");
+                    let approver = place.context(Role::Approver, "desk-2");
+                    let cleared = Box::pin(people::clear_to_secret(&self.folder, &officer, &approver)).await;
+                    cleared.map_err(|error| FederationError::People { member, source: Box::new(error) })?;
+                }
                 return Ok(());
             }
             if begin.elapsed() > patience {

@@ -10,6 +10,7 @@ pub mod console;
 pub mod federation;
 pub mod net;
 mod partner;
+mod people;
 pub mod ports;
 pub mod runner;
 mod site;

@@ -47,8 +47,9 @@ pub enum StepError {
     /// One node got no answer from another.
     #[error("a node's pull: {0}")]
     Pull(Box<dyn std::error::Error + Send + Sync>),
-    #[error(transparent)]
-    Federation(#[from] crate::federation::FederationError),
+    /// A node did not start again.
+    #[error("{0}")]
+    Restart(Box<dyn std::error::Error + Send + Sync>),
     /// A file of the demonstration cannot be read or written.
     #[error("{path}: {source}")]
     File { path: PathBuf, source: std::io::Error },

@@ -266,8 +266,7 @@ async fn tamper(
     let after = replaced(&before, from.as_bytes(), to.as_bytes())
         .ok_or(StepError::Broken("the log's file holds no record to edit"))?;
     std::fs::write(&database, after).map_err(file_error(&database))?;
-    federation.spawn(index)?;
-    federation.wait_serving(index, Duration::from_secs(60)).await?;
+    start_again(federation, index).await?;
     printer.say("with the node stopped, desk-1 became desk-9 in the database file; the node runs again");
     let caught = runner.expect(Exit::VerificationFailed, &auditor, &["audit", "verify"]).await?;
     printer.say("the auditor's verification fails, exit code 8:");
@@ -278,8 +277,7 @@ async fn tamper(
     let edited = std::fs::read(&database).map_err(file_error(&database))?;
     let restored = replaced(&edited, to.as_bytes(), from.as_bytes()).ok_or(StepError::Broken("the edit is gone"))?;
     std::fs::write(&database, restored).map_err(file_error(&database))?;
-    federation.spawn(index)?;
-    federation.wait_serving(index, Duration::from_secs(60)).await?;
+    start_again(federation, index).await?;
     runner.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
     printer.say("with the old bytes restored, it verifies again");
     Ok(())
@@ -300,4 +298,10 @@ fn replaced(bytes: &[u8], from: &[u8], to: &[u8]) -> Option<Vec<u8>> {
         }
     }
     found.then_some(out)
+}
+
+async fn start_again(federation: &mut Federation, host: usize) -> Result<(), StepError> {
+    let failed = |error| StepError::Restart(Box::new(error));
+    federation.spawn(host).map_err(failed)?;
+    federation.wait_serving(host, Duration::from_secs(60)).await.map_err(failed)
 }

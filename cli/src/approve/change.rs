@@ -44,10 +44,9 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         None => {}
     }
     let policies = std::mem::take(&mut rest.policies);
-    let (gained, suspended) = (rest.gained.take(), std::mem::take(&mut rest.suspended));
+    let gained = rest.gained.take();
     if is_pending {
         crate::policy_preview::show(page, &policies);
-        crate::policy_preview::show_suspended(page, &suspended);
         gained.iter().for_each(|gained| crate::policy_preview::show_gained(page, gained));
     }
     let (reaches, parties) = (std::mem::take(&mut rest.reaches), std::mem::take(&mut rest.parties));
@@ -108,7 +107,7 @@ fn show_returning(page: &mut Page, change: &Change) {
         page.prose("If that is less or older than you expect, refuse this, and restore a better copy.");
     }
     page.heading("The clearances and policies that return with this store");
-    page.prose("Later changes are lost. A policy officer must apply those again, or confirm these.");
+    page.prose("Later changes are lost. Nobody reads a record, and nothing is released, until a policy officer has applied those again or confirmed these.");
     page.prose(
         "A partner loses a later version of a record, which may be its last copy, unless the restored marking and \
          policy allow it. Nobody is warned of such a copy until that partner has reported.",

@@ -2,14 +2,13 @@
 
 use crate::session::Session;
 
-/// Tells the user that archived leaves are not searched.
+/// Tells the user that archives which were moved away are not searched.
 pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
     if archived > 0 {
-        session
-            .output
-            .note(&format!(
-                "leaves before {archived} are archived and are not searched: comity audit segments names the files, --in FILE searches one, or a folder of them"
-            ));
+        session.output.note(&format!(
+            "archives with leaves before {archived} are not at the node, and are not searched: comity audit \
+                 segments names the files, --in FILE searches one, or a folder of them"
+        ));
     }
 }
 

@@ -70,7 +70,7 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
     if seen.rows.is_empty() && !is_bounded {
         let message = format!("record {record}: the leaves at the node show no access to it, and no attempt");
         return Err(Failure::new(Exit::NotFound, message)
-            .next("comity audit segments; archived leaves are searched with --in FILE"));
+            .next("comity audit segments; archives that are not at the node are searched with --in FILE"));
     }
     let view = seen.view();
     session.output.show(&view, |style| view.page(style))?;

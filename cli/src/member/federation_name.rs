@@ -9,8 +9,6 @@ use crate::session::Session;
 
 /// Nobody can make two genesis files whose names have so many digits in common.
 const DIGITS: usize = 32;
-/// What older scripts give. Two files with the same ones are made in seconds.
-const OPTION_MIN_DIGITS: usize = 8;
 const GROUP_DIGITS: usize = 4;
 
 /// The digits to read out.
@@ -28,12 +26,12 @@ pub(super) fn confirm(
     file: &str,
     option: Option<&str>,
 ) -> Result<(), Failure> {
-    let (typed, needed) = match option {
-        Some(typed) => (typed.to_owned(), OPTION_MIN_DIGITS),
+    let typed = match option {
+        Some(typed) => typed.to_owned(),
         None if session.output.can_ask() => {
             let question =
                 format!("Type the {DIGITS} digits of its name, as you received them through a separate channel: ");
-            (session.ask(&question)?, DIGITS)
+            session.ask(&question)?
         }
         None => {
             return Err(Failure::usage("there is no terminal to confirm that this is the right federation")
@@ -43,12 +41,7 @@ pub(super) fn confirm(
     let (name, typed) = (genesis.federation().to_string(), text::code(&typed).to_lowercase().replace([' ', '-'], ""));
     let problem = match name.starts_with(&typed) {
         false => format!("{file} belongs to another federation, not to {typed}; nothing was written"),
-        true if typed.len() < needed => format!("give at least {needed} digits of the federation's name"),
-        true if typed.len() < DIGITS => {
-            let count = typed.len();
-            session.output.note(&format!("warning: a forged genesis can have the same {count} digits: give {DIGITS}"));
-            return Ok(());
-        }
+        true if typed.len() < DIGITS => format!("give all {DIGITS} digits of the federation's name"),
         true => return Ok(()),
     };
     Err(Failure::new(Exit::VerificationFailed, problem).next("ask a member to read out the federation's name again"))

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_core::counted;
 use comity_core::genesis::{Genesis, GenesisDocument, RosterMember};
+use comity_core::list::ListState;
 use comity_core::rule::{BallotKind, Rule, Rules};
 use comity_core::{MemberId, Timestamp};
 use comity_offline::exit::Exit;
@@ -29,8 +30,8 @@ pub(crate) struct GenesisOptions {
     /// How ballots of one kind are decided; may be repeated
     #[arg(long, value_name = "KIND=RULE", value_parser = parse_rule_for)]
     rule_for: Vec<(BallotKind, Rule)>,
-    /// The first version of the rules; 4 is the newest
-    #[arg(long, default_value_t = 3, value_name = "VERSION")]
+    /// The first version of the rules. The default is the newest
+    #[arg(long, default_value_t = ListState::SUPPORTED_RULES, value_name = "VERSION")]
     rules_version: u32,
     /// After how many days a delisting by the proposer is adopted unless all others vote to keep the entry
     #[arg(long, default_value_t = 60, value_name = "DAYS")]
@@ -162,6 +163,14 @@ fn write_genesis(
         page.field("agreed once", format!("{} of {} have cosigned", view.cosigners_needed, view.voters));
         page.finish() + "\n" + &rows_table(style, &view.members)
     })?;
+    let mut meanings: Vec<String> = Vec::new();
+    for kind in BallotKind::ALL {
+        let meaning = meaning(&document.rules.of(kind), voters);
+        if !meanings.contains(&meaning) {
+            session.output.note(&meaning);
+            meanings.push(meaning);
+        }
+    }
     if let Some(warning) = Genesis::too_few_voters(voters) {
         session.output.note(&format!("warning: {warning}"));
     }
@@ -169,6 +178,23 @@ fn write_genesis(
         .output
         .note("next:  give every member exactly this file, and have each compare the federation's name through a separate channel");
     Ok(())
+}
+
+/// What founders may not expect of a rule, in one sentence.
+fn meaning(rule: &Rule, voters: usize) -> String {
+    match rule {
+        Rule::Unanimity => format!("{rule}: a ballot needs every member's yes, and closes at the first no"),
+        Rule::Quorum(_) => format!(
+            "{rule}: a ballot is adopted as soon as {} of {voters} have voted yes, and closes before the others have \
+             answered",
+            rule.needed(voters).unwrap_or(voters)
+        ),
+        Rule::NoObjection(silence) => format!(
+            "{rule}: silence adopts a ballot after {} from the last acknowledgement, which can take {} more",
+            counted(silence.period_days, "working day"),
+            silence.notice_days
+        ),
+    }
 }
 
 /// Shows a federation's founders and first rules.

@@ -55,7 +55,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     known_voters::warn_if_too_few(session, list.known_signers.as_ref());
     session.output.note(&format!(
         "next:  send it, give them the federation's name through a separate channel, and have them run\n       comity member join {} \
-         --member CODE --endpoint HOST:PORT",
+         --member CODE --endpoint HOST:PORT --keys DIR",
         out.display()
     ));
     Ok(())

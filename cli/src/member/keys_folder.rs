@@ -12,7 +12,7 @@ use comity_offline::failure::Failure;
 use comity_system::roster_files::read_row;
 
 use crate::member::submit::COMMAND_FILE;
-use crate::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
+use crate::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, console_authority};
 
 /// The subfolder with the next node's keys and the signed command, until the members have accepted it.
 pub(super) const REPLACEMENT_FOLDER: &str = "replacement";
@@ -46,6 +46,11 @@ pub(super) fn apply_replacement(folder: &Path, roster: &Roster) -> Result<(), Fa
     let Some(standing) = accepted(&replacement, roster)? else { return Err(not_submitted(&command)) };
     let former_name = node_name(standing.incarnation.saturating_sub(1));
     let former = folder.join(format!("former-{former_name}"));
+    // A new authority says that somebody else may have the old machine, and with it the console's key.
+    let new_root = replacement.join(AUTHORITY_CERTIFICATE_FILE);
+    if new_root.exists() && !is_same(&folder.join(AUTHORITY_CERTIFICATE_FILE), &new_root) {
+        console_authority::delete(folder)?;
+    }
     for name in [AUTHORITY_KEY_FILE, AUTHORITY_CERTIFICATE_FILE, DECISION_KEY_FILE, NODE_KEY_FILE, MEMBER_FILE] {
         let (new, current) = (replacement.join(name), folder.join(name));
         if new.exists() {

@@ -29,8 +29,9 @@ use crate::pki::{self, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
 use crate::session::Session;
 
 pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let invitation =
-        join::confirmed_invitation(session, &options.invite, options.federation.as_deref(), &options.compared)?;
+    let federation = options.federation.as_deref();
+    let trust = join::Trust { federation, compared: &options.compared, allow_older: options.allow_older };
+    let invitation = join::confirmed_invitation(session, &options.invite, &trust)?;
     let standing = replaceable(&invitation, options.member)?;
     // The folder that has the member's subfolder. Then the new keys wait in that, and `member join --keys` moves them up.
     let keys = options.keys.as_deref().filter(|keys| {
@@ -132,7 +133,7 @@ fn replaceable(invitation: &Invitation, member: MemberId) -> Result<&Standing, F
             "ask another member for  comity member readmit {member} --statement TEXT, then for a new invitation"
         ))),
         MemberStatus::Expelled => Err(conflict("it must join again as a new member")
-            .next(format!("comity member join INVITE --member {member} --endpoint HOST:PORT"))),
+            .next(format!("comity member join INVITE --member {member} --endpoint HOST:PORT --keys DIR"))),
     }
 }
 

@@ -88,6 +88,16 @@ impl HolderOptions {
         Ok(own)
     }
 
+    /// Refuses, as [`Self::save`] would, if this file is in the member's folder and `--force` is not given.
+    pub(super) fn ensure_may_replace(&self, name: &str) -> Result<(), Failure> {
+        let path = self.folder.path().join(name);
+        if self.force || !path.exists() {
+            return Ok(());
+        }
+        Err(Failure::error(format!("{}: already exists; nothing was written", path.display()))
+            .next("repeat this with --force to replace it"))
+    }
+
     fn has_own_folder(&self) -> bool {
         let folder = self.folder.path();
         // The administrator may have deleted the folder of all people after handing them over.

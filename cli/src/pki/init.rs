@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use comity_core::genesis::RosterMember;
 use comity_core::{Tier, TrustDomain};
 use comity_identity::{certificate, pki};
 use comity_offline::failure::Failure;
@@ -36,8 +37,8 @@ pub(crate) struct InitOptions {
     /// Where its node listens for peers; `member genesis --endpoint` can still set it
     #[arg(long, default_value = "", value_name = "HOST:PORT")]
     endpoint: String,
-    /// The highest tier that its node is accredited for
-    #[arg(long, default_value = "secret", value_name = "TIER")]
+    /// The highest tier that its node is accredited for. It cannot be changed later
+    #[arg(long, default_value_t = RosterMember::DEFAULT_CEILING, value_name = "TIER")]
     ceiling: Tier,
     /// Set up a recipient, which receives records and has no vote. Its node holds no list
     #[arg(long)]
@@ -96,6 +97,7 @@ pub(super) fn run(session: &mut Session<'_>, options: InitOptions) -> Result<(),
         let made = if authority.is_some() { "authority and signing keys" } else { "signing keys" };
         page.heading(&format!("{}: {made} in {}", view.member, view.folder));
         page.field("trust domain", &view.trust_domain);
+        page.field("ceiling", row.ceiling.to_string());
         match &authority {
             Some(authority) => page
                 .field("authority", format!("ca.pem, ca.key; valid until {}", when::local_core(authority.not_after()))),

@@ -10,10 +10,10 @@ use comity_offline::page::Page;
 use comity_system::now;
 use serde::Serialize;
 
-use super::browser;
 use super::holder::HolderOptions;
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::new_text;
+use super::{browser, console_authority};
 use crate::session::Session;
 use crate::when;
 
@@ -24,6 +24,10 @@ pub(crate) struct IssueOptions {
     /// Write a person's key only into a .p12 file with a password, which their browser imports. It is valid for 90 days unless you give --days
     #[arg(long, conflicts_with = "dns")]
     browser: bool,
+    /// With --dns: issue it from a separate authority that can vouch only for these names, for the browsers of the
+    /// console to trust
+    #[arg(long, requires = "dns")]
+    console: bool,
     /// A file, mode 0600, whose first line is the password of the .p12 file [default: you are asked]
     #[arg(long, requires = "browser", value_name = "FILE")]
     p12_password_file: Option<PathBuf>,
@@ -39,11 +43,18 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
     let authority = holder.folder.open_authority(session, &holder.passphrase)?;
     let (member, folder) = (holder.folder.member, holder.folder.path());
     let (role, name, dns) = (holder.role, &holder.name, holder.dns.as_slice());
+    let trusted_before = console_authority::certificate(&folder);
     let issued = match dns {
         [] if options.browser => {
             authority.issue(role, name, now(), pki::days(holder.days.unwrap_or(browser::VALID_DAYS)))
         }
         [] => authority.issue(role, name, now(), holder.validity()),
+        dns if options.console => {
+            // A refusal to replace the certificate must come before its authority is replaced.
+            holder.ensure_may_replace(&format!("server-{name}.pem"))?;
+            let authority = console_authority::open_or_create(&authority, &folder, dns)?;
+            authority.issue_with_dns_names(name, dns, now(), holder.validity())
+        }
         dns => authority.issue_with_dns_names(name, dns, now(), holder.validity()),
     };
     let issued = issued.map_err(|error| holder.not_issued(&error))?;
@@ -80,10 +91,17 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
              `comity pki renew` does not renew it: choose its validity with --days",
             view.key
         ),
+        Role::Node if options.console => format!(
+            "next:  install {} and {} for the node's user, and set them as certificate and key under [console]. Then  \
+             comity-node config check  and a restart. Browsers trust {}{}",
+            view.certificate,
+            view.key,
+            folder.join(pki::CONSOLE_AUTHORITY_FILE).display(),
+            if trusted_before == console_authority::certificate(&folder) { "" } else { ", which is new" }
+        ),
         Role::Node if !dns.is_empty() => format!(
-            "next:  install {} and {} for the node's user, and set them as certificate and key in its configuration: \
-             under [console] for browsers, or under [operator.dns] for standard gRPC clients. Then  comity-node config \
-             check  and a restart. Clients trust {}",
+            "next:  install {} and {} for the node's user, and set them as certificate and key under [operator.dns]. \
+             Then  comity-node config check  and a restart. Standard gRPC clients trust {}. For browsers, add --console",
             view.certificate,
             view.key,
             folder.join(pki::AUTHORITY_CERTIFICATE_FILE).display()

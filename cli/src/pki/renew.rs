@@ -20,6 +20,7 @@ use comity_system::roster_files::read_row;
 use self::place::Place;
 use self::renewal::{Renewal, Rules, Status};
 use super::certificates::{current_files, is_pem};
+use super::console_authority;
 use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, entries};
 use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
@@ -58,7 +59,8 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
     let risk = "somebody who was revoked since gets a working certificate";
     let NodeLists { local, lists, .. } = options.node.read(session, &options.folder, Some(risk)).await?;
     let revoked = Revoked::read(&folder, options.folder.member, lists.as_deref().unwrap_or_default())?;
-    let rules = Rules { root_pem, former_roots, revoked, all: options.all, now };
+    let console_root_pem = console_authority::certificate(&folder);
+    let rules = Rules { root_pem, console_root_pem, former_roots, revoked, all: options.all, now };
 
     let mut problems = Vec::new();
     let mut renewals = Vec::new();
@@ -68,7 +70,13 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
     if !options.dry_run && renewals.iter().any(|renewal| renewal.status == Status::Due) {
         let authority = options.folder.open_authority(session, &options.passphrase)?;
         for renewal in renewals.iter_mut().filter(|renewal| renewal.status == Status::Due) {
-            if let Err(failure) = renewal.carry_out(&authority, &folder, now) {
+            let renewed = if rules.is_of_console(&renewal.certificate) {
+                let console = authority.load_for_console(&folder).map_err(Failure::error);
+                console.and_then(|console| renewal.carry_out(&console, &folder, now))
+            } else {
+                renewal.carry_out(&authority, &folder, now)
+            };
+            if let Err(failure) = renewed {
                 problems.push((renewal.label(), failure.to_string()));
             }
         }

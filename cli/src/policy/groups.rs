@@ -137,7 +137,7 @@ fn note_undecided(session: &mut Session<'_>, group: &PartyGroup) {
     if !group.undecided.is_empty() {
         let (parties, name) = (joined(&group.undecided, ", "), group.name.as_str());
         session.output.note(&format!(
-            "to decide: {parties} joined @{name} after its policy was applied, or was suspended then: any earlier policy stays in force\n\
+            "to decide: {parties} joined @{name} after its policy was applied: any earlier policy stays in force\n\
              next:  comity policy group extend {name}, or  comity policy group decline {name}"
         ));
     }

@@ -38,10 +38,13 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
     let found = Policy::get_people(&node).await.map_err(|error| {
         // It is not secret that no clearances are set, so the message says so.
         if error.code() == Some(StatusCode::NotFound) {
-            let message = "no clearances are set: operators and approvers are cleared for this member's whole ceiling, and for no compartment";
-            return Failure::new(Exit::NotFound, message).because(Reason::NotFound).next("comity policy people --example");
+            let message = "no clearances are set: nobody is cleared above restricted, or for a compartment";
+            return Failure::new(Exit::NotFound, message)
+                .because(Reason::NotFound)
+                .next("comity policy people --example");
         }
-        asked.refused(error) })?;
+        asked.refused(error)
+    })?;
     let people = found
         .people()
         .map_err(|violations| Failure::error("the node's clearances cannot be read").fields(&violations))?;

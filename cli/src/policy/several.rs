@@ -1,10 +1,10 @@
 //! Simulates and applies one policy for several partners.
 
 use comity_client::Coded;
-use comity_client::answer::{PartyGroups, PoliciesRequest};
+use comity_client::answer::PoliciesRequest;
 use comity_core::MemberId;
 use comity_core::approval::Attention;
-use comity_core::party_group::{PartyGroup, PartyOrGroup};
+use comity_core::party_group::PartyOrGroup;
 use comity_core::policy_preview::PolicyPreview;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style};
@@ -62,14 +62,12 @@ pub(super) async fn apply(session: &mut Session<'_>, parties: Vec<PartyOrGroup>,
 
 async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &str) -> Result<PreviewsView, Failure> {
     // The node expands the groups itself. This says who is left out.
-    let parties = party_groups::expand(session, &request.parties).await?;
+    party_groups::expand_for_policy(session, &request.parties).await?;
     let node = session.node_for_long().await?;
     session.output.working("checking what each partner would see");
     let refused = |error| asked(request, file).refused(error);
     let (previews, cautions) = request.preview(&node).await.map_err(refused)?;
-    let groups = PartyGroups::get(&node).await.map_err(refused)?.groups;
-    let named = groups.iter().filter(|group| request.parties.contains(&PartyOrGroup::Group(group.name.clone())));
-    Ok(PreviewsView { previews, cautions, suspended: PartyGroup::suspended_except(named, &parties) })
+    Ok(PreviewsView { previews, cautions })
 }
 
 fn asked(request: &PoliciesRequest, file: &str) -> Asked {
@@ -80,7 +78,6 @@ fn asked(request: &PoliciesRequest, file: &str) -> Asked {
 fn page(style: &Style, view: &PreviewsView) -> String {
     let mut page = Page::new(style);
     policy_preview::show(&mut page, &view.previews);
-    policy_preview::show_suspended(&mut page, &view.suspended);
     page.finish()
 }
 
@@ -89,6 +86,4 @@ struct PreviewsView {
     previews: Vec<PolicyPreview>,
     /// What does not change at once, and the last copies that it ends.
     cautions: Vec<Coded<Attention>>,
-    /// The members of the groups that keep any policy that they have.
-    suspended: Vec<MemberId>,
 }

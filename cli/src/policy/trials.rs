@@ -86,6 +86,7 @@ fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
             Some(format!("an operator runs  comity release request {record} --to PARTY --purpose TEXT"))
         }
         Obstacle::NotShared { party }
+        | Obstacle::BeforeExpulsion { party }
         | Obstacle::UnseenCondition { party }
         | Obstacle::ShareWithheld { party }
         | Obstacle::ShareExpired { party, .. } => {

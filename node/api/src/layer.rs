@@ -288,6 +288,10 @@ impl Shared {
         if state != ServingState::Serving && !rpc.while_held {
             return Err(status::not_serving(&state, self.listener));
         }
+        // Nobody is cleared meanwhile, and an empty list would be a false answer.
+        if rpc.needs_clearance() && self.node.policies.are_people_unconfirmed() {
+            return Err(status::people_unconfirmed());
+        }
         if rpc.needs_list {
             self.node.agreed_list.ensure_holds_list().map_err(status::of)?;
         }

@@ -33,6 +33,9 @@ pub async fn follow_roster(node: Arc<Node>, trust: SharedTrust, live: LiveConnec
         let version = trust_inputs(&node);
         if seen.replace(version.clone()) != Some(version.clone()) {
             trust_roster(&node, &trust);
+            if let Err(error) = node.policies.note_expulsions().await {
+                tracing::error!(%error, "the roster was not checked for expulsions: the next release does that");
+            }
             let partners: BTreeSet<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
             let gone: BTreeSet<MemberId> =
                 known.iter().flat_map(|known| known.difference(&partners)).copied().collect();

@@ -113,6 +113,11 @@ pub(crate) fn record_too_large() -> Status {
     status(Code::ResourceExhausted, Reason::AccessRecordTooLarge, message)
 }
 
+pub(crate) fn people_unconfirmed() -> Status {
+    let problem = "the node was restored: nobody reads a record until the table of people is applied or confirmed";
+    status(Code::FailedPrecondition, Reason::PeopleUnconfirmed, problem)
+}
+
 /// The status of a node that does not serve. Partners are not told the reason.
 pub(crate) fn not_serving(state: &ServingState, listener: Listener) -> Status {
     if listener == Listener::Peer {

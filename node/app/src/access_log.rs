@@ -1,12 +1,14 @@
 //! This node's access log: a permanent record of every access.
 
 pub(crate) mod archive;
+mod archive_cache;
 mod archive_file;
 mod connections;
 pub(crate) mod export;
 pub(crate) mod reading;
 mod recording;
 mod reviews;
+mod searching;
 pub(crate) mod unwritten;
 pub(crate) mod watch;
 mod write_failure;
@@ -26,6 +28,7 @@ use comity_store::access_log::AccessLog as StoredLog;
 use comity_store::notes::Notes;
 use comity_store::used_keys::UsedKeys;
 
+use crate::access_log::archive_cache::ArchiveCache;
 use crate::access_log::unwritten::Unwritten;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -56,6 +59,7 @@ pub struct Fields {
     settings: LogSettings,
     /// Held while leaves are archived.
     archiving: tokio::sync::Mutex<()>,
+    archive_cache: ArchiveCache,
     /// One check of the whole log at a time.
     checking: tokio::sync::Mutex<()>,
     /// Records that could not be written yet.
@@ -85,6 +89,7 @@ impl AccessLog {
             readers,
             settings,
             archiving: tokio::sync::Mutex::default(),
+            archive_cache: ArchiveCache::default(),
             checking: tokio::sync::Mutex::default(),
             unwritten: Unwritten::default(),
             routine_leaves: tokio::sync::Mutex::default(),

@@ -19,7 +19,6 @@ mod reaches;
 mod reading;
 mod repeated;
 mod requesting;
-mod restored_policies;
 pub(crate) mod review_reasons;
 mod set_decision;
 pub(crate) mod set_items;

@@ -105,8 +105,11 @@ impl Exchange {
         self.receipt_timeout
     }
 
-    /// Waits until this node follows the roster, and so may release what is new.
-    pub async fn until_releases_allowed(&self) {
+    /// Waits until this node follows the roster and the partner's policy is confirmed, so that it may release what is new.
+    pub async fn until_releases_allowed(&self, partner: MemberId) {
+        if self.members.exchanges_with(partner) {
+            self.policies.until_confirmed(partner).await;
+        }
         self.consensus.until_roster_standing(RosterStanding::allows_releases).await;
     }
 

@@ -33,6 +33,7 @@ mod repeated;
 mod restored;
 mod review_note;
 mod room;
+mod stand_ins;
 mod tasks;
 #[cfg(test)]
 mod test_node;

@@ -39,6 +39,7 @@ use crate::records::Records;
 use crate::records::feed::{Encode, RecordFeed};
 use crate::reminders::Reminders;
 use crate::repeated::{self, CallStart};
+use crate::stand_ins::StandIns;
 use crate::tasks::{self, Tasks};
 use crate::upkeep::Upkeep;
 use crate::watchers::Readers;
@@ -148,17 +149,19 @@ impl Node {
         };
         let access_log = AccessLog::new(&store, members.clone(), readers.clone(), log_settings);
         let confirmation = Confirmation::new(members.clone(), consensus.clone(), access_log.clone());
+        let cosigner = KnownSync::new(parts.cosigner);
+        let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers.clone());
+        let upkeep = Upkeep::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
         let in_force = (parts.policies, parts.people);
         let policies = Policies::new(
             members.clone(),
             store.clone(),
             consensus.clone(),
+            upkeep.clone(),
             in_force,
             parts.equivalences,
             parts.policy_dir,
         );
-        let cosigner = KnownSync::new(parts.cosigner);
-        let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers.clone());
         let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());
         let delistings = Delistings::new(members.clone(), store.clone(), consensus.clone(), records.clone());
         let inquiries = Inquiries::new(members.clone(), store.clone(), policies.clone(), records.clone());
@@ -197,7 +200,6 @@ impl Node {
             recalls.clone(),
             ExchangeSettings { receipt_timeout: parts.receipt_timeout, answer_tick: parts.answer_tick },
         );
-        let upkeep = Upkeep::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
         let pins = PinnedKeys::new(members.clone(), store.clone(), upkeep.clone(), access_log.clone(), parts.pins_file);
         let approvals = Approvals::new(
             store.clone(),
@@ -273,6 +275,17 @@ impl Node {
         }
     }
 
+    /// Puts into force what a restore or an expulsion restricts. Call this before the node serves.
+    ///
+    /// # Errors
+    /// The store or the file of erasures failed.
+    #[boxed]
+    pub async fn load_restrictions(&self) -> Result<(), AppError> {
+        StandIns::make_all(&self.store, &self.records).await?;
+        self.policies.note_expulsions().await?;
+        self.policies.load_unconfirmed().await
+    }
+
     /// Opens a person's feed of changes to records, after a cursor that it has given them or from the beginning.
     ///
     /// # Errors
@@ -307,7 +320,8 @@ impl Node {
         self.started
     }
 
-    /// Deletes superseded checkpoints of the access log, archives its leaves that are older than `archive_age`, and gives the space back.
+    /// Deletes superseded checkpoints of the access log, archives its leaves that are older than `archive_age`, and gives the
+    /// space of deleted data back.
     ///
     /// # Errors
     /// The first step that failed. The others are done all the same, because each of them can make room on a full disk.
@@ -321,9 +335,10 @@ impl Node {
             None => Ok(()),
         };
         let given_back = given_back.and(space.give_back().await);
+        let rewritten = space.remove_destroyed_keys().await;
         deleted?;
         archived?;
-        Ok(given_back.map_err(InternalError::Store)?)
+        Ok(given_back.and(rewritten).map_err(InternalError::Store)?)
     }
 
     /// Signs with these keys from now on. Cursors and page tokens stay valid, because their secret was derived at the start.

@@ -7,6 +7,7 @@ mod causes;
 pub(crate) mod change_cautions;
 mod clearances;
 mod deliveries;
+mod expulsions;
 pub(crate) mod files;
 mod groups;
 pub(crate) mod paused;
@@ -15,6 +16,7 @@ mod shared;
 pub(crate) mod situations;
 pub(crate) mod terms;
 pub(crate) mod trials;
+mod unconfirmed;
 pub(crate) mod unseen_conditions;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,7 +35,7 @@ use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp};
 use comity_policy::{InvalidPolicy, PartnerPolicy, Policies as PolicySet};
 use comity_store::NationalStore;
 use comity_store::policies::{NewPolicy, PolicyVersion};
-use tokio::sync::OwnedMutexGuard;
+use tokio::sync::{OwnedMutexGuard, watch};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
@@ -42,6 +44,7 @@ use crate::members::Members;
 use crate::plan::{ActionObstacle, Occasion, Planned};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::room::room;
+use crate::upkeep::Upkeep;
 
 room! {
     /// The policies for partners, and the clearances of this member's people.
@@ -53,9 +56,14 @@ pub struct Fields {
     members: Members,
     store: NationalStore,
     consensus: Consensus,
+    upkeep: Upkeep,
     pub(crate) in_force: ArcSwap<PolicySet>,
     /// How far this member's people are cleared; `None` if nobody decided on it yet.
     pub(crate) people: ArcSwap<Option<People>>,
+    /// The parties whose policies wait for a policy officer. This member stands for its table of people.
+    unconfirmed: watch::Sender<BTreeSet<MemberId>>,
+    loading_unconfirmed: tokio::sync::Mutex<()>,
+    seen_memberships: tokio::sync::Mutex<SeenMemberships>,
     /// The tiers of national markings.
     pub(crate) equivalences: Equivalences,
     /// The folder with the policy officers' copies.
@@ -77,11 +85,20 @@ pub struct PolicyView {
     pub ends: Option<Timestamp>,
 }
 
+/// The memberships as the store has them.
+#[derive(Debug, Default)]
+struct SeenMemberships {
+    /// The version of the roster that they were last compared with.
+    roster_version: Option<u64>,
+    ever_expelled: BTreeSet<MemberId>,
+}
+
 impl Policies {
     pub(crate) fn new(
         members: Members,
         store: NationalStore,
         consensus: Consensus,
+        upkeep: Upkeep,
         (in_force, people): (PolicySet, Option<People>),
         equivalences: Equivalences,
         policy_dir: PathBuf,
@@ -90,6 +107,10 @@ impl Policies {
             members,
             store,
             consensus,
+            upkeep,
+            unconfirmed: watch::Sender::default(),
+            loading_unconfirmed: tokio::sync::Mutex::default(),
+            seen_memberships: tokio::sync::Mutex::default(),
             in_force: ArcSwap::from_pointee(in_force),
             people: ArcSwap::from_pointee(people),
             equivalences,
@@ -122,7 +143,7 @@ impl Policies {
         Ok(PartnerPolicy::parse(party, text))
     }
 
-    /// The policy of an expelled party applies again if it is admitted anew, so it can be narrowed first.
+    /// An expelled party keeps its policy, which can be narrowed before any new admission.
     fn ensure_may_have_policy(&self, party: MemberId) -> Result<(), AppError> {
         if self.members.recall_sources().contains(&party) {
             Ok(())
@@ -401,12 +422,16 @@ impl Policies {
     ) -> Result<Outcome, AppError> {
         let _guard = self.apply_lock.lock().await;
         self.plan(occasion, action).await?;
+        // A policy for a party that is admitted anew must not be applied before that is noted.
+        self.note_expulsions().await?;
         let author = occasion.author();
-        match action {
+        let outcome = match action {
             PolicyAction::Policy { party, text, .. } => self.apply_policy(*party, text.clone(), author, approver).await,
             PolicyAction::Policies(shared) => self.apply_policies(shared, author, approver).await,
             PolicyAction::People { document, .. } => self.apply_people(document.clone(), author, approver).await,
-        }
+        }?;
+        self.confirm_applied(action).await.map_err(AppError::unsettled)?;
+        Ok(outcome)
     }
 }
 

@@ -102,6 +102,7 @@ impl Found {
             Incomplete::Failed { part } => Some(*part),
             Incomplete::NoQuorum
             | Incomplete::NotServing
+            | Incomplete::PeopleUnconfirmed
             | Incomplete::CopiesUnconfirmed
             | Incomplete::Damaged
             | Incomplete::CaseUnknown => None,
@@ -150,6 +151,8 @@ impl Tasks {
             others.clear();
         }
         incomplete.extend((!held.is_empty()).then_some(Incomplete::NotServing));
+        let is_unconfirmed = !filter.is_held && self.policies.are_people_unconfirmed();
+        incomplete.extend(is_unconfirmed.then_some(Incomplete::PeopleUnconfirmed));
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
         let (tasks, next) = shown::page(items, is_grouped, after, size);

@@ -1,22 +1,24 @@
 //! A separate node for each test of a room, and sample data.
 //!
 //! The node is that of FR, with a SQLite store in a temporary folder and the list's log in memory. DE and CA are
-//! recipients. So FR decides alone, and calls no other node.
+//! recipients. So FR decides alone, and calls no other node. Until a table is applied, everybody is cleared to SECRET.
 
 use std::ops::Deref;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
 use comity_core::canonical::Hex32;
+use comity_core::clearance::People;
 use comity_core::document::Document;
 use comity_core::list::EntryId;
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::release::Action as View;
 use comity_core::testing::{Federation, member, roster_member};
 use comity_core::view::{Change, PageItem, SealedItem, Terms, Views};
-use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
+use comity_core::{RecordId, RecordKind, SpiffeId, Tier, VersionId};
 use comity_store::approvals::ApprovalState;
 use comity_store::copies::{ReceivedItem, ReceivedPage};
 use comity_store::records::StoredRecord;
@@ -68,11 +70,29 @@ impl TestNode {
 
     /// Closes the store and opens it again. The members' log stays as it is. Only for a node [`Self::with_rules`].
     pub(crate) async fn restart(self) -> Self {
+        self.restart_after(|_| {}).await
+    }
+
+    /// A copy of the database. Nothing may write meanwhile.
+    pub(crate) fn back_up(&self) -> TempDir {
+        let backup = tempfile::tempdir().unwrap();
+        copy_database(self.folder.path(), backup.path());
+        backup
+    }
+
+    /// Restarts with the database of [`Self::back_up`], and with the newest file of erasures.
+    pub(crate) async fn restore(self, backup: &TempDir) -> Self {
+        self.restart_after(|folder| copy_database(backup.path(), folder)).await
+    }
+
+    /// Restarts, and calls `change` with the folder while the store is closed.
+    pub(crate) async fn restart_after(self, change: impl FnOnce(&Path)) -> Self {
         let Self { node, store, folder } = self;
         let consensus = node.agreed_list.consensus().clone();
         let version = consensus.read(|list| list.rules_version());
         store.close().await;
         drop(node);
+        change(folder.path());
         Self::start(3, folder, version, Some(consensus)).await
     }
 
@@ -103,7 +123,7 @@ impl TestNode {
             consensus,
             cosigner,
             policies,
-            people,
+            people: people.or_else(|| Some(People::all_cleared_to(Tier::Secret))),
             equivalences: Equivalences::from_json(Equivalences::BUILT_IN.as_bytes()).unwrap(),
             backup_days: 0,
             receipt_timeout: Duration::from_secs(60),
@@ -115,6 +135,7 @@ impl TestNode {
             pins_file: path.join("pins"),
             keys: Keys { decision: keys.decision.clone().into(), node: keys.node.clone() },
         });
+        node.load_restrictions().await.unwrap();
         Self { node, store, folder }
     }
 
@@ -205,6 +226,12 @@ impl TestNode {
     /// A record as it is in the store, without a check of who may see it.
     pub(crate) async fn stored(&self, record: RecordId) -> StoredRecord {
         self.store.records().get(record).await.unwrap().unwrap()
+    }
+}
+
+fn copy_database(from: &Path, to: &Path) {
+    for name in ["store.db", "store.db-wal"] {
+        std::fs::copy(from.join(name), to.join(name)).unwrap();
     }
 }
 

@@ -4,6 +4,7 @@ mod contents;
 mod create;
 mod damage;
 pub(crate) mod dump;
+pub(crate) mod erasures_copy;
 pub(crate) mod error;
 pub(crate) mod files;
 pub(crate) mod key;
@@ -32,7 +33,7 @@ use error::BackupError;
 pub(crate) struct BackupArgs {
     #[command(flatten)]
     config: ConfigFile,
-    /// With PostgreSQL: first run pg_dump, and put the dump into the backup
+    /// Put a dump of PostgreSQL into the backup, which is the default
     #[arg(long)]
     pg_dump: bool,
     #[command(subcommand)]
@@ -60,7 +61,7 @@ enum BackupCommand {
 
 pub(crate) fn run(args: BackupArgs) -> Result<(), BackupError> {
     match args.command {
-        None => back_up(&args.config.path, args.pg_dump),
+        None => back_up(&args.config.path),
         Some(BackupCommand::Key { keys }) => {
             let public_key = key::create_or_load(&keys)?;
             let path = keys.join(key::FILE);
@@ -72,7 +73,7 @@ pub(crate) fn run(args: BackupArgs) -> Result<(), BackupError> {
     }
 }
 
-fn back_up(path: &Path, with_dump: bool) -> Result<(), BackupError> {
+fn back_up(path: &Path) -> Result<(), BackupError> {
     let config = Config::load(path, std::env::vars())?;
     let failed = |source| BackupError::DataDir { path: config.data_dir.clone(), source };
     // Root would follow the links of the node's user, and leave files that the timer cannot delete.
@@ -84,7 +85,7 @@ fn back_up(path: &Path, with_dump: bool) -> Result<(), BackupError> {
         _ => Err(error),
     });
     let user = user.map_err(failed)?;
-    user.run(|| create::back_up(path, &config, with_dump, files::this_second(), &mut print)).map_err(failed)?
+    user.run(|| create::back_up(path, &config, files::this_second(), &mut print)).map_err(failed)?
 }
 
 fn print(text: &str) {

@@ -54,7 +54,7 @@ impl ConsoleFiles {
         Some(Warning::ConsoleCertificateRefused { cause: fault.to_string() })
     }
 
-    /// The warning if no card signs in, or a revoked one may.
+    /// The warning if cards cannot sign in.
     pub(crate) fn card_warning(&self) -> Option<Warning> {
         match &*self.cards.as_ref()?.load() {
             Ok(cards) => cards.overdue_since(now()).map(|due| Warning::CardListOverdue { due }),

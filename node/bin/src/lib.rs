@@ -18,6 +18,7 @@ mod doctor;
 mod firewall;
 mod folder_revocations;
 mod health;
+mod jobs;
 mod kept_roster;
 mod known_parties;
 mod local_status;
@@ -30,17 +31,20 @@ mod open;
 mod packaging;
 mod pins;
 mod ports;
+mod postgres_notes;
 mod program;
 mod reload;
 mod renewal;
 mod restore;
 mod retention;
 mod revoked_authors;
+mod roster_confirmed;
 mod run;
 mod seal;
 mod sealed_keys;
 mod service_manager;
 mod setup;
+mod shell;
 mod shutdown;
 mod signing_key_files;
 mod signing_keys;
@@ -67,6 +71,7 @@ use tokio_util::sync::CancellationToken;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+pub use crate::backup::warning::DEMONSTRATION_VARIABLE;
 pub use comity_identity::token::TOKEN_PROCESS;
 pub use console_files::ConsoleFileError;
 pub use local_status::ask::AskError;
@@ -325,6 +330,9 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     }
     if let Some(dns) = dns {
         print_line(&mut out, &format!("  {:<14} {dns}", "DNS names"));
+    }
+    for note in postgres_notes::of(&config) {
+        print_line(&mut std::io::stderr(), &format!("note: {note}"));
     }
     Ok(())
 }

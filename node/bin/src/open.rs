@@ -12,7 +12,7 @@ use comity_store::{KeyFile, NationalStore, StoreLocation};
 use crate::config::Config;
 use crate::materials::{Materials, store_location};
 use crate::start_error::StartError;
-use crate::{disk_space, signing_key_files, signing_keys, whole_databases};
+use crate::{disk_space, roster_confirmed, signing_key_files, signing_keys, whole_databases};
 
 /// After the national store's server went away while the store was opened.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -90,6 +90,9 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         },
     })
     .await?;
+    if let Some(lasted) = roster_confirmed::unconfirmed_for(data) {
+        consensus.note_unconfirmed_before_start(lasted);
+    }
     if let Some(kept) = &materials.kept_roster {
         consensus.remember_roster(Arc::clone(kept));
     }
@@ -132,6 +135,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         pins_file: data.join(PinsFile::NAME),
         keys,
     }));
+    node.load_restrictions().await.map_err(StartError::Anew)?;
     node.pins.load().await.map_err(StartError::Anew)?;
     node.exchange.load_document_versions().await.map_err(StartError::Anew)?;
     node.witness.restore_witnessed().await.map_err(StartError::Unconfirmed)?;

@@ -30,10 +30,10 @@ use crate::ports::Ports;
 use crate::reload::{self, InForce};
 use crate::revoked_authors::RevokedAuthors;
 use crate::start_error::StartError;
-use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state};
+use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step};
 use crate::{
-    backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, service_manager,
-    signing_keys,
+    backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, roster_confirmed,
+    service_manager, signing_keys,
 };
 
 /// The time limit for recording the last requests for the local status.
@@ -149,6 +149,7 @@ pub(crate) async fn run(
     tasks.spawn(health::write_unwritten(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(disk_usage::follow(Arc::clone(&node), store.space(), Arc::clone(&config), shutdown.clone()));
     tasks.spawn(backup::warning::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
+    tasks.spawn(backup::erasures_copy::follow(Arc::clone(&node), store.clone(), Arc::clone(&config), shutdown.clone()));
     let mut warning_log = WarningLog::default();
     let log_warnings = move |node: &Node| warning_log.update(node.upkeep.warnings());
     tasks.spawn(greet_forever(Arc::clone(&node), revocations.clone(), log_warnings, shutdown.clone()));
@@ -174,9 +175,12 @@ pub(crate) async fn run(
     tasks.spawn(follow_roster(Arc::clone(&node), listeners.trust.clone(), listeners.live.clone(), shutdown.clone()));
     tasks.spawn(signing_keys::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
     tasks.spawn(kept_roster::follow(Arc::clone(&node), config.data_dir.clone(), shutdown.clone()));
+    tasks.spawn(roster_confirmed::follow(consensus.clone(), config.data_dir.clone(), shutdown.clone()));
     // Before partners are answered, so that records are not queued again while a partner pulls them.
     node.exchange.apply_equivalences().await.map_err(StartError::Anew)?;
-    node.approvals.warn_of_restored_policies().await.map_err(StartError::Anew)?;
+    if let Some(warning) = node.policies.warning_without_table().await.map_err(StartError::Anew)? {
+        tracing::warn!("{}", with_next_step(&warning));
+    }
     // What follows waits for other members.
     service_manager::report_started();
     // INVARIANT: nothing is signed, and nothing else is served, before other members have reported their heads of this access log.
@@ -201,7 +205,7 @@ pub(crate) async fn run(
     node.access_log.record_start().await?;
     consensus.start().await?;
     background(&config, &node, &shutdown, &mut tasks);
-    tasks.spawn(destroying::follow(Arc::clone(&node), store.watch_erasures(), shutdown.clone()));
+    tasks.spawn(destroying::follow(Arc::clone(&node), store.clone(), Arc::clone(&config), shutdown.clone()));
     tracing::info!(member = %node.members.member(), peer = %config.peer.listen, operator = %config.operator.listen, "serving");
 
     let result = tokio::select! {

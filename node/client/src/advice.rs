@@ -34,6 +34,10 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::PolicyUndecided { .. } => {
             "as a policy officer:  comity policy group extend GROUP, or  comity policy group decline GROUP"
         }
+        Warning::NoBackups => "on the node's machine:  comity-node backup key --keys DIR  prints the lines to add",
+        Warning::ErasuresNotCopied { .. } => {
+            "let the node's user write to backup.dir, and add it to ReadWritePaths:  systemctl edit comity-node"
+        }
         Warning::BackupDamaged { .. } => {
             "on the node's machine:  comity-node backup  checks again, and names the damage"
         }
@@ -46,6 +50,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::PoliciesUnconfirmed { .. } => {
             "as a policy officer: comity policy people, comity policy list, and then  comity policy confirm"
         }
+        Warning::NoTableOfPeople => "as a policy officer:  comity policy people --apply FILE",
         Warning::PinsUnconfirmed { .. } => {
             "as an auditor:  comity audit log --record pins, and then  comity policy pins --confirm"
         }

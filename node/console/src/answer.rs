@@ -11,17 +11,17 @@ use comity_client::Node;
 use comity_client::answer::DisplayNames;
 
 use crate::cookies::with_language;
-use crate::fields::Fields;
+use crate::fields::{Fields, address};
 use crate::frame::Frame;
 use crate::guard::CheckedRequest;
 use crate::language::Language;
 use crate::page::{File, Page, PageContent};
 use crate::person::Person;
 use crate::problem::Problem;
-use crate::refused_page;
 use crate::shared::Shared;
 use crate::sign_in::Session;
 use crate::visit::{REQUEST_ID, Visit};
+use crate::{refused_page, search_texts};
 
 /// The field with which a form is sent only to be shown again in another language.
 const SWITCH_LANGUAGE: &str = "switch_language";
@@ -33,6 +33,12 @@ pub(crate) async fn answer(
     asked: CheckedRequest,
     ids: HashMap<String, String>,
 ) -> Response {
+    if let Some(form) = asked.form.as_ref().filter(|form| form.raw(search_texts::FIELD).is_some())
+        && let Some(session) = &asked.session
+    {
+        let query = shared.search_texts.query_of(&session.id, form, &shared.secrets.fresh());
+        return Redirect::to(&address(&asked.path, query.iter())).into_response();
+    }
     let Some(typed) = asked.form.as_ref().filter(|form| form.raw(SWITCH_LANGUAGE).is_some()) else {
         let is_sent = asked.form.is_some();
         return Box::pin(send_and_show(page, shared, asked, ids, is_sent)).await;
@@ -121,6 +127,7 @@ fn visit(
         None => node,
     };
     Visit {
+        query_with_texts: shared.search_texts.with_texts(&session.id, &query),
         language,
         person,
         shared,

@@ -77,6 +77,7 @@ mod reviews;
 mod roster;
 mod routes;
 mod saved_table;
+mod search_texts;
 mod secrets;
 mod set_signatures;
 mod shared;

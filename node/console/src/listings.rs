@@ -11,6 +11,6 @@ impl Visit {
 
     /// A further list of the same page, with a filter and an order of its own.
     pub(crate) fn named_listing(&self, key: &'static str, table: Table) -> Listing {
-        Listing::new(self.language, key, &self.path, &self.query, table)
+        Listing::new(self.language, key, &self.path, &self.query, &self.query_with_texts, table)
     }
 }

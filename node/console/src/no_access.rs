@@ -23,6 +23,8 @@ texts! { struct Words {
     paused: "the share is paused until two people share the record again",
         "le partage est en pause jusqu’à ce que deux personnes partagent de nouveau le document";
     annulled: "{}, because its entry was annulled", "{}, car l’inscription a été annulée";
+    before_expulsion: "{}, because this partner was expelled after it was made",
+        "{}, car ce partenaire a été exclu depuis";
     unseen_condition: "{}, because a policy’s approver could not read the provider’s condition",
         "{}, car une politique a été approuvée sans accès à la condition du fournisseur";
     restored: "{}, because your node was restored", "{}, car votre nœud a été restauré";
@@ -43,6 +45,7 @@ impl Language {
             NoAccess::Withdrawn => words.withdrawn,
             NoAccess::HeldBack => words.held_back,
             NoAccess::Annulled => words.annulled,
+            NoAccess::BeforeExpulsion => words.before_expulsion,
             NoAccess::Refused => words.refused,
             NoAccess::UnseenCondition => words.unseen_condition,
             NoAccess::Withheld => words.restored,
@@ -67,7 +70,9 @@ impl Language {
 pub(crate) const fn tone(cause: NoAccess) -> Tone {
     match cause {
         NoAccess::Withdrawn | NoAccess::Expired | NoAccess::Annulled => Tone::Neutral,
-        NoAccess::HeldBack | NoAccess::UnseenCondition | NoAccess::Withheld => Tone::Waiting,
+        NoAccess::HeldBack | NoAccess::BeforeExpulsion | NoAccess::UnseenCondition | NoAccess::Withheld => {
+            Tone::Waiting
+        }
         NoAccess::Policy
         | NoAccess::Suspended
         | NoAccess::Expelled

@@ -46,6 +46,7 @@ impl Language {
             Obstacle::DocumentVersion { .. } => words.old_node.to_owned(),
             Obstacle::Withdrawn { .. } => words.withdrawn.to_owned(),
             Obstacle::Annulled { .. } => self.paused(Some(NoAccess::Annulled)),
+            Obstacle::BeforeExpulsion { .. } => self.paused(Some(NoAccess::BeforeExpulsion)),
             Obstacle::UnseenCondition { .. } => self.paused(Some(NoAccess::UnseenCondition)),
             Obstacle::ShareWithheld { .. } => self.paused(Some(NoAccess::Withheld)),
             Obstacle::VersionLost { .. } => words.version_lost.to_owned(),

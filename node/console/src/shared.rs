@@ -14,6 +14,7 @@ use crate::log_readings::LogReadings;
 use crate::moment::Moment;
 use crate::person::{Connections, Person};
 use crate::reviews::Reviews;
+use crate::search_texts::SearchTexts;
 use crate::secrets::Secrets;
 use crate::sign_in::SignIn;
 use crate::tour_stops::Tour;
@@ -29,6 +30,7 @@ pub(crate) struct Shared {
     pub(crate) secrets: Secrets,
     pub(crate) sign_in: SignIn,
     pub(crate) reviews: Reviews,
+    pub(crate) search_texts: SearchTexts,
     pub(crate) reports: LogReadings<Report>,
     pub(crate) log_checks: LogReadings<LogCheck>,
     /// Empty on a node.
@@ -60,6 +62,7 @@ impl Shared {
             secrets: Secrets::new().map_err(io::Error::other)?,
             sign_in: SignIn::new(sessions_max),
             reviews: Reviews::default(),
+            search_texts: SearchTexts::default(),
             reports: LogReadings::default(),
             log_checks: LogReadings::default(),
             people,

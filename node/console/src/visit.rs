@@ -36,6 +36,8 @@ pub(crate) struct Visit {
     pub(crate) path: String,
     pub(crate) ids: HashMap<String, String>,
     pub(crate) query: Fields,
+    /// The same, with the texts that were typed to search or filter. It must go into no address.
+    pub(crate) query_with_texts: Fields,
     /// The fields of the form. Empty if the page was only opened.
     pub(crate) typed: Fields,
     /// Why the form could not be carried out.
@@ -75,6 +77,11 @@ impl Visit {
     /// A value after the `?` of the address. Empty if there is none.
     pub(crate) fn asked(&self, name: &str) -> &str {
         self.query.get(name)
+    }
+
+    /// What was typed to search this page's list. A link takes its key from [`Self::asked`] instead.
+    pub(crate) fn searched(&self) -> &str {
+        self.query_with_texts.get(Search::NAME)
     }
 
     /// The text in a field of the form. Empty if there is none.
@@ -142,7 +149,7 @@ impl Visit {
 
     /// A field that searches the page's list.
     pub(crate) fn search(&self, label: &'static str, hint: &'static str) -> Search {
-        Search::new(self.language, &self.path, self.asked(Search::NAME), label, hint)
+        Search::new(self.language, &self.path, self.searched(), label, hint)
     }
 
     /// The links to the other pages of a list, with the token that the node gave for the next one.

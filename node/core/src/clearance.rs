@@ -57,10 +57,16 @@ impl People {
     /// The largest document, as JSON.
     pub const MAX_BYTES: usize = 512 * 1024;
 
-    /// The clearances before the first document: everybody may see the tiers that the node is accredited for, and nobody is in a
-    /// compartment.
+    /// The clearances before the first document, on a node that is accredited up to `ceiling`.
+    ///
+    /// INVARIANT: nobody sees more than `restricted` until two people have said so.
     pub fn before_any(ceiling: Tier) -> Self {
-        Self { default: Clearance { tier: ceiling, compartments: BTreeSet::new() }, people: BTreeMap::new() }
+        Self::all_cleared_to(ceiling.min(Tier::Restricted))
+    }
+
+    /// A table that gives everybody this tier, and nobody a compartment.
+    pub fn all_cleared_to(tier: Tier) -> Self {
+        Self { default: Clearance { tier, compartments: BTreeSet::new() }, people: BTreeMap::new() }
     }
 
     /// Reads and checks a JSON document.

@@ -79,6 +79,16 @@ impl Conditions {
         Ok(())
     }
 
+    /// Adds the stand-in for a condition that a restore has lost, even beyond [`Self::MAX`].
+    pub fn add_lost(&mut self, marking: Marking) {
+        self.0.push(Condition { text: "text lost: ask the provider".to_owned(), marking, removal: None });
+    }
+
+    /// How many there are, with the removed ones.
+    pub fn count(&self) -> usize {
+        self.0.len()
+    }
+
     /// The markings of those that a reader may read. A condition is released to nobody, so they name no partners.
     pub fn markings(&self, may_read: impl Fn(&Marking) -> bool) -> impl Iterator<Item = Marking> {
         self.0.iter().filter(move |it| may_read(&it.marking)).map(|it| unreleased(&it.marking))

@@ -61,6 +61,13 @@ macro_rules! documents {
         }
 
         impl Document {
+            /// Replaces the marking, and checks nothing.
+            pub fn set_marking(&mut self, marking: Marking) {
+                match self {
+                    $(Self::$kind(document) => document.marking = marking,)+
+                }
+            }
+
             fn read(kind: RecordKind, bytes: &[u8]) -> Result<Self, InvalidJson> {
                 Ok(match kind {
                     $(RecordKind::$kind => Self::$kind(canonical::from_slice(bytes)?),)+

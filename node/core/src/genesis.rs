@@ -45,6 +45,12 @@ pub struct RosterMember {
 }
 
 impl RosterMember {
+    /// The ceiling of a new member that names none. A node is accredited for more only if somebody says so.
+    pub const DEFAULT_CEILING: Tier = Tier::Restricted;
+    /// What a person who sets up a new member is asked, in English.
+    pub const CEILING_QUESTION: &str = "The highest tier that this node is accredited for, such as restricted, \
+        confidential or secret. It cannot be changed later";
+
     /// There are two while one replaces the other.
     pub const MAX_ROOTS: usize = 8;
     const MAX_IMPLEMENTS: usize = 8;

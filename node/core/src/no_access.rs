@@ -29,6 +29,8 @@ crate::words! {
         HeldBack = "held_back",
         /// Paused: it was shared before its entry was annulled.
         Annulled = "annulled",
+        /// Paused: it was shared before the party was expelled.
+        BeforeExpulsion = "before_expulsion",
         /// The party's node has refused to store it, because its own equivalences rate it above its ceiling.
         Refused = "refused",
         /// Paused: a policy allows it, but that policy's approver could not read the provider's condition.
@@ -66,6 +68,7 @@ impl NoAccess {
             Self::HeldBack => "its node needs an upgrade",
             Self::Refused => "its node has refused the marking as above its ceiling. Sharing again resends it",
             Self::Annulled => paused!(", because its entry was annulled"),
+            Self::BeforeExpulsion => paused!(", because the partner was expelled after it was made"),
             Self::UnseenCondition => paused!(", because a policy's approver could not read the provider's condition"),
             Self::Withheld => paused!(", because this node's store was restored"),
         }

@@ -37,6 +37,8 @@ crate::code::codes! {
         Withdrawn = "WITHDRAWN" { record: RecordId },
         #[error("{}", NoAccess::Annulled.in_words())]
         Annulled = "ANNULLED" { record: RecordId },
+        #[error("{}", NoAccess::BeforeExpulsion.in_words())]
+        BeforeExpulsion = "BEFORE_EXPULSION" { party: MemberId },
         #[error("{}", NoAccess::UnseenCondition.in_words())]
         UnseenCondition = "UNSEEN_CONDITION" { party: MemberId },
         #[error("{}", NoAccess::Withheld.in_words())]

@@ -17,13 +17,13 @@ pub struct PartyGroup {
     pub name: GroupName,
     /// The active partners in it, which it expands to. Never this node's own member.
     pub parties: Vec<MemberId>,
-    /// Left out until they are readmitted.
+    /// Left out of shares until they are readmitted. They get the group's policy.
     pub suspended: Vec<MemberId>,
     /// Left out because they are not in the federation: they have not joined, or were expelled.
     pub outside: Vec<MemberId>,
     /// The policy that was last applied to the group.
     pub policy_sha256: Option<Hex32>,
-    /// The parties that joined later or were suspended then, and on which nobody has decided. They keep any policy that they had.
+    /// The parties that joined later, and on which nobody has decided. They keep any policy that they had.
     pub undecided: Vec<MemberId>,
 }
 
@@ -52,10 +52,12 @@ impl PartyGroup {
         Self::named(GroupName::all(), &voting.map(|standing| standing.row.member).collect(), roster, own)
     }
 
-    /// The suspended members of these groups that are not among `parties`. A policy for the groups does not replace theirs.
-    pub fn suspended_except<'a>(groups: impl Iterator<Item = &'a Self>, parties: &[MemberId]) -> Vec<MemberId> {
-        let suspended: BTreeSet<MemberId> = groups.flat_map(|group| &group.suspended).copied().collect();
-        suspended.into_iter().filter(|member| !parties.contains(member)).collect()
+    /// The group as a policy for it takes it. A suspended member would otherwise return with its earlier, wider policy.
+    #[must_use]
+    pub fn including_suspended(mut self) -> Self {
+        self.parties.append(&mut self.suspended);
+        self.parties.sort_unstable();
+        self
     }
 
     /// Adds the policy that was applied to the group, and the parties that have it or were denied it.

@@ -138,6 +138,8 @@ crate::words! {
         /// `comity node status` shows its state.
         NotWaiting = "NOT_WAITING",
         OwnRights = "OWN_RIGHTS",
+        /// A restore has brought back a table of people that nobody has applied or confirmed since.
+        PeopleUnconfirmed = "PEOPLE_UNCONFIRMED",
         /// Nothing is left to do.
         NoChange = "NO_CHANGE",
         /// `comity member list` shows each status, which only a [ballot](membership.md) changes.

@@ -408,6 +408,8 @@ crate::code::codes! {
         NoQuorum = "NO_QUORUM",
         #[error("the node does not serve, because its access log is not confirmed")]
         NotServing = "NOT_SERVING",
+        #[error("the node was restored, and nobody reads a record until a policy officer confirms the table of people")]
+        PeopleUnconfirmed = "PEOPLE_UNCONFIRMED",
         #[error("some partners have not confirmed their records since the node was restored")]
         CopiesUnconfirmed = "COPIES_UNCONFIRMED",
         #[error("a record or an approval is damaged on this node, and cannot be read")]

@@ -70,9 +70,14 @@ crate::code::codes! {
         DiskFullSoon = "DISK_FULL_SOON" { path: String, free_bytes: u64, days: u64 },
         /// Old leaves or checkpoints of the access log could not be removed from the store.
         RetentionFailed = "RETENTION_FAILED" { cause: String },
+        /// The configuration has no `[backup]`.
+        NoBackups = "NO_BACKUPS",
+        /// The file `erasures` has lines that its copy beside the backups lacks.
+        ErasuresNotCopied = "ERASURES_NOT_COPIED" { cause: String },
         /// `last` is when the newest backup was made, if there is one.
         BackupOld = "BACKUP_OLD" { last: Option<Timestamp> },
-        /// The newest backup has found damage. `good_until` is when the last one without damage is deleted, if there is one.
+        /// The newest backup has found damage. `good_until` is when the last one without damage becomes older than
+        /// answers to recalls promise, if there is one.
         BackupDamaged = "BACKUP_DAMAGED" { made: Timestamp, good_until: Option<Timestamp> },
         /// A backup is kept for longer than the `days` that answers to recalls report.
         BackupsNotDeleted = "BACKUPS_NOT_DELETED" { oldest: Timestamp, days: u32 },
@@ -104,9 +109,11 @@ crate::code::codes! {
         PartnerRestored = "PARTNER_RESTORED" { partner: MemberId, at: Timestamp },
         /// This node holds records of a partner that the partner has lost.
         PartnerLostRecords = "PARTNER_LOST_RECORDS" { partner: MemberId, count: u64 },
-        /// Nobody has applied or confirmed the table of people, or these policies, since a loss was declared. With
-        /// `imports`, it is about the names that may only import, read or draft.
+        /// Nobody has applied or confirmed the table of people, or these policies, since a loss was declared or
+        /// their parties were expelled. With `imports`, it is about the names that may only import, read or draft.
         PoliciesUnconfirmed = "POLICIES_UNCONFIRMED" { people: bool, partners: Vec<MemberId>, imports: Option<bool> },
+        /// The node has records above `restricted`, and no table of people that clears anybody for them.
+        NoTableOfPeople = "NO_TABLE_OF_PEOPLE",
         /// The node took the pinned keys from its file at that time, and no auditor has confirmed it.
         PinsUnconfirmed = "PINS_UNCONFIRMED" { at: Timestamp, is_off: bool },
         /// A record, a copy or an approval cannot be read.

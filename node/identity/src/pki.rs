@@ -4,6 +4,7 @@
 //! a SPIFFE URI without a path (X509-SVID, section 4.2) and its member as the organisation. So a folder with `ca.pem` and `ca.key` says
 //! whose it is.
 
+mod console;
 mod error;
 mod info;
 mod issued;
@@ -29,6 +30,7 @@ use crate::dns::DnsName;
 use crate::key_file::{self, KeyFileError};
 use crate::passphrase::{self, Passphrase};
 
+pub use self::console::{CONSOLE_AUTHORITY_FILE, is_console_authority_for};
 pub use self::error::{MAX_DNS_NAMES, PkiError};
 pub use self::info::{BACKDATE_SECONDS, CertificateInfo};
 pub use self::issued::{Issued, IssuedPaths};
@@ -84,11 +86,42 @@ impl Authority {
         now: Timestamp,
         valid_days: u32,
     ) -> Result<Self, PkiError> {
+        let name = format!("comity authority {member}");
+        Self::self_signed(CertificateParams::default(), &name, (member, trust_domain), now, valid_days)
+    }
+
+    /// Makes a separate authority for the console's certificate, with this one's passphrase. Browsers can trust it
+    /// without trusting this member for any other server.
+    ///
+    /// # Errors
+    /// There is no name, or the system gave no random bytes.
+    pub fn create_for_console(&self, names: &[DnsName], now: Timestamp) -> Result<Self, PkiError> {
+        let first = names.first().ok_or(PkiError::DnsNames)?;
+        let name = format!("comity console authority for {:.35}", first.as_str());
+        let owner = (self.member, &self.trust_domain);
+        let made = Self::self_signed(console::constraints(names), &name, owner, now, console::VALID_DAYS)?;
+        Ok(made.with_passphrase(self.passphrase.clone()))
+    }
+
+    /// Reads the console's authority from this one's folder, with this one's passphrase.
+    ///
+    /// # Errors
+    /// As [`Self::load_with`].
+    pub fn load_for_console(&self, folder: &Path) -> Result<Self, PkiError> {
+        Self::load_files(&folder.join(CONSOLE_AUTHORITY_FILE), self.passphrase.as_ref())
+    }
+
+    fn self_signed(
+        mut params: CertificateParams,
+        name: &str,
+        (member, trust_domain): (MemberId, &TrustDomain),
+        now: Timestamp,
+        valid_days: u32,
+    ) -> Result<Self, PkiError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let mut params = CertificateParams::default();
         params.distinguished_name = DistinguishedName::new();
         params.distinguished_name.push(DnType::OrganizationName, member.as_str());
-        params.distinguished_name.push(DnType::CommonName, format!("comity authority {member}"));
+        params.distinguished_name.push(DnType::CommonName, name);
         params.subject_alt_names = vec![SanType::URI(format!("spiffe://{trust_domain}").try_into()?)];
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
@@ -168,14 +201,21 @@ impl Authority {
     /// # Errors
     /// One of the files exists and `force` is false, or the folder cannot be written.
     pub fn save(&self, folder: &Path, force: bool) -> Result<(), PkiError> {
-        let certificate = folder.join(AUTHORITY_CERTIFICATE_FILE);
+        self.save_files(&folder.join(AUTHORITY_CERTIFICATE_FILE), force)
+    }
+
+    /// The same for a certificate of any name. Its key is beside it, and ends in `.key`.
+    ///
+    /// # Errors
+    /// As [`Self::save`].
+    pub fn save_files(&self, certificate: &Path, force: bool) -> Result<(), PkiError> {
         if !force && certificate.exists() {
-            return Err(KeyFileError::Exists { path: certificate }.into());
+            return Err(KeyFileError::Exists { path: certificate.to_owned() }.into());
         }
-        let key = folder.join(AUTHORITY_KEY_FILE);
+        let key = certificate.with_extension("key");
         let contents = passphrase::file_contents(&key, self.key_pem().as_bytes(), self.passphrase.as_ref())?;
         write_private(&key, &contents, force)?;
-        write_public(&certificate, self.certificate_pem.as_bytes(), force)?;
+        write_public(certificate, self.certificate_pem.as_bytes(), force)?;
         Ok(())
     }
 

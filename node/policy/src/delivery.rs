@@ -34,6 +34,8 @@ pub enum ShareState {
 pub struct Pauses {
     /// The record's entry was annulled after the share.
     pub by_annulment: bool,
+    /// The party was expelled after the share.
+    pub by_expulsion: bool,
     /// The approver of a wider policy could not read the provider's condition.
     pub by_condition: Option<Cap>,
     /// The share came back with a backup, and people may have ended it after that was made.
@@ -125,8 +127,11 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
     let permitted = match (permission, limit) {
         (Ok(permitted), _) => permitted,
         // Another policy or an upgrade would not help, so they are not named as the cause.
-        (Err(NoAccess::Policy | NoAccess::HeldBack), Some((None, NoAccess::Annulled))) => {
-            return Delivery::Nothing(NoAccess::Annulled);
+        (
+            Err(NoAccess::Policy | NoAccess::HeldBack),
+            Some((None, cause @ (NoAccess::Annulled | NoAccess::BeforeExpulsion))),
+        ) => {
+            return Delivery::Nothing(cause);
         }
         (Err(cause), _) => return Delivery::Nothing(cause),
     };
@@ -261,7 +266,7 @@ impl Situation {
     /// The pause that keeps every new version from the party, whatever the policy allows.
     pub fn pause_against_change(&self) -> Option<NoAccess> {
         let by_restore = self.pauses.by_restore.then_some(NoAccess::Withheld);
-        by_restore.or(self.pauses.by_annulment.then_some(NoAccess::Annulled))
+        by_restore.or(self.pauses.freezing())
     }
 
     /// The terms of the share, if there is one.
@@ -280,10 +285,10 @@ impl Situation {
         }
     }
 
-    /// The most that a condition and an annulment allow, with the cause of the lower of the two.
+    /// The most that the pauses allow, with the cause of the lowest. That of a restore is left out.
     ///
-    /// INVARIANT: a share from before an annulment gives no more than the party has of the present version, and no
-    /// other terms, which may allow its use in court.
+    /// INVARIANT: a share from before an annulment or an expulsion gives no more than the party has of the present
+    /// version, and no other terms, which may allow its use in court.
     fn limit(&self) -> Option<(Option<Action>, NoAccess)> {
         let has = match self.holds {
             Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
@@ -294,8 +299,16 @@ impl Situation {
             }
         };
         let by_condition = self.pauses.by_condition.map(|Cap(most)| (most, NoAccess::UnseenCondition));
-        let by_annulment = self.pauses.by_annulment.then_some((has, NoAccess::Annulled));
-        by_condition.into_iter().chain(by_annulment).min_by_key(|(most, _)| *most)
+        let frozen = self.pauses.freezing().map(|cause| (has, cause));
+        by_condition.into_iter().chain(frozen).min_by_key(|(most, _)| *most)
+    }
+}
+
+impl Pauses {
+    /// The cause if the party keeps what it has, and gets no more. Everybody may know of an expulsion, so it comes first.
+    pub fn freezing(self) -> Option<NoAccess> {
+        let by_expulsion = self.by_expulsion.then_some(NoAccess::BeforeExpulsion);
+        by_expulsion.or(self.by_annulment.then_some(NoAccess::Annulled))
     }
 }
 

@@ -308,6 +308,31 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     if columns::count(&row, "waiting")? >= PENDING_MAX_PER_AUTHOR {
         return Err(ApprovalError::TooMany { author: new.author, limit: PENDING_MAX_PER_AUTHOR });
     }
+    let id = new.id.clone();
+    insert(connection, sealer, new).await?;
+    require(connection, sealer, &id).await
+}
+
+/// Makes the approval of a dossier done, whose decision a restore has lost. `new` is for one whose request is lost, too.
+pub(crate) async fn stand_in(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    new: NewApproval,
+    decided: Timestamp,
+) -> Result<(), StoreError> {
+    let id = new.id.clone();
+    let approver = new.author.clone();
+    let select = query("SELECT state FROM approval WHERE id = $1").bind(id.as_str());
+    match select.fetch_optional(&mut *connection).await? {
+        Some(row) if columns::parsed::<ApprovalState>(&row, "state")? == ApprovalState::Done => return Ok(()),
+        Some(_) => {}
+        None => insert(connection, sealer, new).await?,
+    }
+    set_decider(connection, &id, (&approver, decided)).await?;
+    set_state(connection, sealer, &id, ApprovalState::Done, Some(Outcome::DossierApproved)).await
+}
+
+async fn insert(connection: &mut Connection, sealer: &Sealer, new: NewApproval) -> Result<(), StoreError> {
     let (key, wrapped) = sealer.new_key(&new.id)?;
     query(
         "INSERT INTO approval (id, position, kind, state, author, seal_key, payload, summary, resource, resource_version,
@@ -326,9 +351,9 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     .bind(new.created.as_micros())
     .bind(new.expires.as_micros())
     .bind(new.author_chain)
-    .execute(&mut *connection)
-    .await?;
-    require(connection, sealer, &new.id).await
+    .execute(connection)
+    .await
+    .map(drop)
 }
 
 async fn claim(

@@ -17,6 +17,10 @@ use crate::schema::migrations;
 
 const FIGURES: &str = "SELECT (SELECT COUNT(*) FROM record WHERE LENGTH(seal_key) > 0),
     (SELECT record FROM access_leaf ORDER BY n DESC LIMIT 1)";
+/// Gives a row unless the store is empty. An erased record counts, because it shows that the store was not begun anew.
+pub(crate) const ANY_RECORD_OR_COPY: &str =
+    "SELECT 1 WHERE EXISTS (SELECT 1 FROM record) OR EXISTS (SELECT 1 FROM copy)";
+
 /// The row of [`FIGURES`].
 type Figures = (i64, Option<Vec<u8>>);
 

@@ -323,6 +323,9 @@ pub(crate) struct Writing {
     database: Database,
 }
 
+/// With PostgreSQL: the name of the note on when a key was last destroyed, while the tables' files may still have it.
+pub(crate) const LAST_DESTRUCTION: &str = "last_destruction";
+
 impl Writing {
     pub(crate) fn connection(&mut self) -> Result<&mut Connection, StoreError> {
         self.connection.as_mut().ok_or(StoreError::Interrupted)
@@ -355,6 +358,13 @@ impl Writing {
     async fn commit(&mut self) -> Result<(), StoreError> {
         let connection = self.connection.as_mut().ok_or(StoreError::Interrupted)?;
         let (effect, history) = (connection.take_effect(), self.database.lease.history());
+        if effect == Effect::Erased && connection.dialect() == Dialect::Postgres {
+            let note = crate::sql::query(
+                "INSERT INTO store_note (name, value) VALUES ($1, $2)
+                 ON CONFLICT (name) DO UPDATE SET value = excluded.value",
+            );
+            note.bind(LAST_DESTRUCTION).bind(comity_system::now().as_seconds().to_string()).execute(connection).await?;
+        }
         let committed = match (effect != Effect::Unchanged).then(|| history.issue()).flatten() {
             Some(write) => history::commit_as(connection, write).await.map(|()| history.saw(write)),
             None => crate::sql::query("COMMIT").execute(connection).await.map(drop),

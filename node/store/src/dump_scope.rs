@@ -4,7 +4,7 @@
 use sqlx::PgConnection;
 
 use crate::boxed::boxed;
-use crate::contents::tables_of;
+use crate::contents::{ANY_RECORD_OR_COPY, tables_of};
 use crate::error::StoreError;
 use crate::location::StoreLocation;
 use crate::reachability::{Reachability, close, in_time};
@@ -36,6 +36,8 @@ pub struct DumpScope {
     pub options: Vec<String>,
     /// What others have attached to the store's tables, in English. It is in the dump, without what it needs.
     pub additions: Vec<String>,
+    /// Whether the store has neither a record nor a copy.
+    pub is_empty: bool,
 }
 
 impl DumpScope {
@@ -46,7 +48,7 @@ impl DumpScope {
     #[boxed]
     pub async fn of(location: &StoreLocation) -> Result<Self, StoreError> {
         let StoreLocation::Server(options) = location else {
-            return Ok(Self { options: Vec::new(), additions: Vec::new() });
+            return Ok(Self { options: Vec::new(), additions: Vec::new(), is_empty: false });
         };
         let mut connection = Reachability::new((**options).clone()).connect().await?;
         let scope = read(&mut connection).await;
@@ -60,8 +62,9 @@ async fn read(connection: &mut PgConnection) -> sqlx::Result<DumpScope> {
     let (schema, version, in_schema) = in_time(select.fetch_one(&mut *connection)).await?;
     let own = tables_of(version).await?;
     let select = sqlx::query_scalar(ADDITIONS).bind(&own).bind(&schema).persistent(false);
-    let additions = in_time(select.fetch_all(connection)).await?;
-    Ok(DumpScope { options: options(&schema, &own, &in_schema), additions })
+    let additions = in_time(select.fetch_all(&mut *connection)).await?;
+    let held = in_time(sqlx::query(ANY_RECORD_OR_COPY).persistent(false).fetch_optional(connection)).await?;
+    Ok(DumpScope { options: options(&schema, &own, &in_schema), additions, is_empty: held.is_none() })
 }
 
 /// An empty database has the schema `public`. Any other must be made by the dump, which a list of tables does not do.

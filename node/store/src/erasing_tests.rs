@@ -224,3 +224,19 @@ async fn the_erased_reasons_of_a_review_do_not_return_with_a_backup_on_sqlite() 
         assert_eq!(Vec::from_iter(left.iter().map(|note| &note.matter)), [kept]);
     }
 }
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn the_tables_with_keys_are_rewritten_only_after_a_destruction_on_postgres() {
+    let test = TestStore::at_server(Some(comity_testkit::need(comity_testkit::Need::Postgres))).await;
+    test.store.records().create(draft(1)).await.unwrap();
+    let mut session = test.session_of_a_node().await;
+    let mut file_after_upkeep = async || -> String {
+        test.store.space().remove_destroyed_keys().await.unwrap();
+        sqlx::query_scalar("SELECT pg_relation_filepath('record')").fetch_one(&mut session).await.unwrap()
+    };
+    let first = file_after_upkeep().await;
+    assert_eq!(file_after_upkeep().await, first);
+    test.store.eraser().erase(erased(), version(1), at(5)).await.unwrap();
+    assert_ne!(file_after_upkeep().await, first);
+}

@@ -15,6 +15,7 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;
 use crate::open_error::OpenError;
+use crate::restriction_lines::RestrictionLine;
 
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
@@ -22,6 +23,7 @@ use crate::open_error::OpenError;
 /// back from one party is followed by that party and a [`ShareChange`], and so is a later share with that party.
 /// The approval of a review whose reasons were erased is followed by [`REASONS_ERASED`]. An own record whose erasure
 /// is approved, and may have to wait, stands with the seed of that approval between [`ERASE`] and [`APPROVED`].
+/// All other lines are [`RestrictionLine`]s.
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
@@ -63,6 +65,8 @@ pub(crate) struct Lines {
     pub(crate) taken_back: BTreeSet<TakenBack>,
     /// What was taken back according to the whole file.
     pub(crate) ever_taken_back: BTreeSet<TakenBack>,
+    /// Every restriction.
+    pub(crate) restrictions: Vec<RestrictionLine>,
     /// The length of the file, in bytes.
     pub(crate) length: u64,
 }
@@ -180,6 +184,7 @@ impl Erasures {
             share_changes,
             taken_back: since.lines().filter_map(parse_taken_back).collect(),
             ever_taken_back: self.known().clone(),
+            restrictions: text.lines().filter_map(RestrictionLine::parse).collect(),
             length: text.len() as u64,
         })
     }
@@ -231,6 +236,7 @@ pub(crate) fn is_whole(line: &str) -> bool {
         || parse_share(line).is_some()
         || parse_approved(line).is_some()
         || line.ends_with(REASONS_ERASED)
+        || RestrictionLine::parse(line).is_some()
 }
 
 fn append(path: &Path, line: &str) -> io::Result<u64> {

@@ -89,34 +89,7 @@ impl Judgements {
     pub async fn add(&self, new: Vec<Judgement>, expected: Option<u64>) -> Result<(), JudgementError> {
         let sealer = self.sealer.clone();
         self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    let mut position = newest_position(connection).await?;
-                    // Counting reads all matters of a kind, so it is done once.
-                    let mut matters: BTreeMap<&'static str, u64> = BTreeMap::new();
-                    for judgement in new {
-                        let last = last_position(connection, judgement.kind, &judgement.matter).await?;
-                        if let Some(expected) = expected
-                            && (expected != last || rows::is_erased(connection, &judgement.matter).await?)
-                        {
-                            return Err(JudgementError::Conflict);
-                        }
-                        if last == 0 {
-                            let before = match matters.get(judgement.kind) {
-                                Some(before) => *before,
-                                None => count_matters(connection, judgement.kind).await?,
-                            };
-                            if before >= MATTERS_MAX as u64 {
-                                return Err(JudgementError::TooMany);
-                            }
-                            matters.insert(judgement.kind, before + 1);
-                        }
-                        position += 1;
-                        insert(connection, &sealer, Judgement { position, ..judgement }).await?;
-                    }
-                    Ok(())
-                })
-            })
+            .write(move |connection| Box::pin(async move { add(connection, &sealer, new, expected).await }))
             .await
     }
 
@@ -163,6 +136,39 @@ impl Judgements {
         .await?;
         rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
     }
+}
+
+/// [`Judgements::add`], as a part of a transaction.
+pub(crate) async fn add(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    new: Vec<Judgement>,
+    expected: Option<u64>,
+) -> Result<(), JudgementError> {
+    let mut position = newest_position(connection).await?;
+    // Counting reads all matters of a kind, so it is done once.
+    let mut matters: BTreeMap<&'static str, u64> = BTreeMap::new();
+    for judgement in new {
+        let last = last_position(connection, judgement.kind, &judgement.matter).await?;
+        if let Some(expected) = expected
+            && (expected != last || rows::is_erased(connection, &judgement.matter).await?)
+        {
+            return Err(JudgementError::Conflict);
+        }
+        if last == 0 {
+            let before = match matters.get(judgement.kind) {
+                Some(before) => *before,
+                None => count_matters(connection, judgement.kind).await?,
+            };
+            if before >= MATTERS_MAX as u64 {
+                return Err(JudgementError::TooMany);
+            }
+            matters.insert(judgement.kind, before + 1);
+        }
+        position += 1;
+        insert(connection, sealer, Judgement { position, ..judgement }).await?;
+    }
+    Ok(())
 }
 
 pub(crate) async fn last_of(

@@ -45,7 +45,7 @@ impl NationalStore {
     /// The access log cannot be read.
     #[boxed]
     pub async fn restored_at(&self) -> Result<Option<Timestamp>, AccessLogError> {
-        if !self.eraser().database.lease().history().undeclared().is_empty() {
+        if self.has_undeclared_loss() {
             return Ok(Some(comity_system::now()));
         }
         Ok(self.access_log().opening().await?.and_then(|leaf| leaf.record().ok()).map(|record| record.at))

@@ -31,7 +31,7 @@ impl ToolConnection {
     }
 
     fn resolve(url: &str, password: Option<&str>, variable: impl Fn(&str) -> Option<String>) -> Result<Self, UrlError> {
-        let Resolved { options, roots } = parse(url, variable)?;
+        let Resolved { options, roots, hostaddr, .. } = parse(url, variable)?;
         let url = Url::parse(url).map_err(|_| UrlError::Syntax)?;
         let socket = options.get_socket().map(|folder| folder.display().to_string());
         let mut variables = vec![
@@ -43,6 +43,7 @@ impl ToolConnection {
             ("PGGSSENCMODE", "disable".to_owned()),
         ];
         let optional = [
+            ("PGHOSTADDR", hostaddr.map(|address| address.to_string())),
             ("PGDATABASE", options.get_database().map(str::to_owned)),
             ("PGOPTIONS", options.get_options().map(str::to_owned)),
             ("PGSSLCERT", parameter(&url, &["sslcert", "ssl-cert"])),
@@ -122,6 +123,7 @@ mod tests {
         for (parameters, mode, is_verified) in [
             ("sslrootcert=system", "verify-full", true),
             ("sslmode=verify-full", "verify-full", true),
+            ("port=5432", "verify-full", true),
             ("ssl-mode=require", "require", false),
             ("host=/run/postgresql&sslmode=require", "disable", false),
         ] {
@@ -137,6 +139,8 @@ mod tests {
             ("postgres://db/fr?password=a%26b", "PGPASSWORD", "a&b"),
             ("postgres://db/fr?options=-c+search_path%3Done", "PGOPTIONS", "-c search_path=one"),
             ("postgres://db/fr?dbname=other", "PGDATABASE", "other"),
+            ("postgres://db/fr?hostaddr=10.0.0.7", "PGHOSTADDR", "10.0.0.7"),
+            ("postgres://db/fr?hostaddr=10.0.0.7", "PGHOST", "db"),
             ("postgres://[::1]:6432/fr", "PGHOST", "::1"),
             ("postgres:///fr?host=/run/postgresql", "PGHOST", "/run/postgresql"),
             ("postgres://db/fr?ssl-cert=/etc/fr.pem", "PGSSLCERT", "/etc/fr.pem"),

@@ -1,6 +1,7 @@
 //! Where the store is: a SQLite file, or a database on a PostgreSQL server. A parameter of the URL means what it means to libpq, or is
 //! refused.
 
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use sqlx::ConnectOptions as _;
@@ -37,6 +38,11 @@ impl StoreLocation {
             None => options,
         })))
     }
+
+    /// Whether a valid URL has the mode `verify-full` only because nobody has named another.
+    pub fn is_verified_by_default(url: &str) -> bool {
+        parse(url, |name| std::env::var(name).ok()).is_ok_and(|resolved| resolved.is_verified_by_default)
+    }
 }
 
 /// What a URL and the environment say together.
@@ -44,6 +50,9 @@ pub(crate) struct Resolved {
     pub(crate) options: PgConnectOptions,
     /// The only authorities that count, in PEM. `None` if the server's certificate is not verified.
     pub(crate) roots: Option<Vec<u8>>,
+    /// The address to connect to in place of the host's. `options` has it, too, but does not tell.
+    pub(crate) hostaddr: Option<IpAddr>,
+    is_verified_by_default: bool,
 }
 
 pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<Resolved, UrlError> {
@@ -54,9 +63,13 @@ pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Re
     let given = Url::parse(text).map_err(|_| UrlError::Syntax)?;
     let (mut passed, mut roots) = (given.clone(), variable("PGSSLROOTCERT"));
     let mut has_mode = variable("PGSSLMODE").is_some();
+    let mut hostaddr = variable("PGHOSTADDR").and_then(|address| address.parse::<IpAddr>().ok());
     passed.set_query(None);
     for (name, value) in given.query_pairs() {
         has_mode |= matches!(&*name, "sslmode" | "ssl-mode");
+        if name == "hostaddr" {
+            hostaddr = Some(value.parse().map_err(|_| UrlError::Syntax)?);
+        }
         if matches!(&*name, "sslrootcert" | "ssl-root-cert" | "ssl-ca") {
             roots = Some(value.into_owned());
         } else if is_for_sqlx(&name) {
@@ -70,17 +83,27 @@ pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Re
         return Err(UrlError::SeveralHosts);
     }
     if options.get_socket().is_some() || options.get_host().starts_with('/') {
-        return Ok(Resolved { options: options.ssl_mode(PgSslMode::Disable), roots: None });
+        let options = options.ssl_mode(PgSslMode::Disable);
+        return Ok(Resolved { options, roots: None, hostaddr: None, is_verified_by_default: false });
     }
     let roots = roots.filter(|roots| !roots.is_empty());
-    let mode =
-        if !has_mode && roots.as_deref() == Some("system") { PgSslMode::VerifyFull } else { options.get_ssl_mode() };
-    Ok(match verification(mode, roots, variable)? {
-        Some((mode, roots)) => {
-            Resolved { options: options.ssl_mode(mode).ssl_root_cert_from_pem(roots.clone()), roots: Some(roots) }
-        }
-        None => Resolved { options, roots: None },
-    })
+    // INVARIANT: a server on another machine proves its name, unless somebody has asked for less.
+    let is_verified_by_default = !has_mode && !is_loopback(hostaddr, options.get_host());
+    let implies_full = is_verified_by_default || (!has_mode && roots.as_deref() == Some("system"));
+    let mode = if implies_full { PgSslMode::VerifyFull } else { options.get_ssl_mode() };
+    let (options, roots) = match verification(mode, roots, variable)? {
+        Some((mode, roots)) => (options.ssl_mode(mode).ssl_root_cert_from_pem(roots.clone()), Some(roots)),
+        None => (options, None),
+    };
+    Ok(Resolved { options, roots, hostaddr, is_verified_by_default })
+}
+
+/// Whether a connection stays on this machine. `hostaddr` decides where it goes, whatever the host is called.
+fn is_loopback(hostaddr: Option<IpAddr>, host: &str) -> bool {
+    match hostaddr.or_else(|| host.trim_matches(['[', ']']).parse().ok()) {
+        Some(address) => address.to_canonical().is_loopback(),
+        None => host.eq_ignore_ascii_case("localhost"),
+    }
 }
 
 /// Whether sqlx carries out a parameter. It would ignore all others.
@@ -153,9 +176,9 @@ mod tests {
     #[test]
     fn a_parameter_is_carried_out_or_refused() {
         for fine in ["target_session_attrs=read-write", "connect_timeout=5&channel_binding=prefer", "sslmode=require"] {
-            assert!(parsed(&format!("db/comity?{fine}")).is_ok(), "{fine}");
+            assert!(parsed(&format!("localhost/comity?{fine}")).is_ok(), "{fine}");
         }
-        let options = parsed("db/comity?options=-c%20search_path%3Done&port=6432").unwrap();
+        let options = parsed("localhost/comity?options=-c%20search_path%3Done&port=6432").unwrap();
         assert_eq!((options.get_options(), options.get_port()), (Some("-c search_path=one"), 6432));
         for (rest, says) in [
             ("db/comity?target_session_attrs=standby", "accepts writes"),
@@ -180,12 +203,36 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ca.pem").display().to_string();
         std::fs::write(&path, "-----BEGIN CERTIFICATE-----\n").unwrap();
-        for mode in ["", "&sslmode=prefer", "&sslmode=require", "&sslmode=verify-ca"] {
+        for mode in ["&sslmode=prefer", "&sslmode=require", "&sslmode=verify-ca"] {
             let options = parsed(&format!("db/comity?sslrootcert={path}{mode}")).unwrap();
             assert!(matches!(options.get_ssl_mode(), PgSslMode::VerifyCa), "{mode}");
         }
         let system = parse("postgres://db?sslrootcert=system", |name| (name == "SSL_CERT_FILE").then(|| path.clone()));
         assert!(matches!(system.unwrap().options.get_ssl_mode(), PgSslMode::VerifyFull));
+    }
+
+    #[test]
+    fn only_a_server_on_this_machine_goes_unverified_by_default() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("ca.pem").display().to_string();
+        std::fs::write(&path, "-----BEGIN CERTIFICATE-----\n").unwrap();
+        for (rest, is_verified) in [
+            ("db/comity", true),
+            ("10.0.0.7/comity", true),
+            ("localhost.example/comity", true),
+            ("localhost/comity?hostaddr=10.0.0.7", true),
+            ("localhost/comity?host=db", true),
+            ("localhost/comity", false),
+            ("127.3.0.1/comity", false),
+            ("[::1]/comity", false),
+            ("db/comity?hostaddr=127.0.0.1", false),
+            ("db/comity?host=/run/postgresql", false),
+            ("db/comity?sslmode=prefer", false),
+        ] {
+            let resolved = parse(&format!("postgres://{rest}"), |name| (name == "SSL_CERT_FILE").then(|| path.clone()));
+            let mode = resolved.unwrap().options.get_ssl_mode();
+            assert_eq!(matches!(mode, PgSslMode::VerifyFull), is_verified, "{rest}");
+        }
     }
 
     /// sqlx would trust the authorities of these crates in addition to those that are named.

@@ -93,6 +93,17 @@ impl Markings {
         columns::count(&row, "n")
     }
 
+    /// Whether an own record that is not erased, or a copy, has such a marking.
+    #[boxed]
+    pub async fn is_any_in_use(&self, is_meant: &(dyn Fn(&Marking) -> bool + Sync)) -> Result<bool, StoreError> {
+        let select = query(
+            "SELECT text FROM marking
+             WHERE id IN (SELECT marking FROM record WHERE LENGTH(seal_key) > 0 UNION SELECT marking FROM copy)",
+        );
+        let rows = select.fetch_all(&mut self.database.read().await?).await?;
+        Ok(rows.iter().filter_map(|row| read(row).ok()).any(|marking| is_meant(&marking)))
+    }
+
     /// Selects among all markings that records and copies have.
     #[boxed]
     pub async fn hidden(&self, is_hidden: &(dyn Fn(&Marking) -> bool + Sync)) -> Result<HiddenMarkings, StoreError> {

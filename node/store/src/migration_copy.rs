@@ -20,7 +20,7 @@ const MB: u64 = 1_000_000;
 const SPARE_BYTES: u64 = 8 * MB;
 
 /// What no migration may change the number of.
-const COUNTS: &str =
+pub(crate) const COUNTS: &str =
     "SELECT (SELECT COUNT(*) FROM record) || ' records, ' || (SELECT COUNT(*) FROM record_version) || ' versions, '
     || (SELECT COUNT(*) FROM copy) || ' copies, ' || (SELECT COUNT(*) FROM access_leaf) || ' leaves' AS counts";
 

@@ -20,6 +20,7 @@ use crate::database::{Database, Dialect};
 use crate::erasing::Eraser;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
+use crate::expulsions::Expulsions;
 use crate::feed_steps::FeedSteps;
 use crate::judgements::Judgements;
 use crate::lease::{Lease, LeaseEnd};
@@ -36,6 +37,7 @@ use crate::policies::Policies;
 use crate::recalls::{Recalls, ReceivedRecalls, reasons};
 use crate::records::Records;
 use crate::restored::RestoredFile;
+use crate::restrictions::Restrictions;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
 use crate::ticks::Ticks;
@@ -180,6 +182,21 @@ impl NationalStore {
 
     pub fn eraser(&self) -> &Eraser {
         &self.inner.eraser
+    }
+
+    /// Notes that a restore must not forget.
+    pub fn restrictions(&self) -> Restrictions {
+        let Eraser { database, sealer, erasures } = self.eraser().clone();
+        Restrictions { database, sealer, erasures }
+    }
+
+    pub fn expulsions(&self) -> Expulsions {
+        Expulsions { database: self.inner.database.clone() }
+    }
+
+    /// Whether the store is known to come from a backup, and nobody has declared that loss yet.
+    pub fn has_undeclared_loss(&self) -> bool {
+        !self.inner.database.lease().history().undeclared().is_empty()
     }
 
     /// What is released to each partner.

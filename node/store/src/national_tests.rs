@@ -223,7 +223,9 @@ async fn a_store_is_migrated_only_by_the_node_that_has_its_lease_on_postgres() {
          DROP INDEX record_untabled, approval_unsettled;
          ALTER TABLE record DROP COLUMN tabling;
          ALTER TABLE approval DROP COLUMN late_effect, DROP COLUMN attempted_by, DROP COLUMN author_chain;
-         ALTER TABLE approval_item DROP COLUMN is_stopped",
+         ALTER TABLE approval_item DROP COLUMN is_stopped;
+         DROP TABLE known_restriction;
+         ALTER TABLE record_share DROP COLUMN before_expulsion",
     )
     .await;
     let version = async || crate::inspect(&test.location, &test.key_file(), member("FR"), FEDERATION).await.unwrap();

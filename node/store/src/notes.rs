@@ -2,7 +2,7 @@
 
 use crate::boxed::boxed;
 use crate::columns;
-use crate::database::Database;
+use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::sql::query;
 
@@ -28,20 +28,14 @@ impl Notes {
     /// Stores a fact. It replaces an earlier one.
     #[boxed]
     pub async fn set(&self, name: &'static str, value: String) -> Result<(), StoreError> {
-        self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    query(
-                        "INSERT INTO store_note (name, value) VALUES ($1, $2)
-                         ON CONFLICT (name) DO UPDATE SET value = excluded.value",
-                    )
-                    .bind(name)
-                    .bind(value)
-                    .execute(connection)
-                    .await?;
-                    Ok::<_, StoreError>(())
-                })
-            })
-            .await
+        self.database.write(move |connection| Box::pin(set(connection, name, value))).await
     }
+}
+
+/// [`Notes::set`], as a part of a transaction.
+pub(crate) async fn set(connection: &mut Connection, name: &'static str, value: String) -> Result<(), StoreError> {
+    let insert = query(
+        "INSERT INTO store_note (name, value) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = excluded.value",
+    );
+    insert.bind(name).bind(value).execute(connection).await.map(drop)
 }

@@ -30,9 +30,16 @@ pub enum OpenError {
     )]
     SharedSessions,
     #[error(
-        "the national store's server has no certificate that store.url accepts: compare the server's with sslmode, sslrootcert and the host there"
+        "the national store's server has no certificate that store.url accepts: compare the server's with sslmode, \
+         which is verify-full by default, with sslrootcert and with the host there. Unlike psql, the node needs a \
+         certificate of X.509 version 3, with a subjectAltName and without the CA flag"
     )]
     Tls(#[source] Box<dyn std::error::Error + Send + Sync>),
+    #[error(
+        "the national store was not migrated, because it would have {after} in place of {before}. It is unchanged: \
+         start the previous version, and report this"
+    )]
+    MigrationUndone { before: String, after: String },
     #[error("store.url: {0}")]
     Url(#[from] UrlError),
     #[error(transparent)]

@@ -84,8 +84,8 @@ impl Policies {
         Ok(applied)
     }
 
-    /// The parties whose policies nobody has applied or confirmed since a loss was declared. This member's own code
-    /// stands for its table of people.
+    /// The parties whose policies nobody has applied or confirmed since a loss was declared, or since their
+    /// expulsion. This member's own code stands for its table of people.
     #[boxed]
     pub async fn unconfirmed(&self) -> Result<Vec<MemberId>, StoreError> {
         let select = query("SELECT party FROM policy_unconfirmed ORDER BY party");
@@ -159,11 +159,18 @@ impl Policies {
     }
 }
 
-/// Marks all policies as unconfirmed. So is a missing table of people, without which everybody has the highest tier.
+/// Marks all policies as unconfirmed. So is a missing table of people, because a later one may have been narrower.
 pub(crate) async fn unconfirm_all(connection: &mut Connection) -> Result<(), StoreError> {
     let insert = "INSERT INTO policy_unconfirmed (party) SELECT party FROM policy_version
                   UNION SELECT member FROM store_identity EXCEPT SELECT party FROM policy_unconfirmed";
     query(insert).execute(connection).await.map(drop)
+}
+
+/// Marks a party's policy as unconfirmed, if it has one.
+pub(crate) async fn unconfirm(connection: &mut Connection, party: MemberId) -> Result<(), StoreError> {
+    let insert = "INSERT INTO policy_unconfirmed (party) SELECT party FROM policy_version WHERE party = $1
+                  EXCEPT SELECT party FROM policy_unconfirmed";
+    query(insert).bind(party.as_str()).execute(connection).await.map(drop)
 }
 
 async fn insert(connection: &mut Connection, new: NewPolicy) -> Result<PolicyVersion, StoreError> {

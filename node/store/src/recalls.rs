@@ -4,6 +4,7 @@
 //! everybody has answered; the partners, so that they do not store a destroyed record again.
 
 mod holds;
+pub(crate) mod lost_holds;
 pub(crate) mod reasons;
 pub(crate) mod received;
 mod types;

@@ -4,6 +4,7 @@ pub(crate) mod ended_terms;
 mod later_decisions;
 pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
+pub(crate) mod raised_marking;
 mod revising;
 pub(crate) mod rows;
 mod sharing;

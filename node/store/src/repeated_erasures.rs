@@ -5,7 +5,7 @@ use comity_core::Timestamp;
 use crate::database::Connection;
 use crate::erasures::Lines;
 use crate::error::StoreError;
-use crate::recalls::received;
+use crate::recalls::{lost_holds, received};
 use crate::seal::Sealer;
 use crate::taken_back;
 
@@ -17,6 +17,8 @@ pub(crate) async fn apply(
     lines: Lines,
     restored: Option<Timestamp>,
 ) -> Result<usize, StoreError> {
+    // Retentions come first, because they decide whether a copy may be destroyed.
+    lost_holds::apply(connection, sealer, &lines.restrictions).await?;
     for record in &lines.destroyed {
         received::destroy_unless_held(connection, sealer, *record).await?;
     }

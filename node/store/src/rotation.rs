@@ -17,40 +17,50 @@ const TABLES: [Table; 8] = [
     Table {
         select: "SELECT id AS owner, seal_key FROM record WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE record SET seal_key = CASE id",
+        rewrite: "VACUUM FULL record",
     },
     Table {
         select: "SELECT record AS owner, seal_key FROM copy WHERE record > $1 ORDER BY record LIMIT $2",
         update: "UPDATE copy SET seal_key = CASE record",
+        rewrite: "VACUUM FULL copy",
     },
     Table {
         select: "SELECT id AS owner, seal_key FROM approval WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE approval SET seal_key = CASE id",
+        rewrite: "VACUUM FULL approval",
     },
     Table {
         select: "SELECT id AS owner, seal_key FROM judgement WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE judgement SET seal_key = CASE id",
+        rewrite: "VACUUM FULL judgement",
     },
     Table {
         select: "SELECT id AS owner, seal_key FROM answered_call WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE answered_call SET seal_key = CASE id",
+        rewrite: "VACUUM FULL answered_call",
     },
     Table {
         select: "SELECT id AS owner, seal_key FROM copy_retained WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE copy_retained SET seal_key = CASE id",
+        rewrite: "VACUUM FULL copy_retained",
     },
     Table {
         select: "SELECT id AS owner, seal_key FROM copy_consent WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE copy_consent SET seal_key = CASE id",
+        rewrite: "VACUUM FULL copy_consent",
     },
     Table {
         select: "SELECT id AS owner, seal_key FROM recall_reason WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE recall_reason SET seal_key = CASE id",
+        rewrite: "VACUUM FULL recall_reason",
     },
 ];
 
 struct Table {
     select: &'static str,
     update: &'static str,
+    /// Has PostgreSQL write the table to a new file, without its deleted rows.
+    rewrite: &'static str,
 }
 
 /// Makes a new key and encrypts all keys of records with it. Returns how many.
@@ -133,4 +143,9 @@ impl Table {
     fn key(&self) -> &'static str {
         self.update.rsplit(' ').next().unwrap_or_default()
     }
+}
+
+/// The statements that rewrite every table with keys.
+pub(crate) fn rewrites() -> impl Iterator<Item = &'static str> {
+    TABLES.iter().map(|table| table.rewrite)
 }

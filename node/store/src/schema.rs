@@ -1,18 +1,18 @@
 //! Numbered migrations. They are checksummed: never edit a published one, not even its comments. Add a new one.
 
 use sqlx::migrate::{MigrateError, Migration, MigrationType, Migrator};
-use sqlx::{AssertSqlSafe, SqlSafeStr as _};
+use sqlx::{AssertSqlSafe, Connection as _, PgConnection, SqlSafeStr as _};
 
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Dialect};
 use crate::error::StoreError;
-use crate::migration_copy::MigrationCopy;
+use crate::migration_copy::{COUNTS, MigrationCopy};
 use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 31;
+pub const SCHEMA_VERSION: i64 = 32;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -53,6 +53,7 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(29, "untabled proposals", include_str!("../migrations/0029_untabled_proposals.sql")),
         step(30, "unsettled approvals", include_str!("../migrations/0030_unsettled_approvals.sql")),
         step(31, "authors of approvals", include_str!("../migrations/0031_authors_of_approvals.sql")),
+        step(32, "restrictions", include_str!("../migrations/0032_restrictions.sql")),
     ]
 }
 
@@ -105,8 +106,8 @@ pub(crate) async fn has_lease(connection: &mut Connection) -> Result<bool, OpenE
     }
 }
 
-/// Brings the schema up to date, each migration in a transaction of its own. A SQLite file is copied first, and the copy is deleted when
-/// the result is checked. After a crash, this continues.
+/// Brings the schema up to date. PostgreSQL does all of it in one transaction. A SQLite file is copied first, and the
+/// copy is deleted when the result is checked. After a crash, this continues.
 ///
 /// # Errors
 /// The store was written by a newer comity or by a preview, the disk has no room for the copy, or a migration failed.
@@ -115,11 +116,6 @@ pub(crate) async fn migrate(connection: &mut Connection) -> Result<(), OpenError
     let found = version(connection).await?;
     let is_older = (1..SCHEMA_VERSION).contains(&found);
     if connection.dialect() == Dialect::Postgres {
-        if is_older {
-            tracing::info!(
-                "migrating the national store: the node makes no copy of a PostgreSQL database, so only the server's backup leads back"
-            );
-        }
         return apply(connection, SCHEMA_VERSION).await;
     }
     let copy = MigrationCopy::of(connection).await?;
@@ -159,14 +155,53 @@ pub(crate) async fn migrate(connection: &mut Connection) -> Result<(), OpenError
 /// Applies the migrations up to `known`.
 async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError> {
     let steps = migrations(connection.dialect()).into_iter().filter(|step| step.version <= known);
-    let migrator = Migrator::with_migrations(steps.collect());
-    let migrated = match connection.raw() {
-        Raw::Sqlite(connection) => migrator.run_direct(None, connection, false).await,
-        Raw::Postgres(session) => {
-            session.run(|it| Box::pin(async move { migrator.run_direct(None, it, false).await })).await?
+    run(connection, steps.collect(), known).await
+}
+
+async fn run(connection: &mut Connection, steps: Vec<Migration>, known: i64) -> Result<(), OpenError> {
+    let found = version(connection).await?;
+    let migrator = Migrator::with_migrations(steps);
+    match connection.raw() {
+        Raw::Sqlite(connection) => {
+            migrator.run_direct(None, connection, false).await.map_err(|error| not_migrated(error, known))
         }
-    };
-    migrated.map_err(|error| match error {
+        Raw::Postgres(session) => {
+            let is_older = (1..known).contains(&found);
+            let migrated = session.run(|it| Box::pin(in_one_transaction(it, migrator, is_older, known))).await?;
+            if migrated.is_err() {
+                // The session may still have the migrator's lock, and an open transaction.
+                session.discard();
+            }
+            migrated
+        }
+    }
+}
+
+/// INVARIANT: a PostgreSQL database has no copy to go back to, so it is migrated completely and checked, or not at all.
+async fn in_one_transaction(
+    connection: &mut PgConnection,
+    migrator: Migrator,
+    is_older: bool,
+    known: i64,
+) -> Result<(), OpenError> {
+    let mut transaction = connection.begin().await.map_err(StoreError::from)?;
+    let before = if is_older { Some(counts(&mut transaction).await?) } else { None };
+    migrator.run_direct(None, &mut *transaction, false).await.map_err(|error| not_migrated(error, known))?;
+    if let Some(before) = before {
+        let after = counts(&mut transaction).await?;
+        if after != before {
+            return Err(OpenError::MigrationUndone { before, after });
+        }
+    }
+    Ok(transaction.commit().await.map_err(StoreError::from)?)
+}
+
+async fn counts(connection: &mut PgConnection) -> Result<String, StoreError> {
+    Ok(sqlx::query_scalar(COUNTS).persistent(false).fetch_one(connection).await?)
+}
+
+fn not_migrated(error: MigrateError, known: i64) -> OpenError {
+    match error {
         MigrateError::VersionMissing(found) => OpenError::NewerSchema { found, known },
         MigrateError::VersionMismatch(_) => OpenError::Preview,
         // PostgreSQL's insufficient_privilege, and its invalid_schema_name if the user may use no schema.
@@ -180,7 +215,7 @@ async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError>
         }
         MigrateError::Execute(error) => StoreError::from(error).into(),
         other => OpenError::Schema(other),
-    })
+    }
 }
 
 #[cfg(test)]

@@ -233,3 +233,23 @@ async fn a_taking_back_that_a_migration_has_dated_gets_the_time_of_the_newest_le
         assert_eq!(noted, is_kept);
     }
 }
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn migrations_that_lose_a_leaf_are_undone_together_on_postgres() {
+    let test = TestStore::at_server(Some(need(Need::Postgres))).await;
+    test.store.access_log().append(AccessRecord::new(at(1), "a test", "GetProposal")).await.unwrap();
+    let step = |version, sql: &'static str| {
+        Migration::new(version, "a test".into(), MigrationType::Simple, sql.into_sql_str(), false)
+    };
+    let mut steps = migrations(Dialect::Postgres);
+    steps.push(step(SCHEMA_VERSION + 1, "CREATE TABLE harmless (n BIGINT)"));
+    steps.push(step(SCHEMA_VERSION + 2, "DELETE FROM access_leaf"));
+    let mut session = test.session_of_a_node().await;
+    let before = counts(&mut session).await.unwrap();
+
+    let migrated = in_one_transaction(&mut session, Migrator::with_migrations(steps), true, SCHEMA_VERSION + 2).await;
+    assert!(matches!(migrated, Err(OpenError::MigrationUndone { .. })), "{migrated:?}");
+    assert_eq!(counts(&mut session).await.unwrap(), before);
+    assert!(sqlx::raw_sql("SELECT * FROM harmless").execute(&mut session).await.is_err());
+}

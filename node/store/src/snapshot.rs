@@ -134,6 +134,14 @@ impl Snapshot {
         rows.iter().map(|row| Ok((columns::text(row, "file")?, columns::digest(row, "digest")?))).collect()
     }
 
+    /// Whether the store has neither a record nor a copy.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    pub fn is_empty(&mut self) -> Result<bool, StoreError> {
+        Ok(self.reading.rows(crate::contents::ANY_RECORD_OR_COPY)?.is_empty())
+    }
+
     pub fn bytes(&self) -> u64 {
         self.bytes
     }

@@ -1,16 +1,21 @@
-//! The space that the store takes. SQLite's file gets smaller when rows were deleted. PostgreSQL uses their space again by itself.
+//! The space that the store takes. SQLite's file gets smaller when rows were deleted. PostgreSQL uses their space
+//! again by itself, and until then has them in its files.
 
 use crate::boxed::boxed;
 use crate::columns;
-use crate::database::{Connection, Database, Dialect};
+use crate::database::{Connection, Database, Dialect, LAST_DESTRUCTION};
 use crate::deleted::empty_log;
 use crate::error::StoreError;
+use crate::notes::Notes;
+use crate::rotation;
 use crate::sql::query;
 
 /// So many free pages of 4 KiB stay in the file for the next writes.
 const KEPT_PAGES: u64 = 256;
 /// The value of `PRAGMA auto_vacuum` with which free pages are given back on request.
 const INCREMENTAL: u64 = 2;
+/// No transaction of the node reads for longer.
+const READERS_END_WITHIN_S: u64 = 600;
 
 #[derive(Debug, Clone)]
 pub struct Space {
@@ -55,6 +60,25 @@ impl Space {
         }
     }
 
+    /// With PostgreSQL: rewrites the tables with keys if one was destroyed, so that their files no longer have it.
+    #[boxed]
+    pub async fn remove_destroyed_keys(&self) -> Result<(), StoreError> {
+        let Some(noted) = Notes::new(self.database.clone()).get(LAST_DESTRUCTION).await? else { return Ok(()) };
+        let began_s = comity_system::now().as_seconds();
+        for rewrite in rotation::rewrites() {
+            // In a task that cannot be cancelled, so that the connection gets its time limit back.
+            let database = self.database.clone();
+            let rewritten = tokio::spawn(async move { without_waiting(&mut database.writer().await?, rewrite).await });
+            rewritten.await.map_err(|_| StoreError::Interrupted)??;
+        }
+        // A rewrite keeps the rows that an open transaction can still see, so a recent destruction needs another one.
+        if noted.parse().is_ok_and(|at_s: i64| began_s.abs_diff(at_s) < READERS_END_WITHIN_S) {
+            return Ok(());
+        }
+        let delete = query("DELETE FROM store_note WHERE name = $1 AND value = $2").bind(LAST_DESTRUCTION).bind(noted);
+        self.database.unwatched().write(move |connection| Box::pin(delete.execute(connection))).await.map(drop)
+    }
+
     /// Whether it is a file that cannot get smaller, as 0.1.0 and 0.2.0 made it.
     pub(crate) async fn needs_conversion(&self) -> Result<bool, StoreError> {
         if self.database.dialect() != Dialect::Sqlite {
@@ -63,6 +87,14 @@ impl Space {
         let row = query("PRAGMA auto_vacuum").fetch_one(&mut self.database.read().await?).await?;
         Ok(columns::count(&row, "auto_vacuum")? != INCREMENTAL)
     }
+}
+
+/// Runs a statement that locks a table. It fails if a dump holds that, because all readers would wait behind it.
+async fn without_waiting(connection: &mut Connection, statement: &'static str) -> Result<(), StoreError> {
+    query("SET lock_timeout = '3s'").execute(connection).await?;
+    let done = query(statement).execute(connection).await;
+    query("RESET lock_timeout").execute(connection).await?;
+    done.map(drop)
 }
 
 /// Returns whether to go on.

@@ -157,14 +157,7 @@ pub(crate) async fn known(connection: &mut Connection) -> Result<u64, StoreError
 }
 
 async fn set_known(connection: &mut Connection, length: u64) -> Result<(), StoreError> {
-    query(
-        "INSERT INTO store_note (name, value) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = excluded.value",
-    )
-    .bind(KNOWN)
-    .bind(length.to_string())
-    .execute(connection)
-    .await?;
-    Ok(())
+    crate::notes::set(connection, KNOWN, length.to_string()).await
 }
 
 /// Takes back the records that the database does not know to be taken back, because it comes from a copy. Returns how many.

@@ -253,7 +253,6 @@ pub struct Caution {
     /// For an erasure of texts: ERASURE_RESTORES (entry), ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
     /// For a recall or a taking back: BALLOT_MAY_OPEN (approval), LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
-    /// For the admission of an expelled party: SHARES_RETURN (party).
     /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
     /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
     /// For that, or the end of a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
@@ -1212,7 +1211,7 @@ pub struct Share {
     #[prost(bool, tag = "7")]
     pub annulled: bool,
     /// Why the party gets nothing now: policy, suspended, expelled, above_ceiling, not_releasable, expired, withdrawn,
-    /// held_back, refused (by its node), or that the share is paused: annulled, unseen_condition, withheld (after a
+    /// held_back, refused (by its node), or that the share is paused: annulled, before_expulsion, unseen_condition, withheld (after a
     /// restore). Empty if it gets something new. It may still be among the holders.
     #[prost(string, tag = "8")]
     pub cause: ::prost::alloc::string::String,
@@ -3415,7 +3414,7 @@ pub struct ListAccessRecordsResponse {
     pub records: ::prost::alloc::vec::Vec<AccessRecord>,
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
-    /// Leaves before this one are in archive files and were not searched.
+    /// Leaves before this one can be missing, because their archives are not at the node. 0 if none is missing.
     #[prost(uint64, tag = "3")]
     pub archived: u64,
     /// When the newest loss was declared, unless the filter begins later. Leaves from before that may be missing.
@@ -3447,7 +3446,7 @@ pub struct WatchAccessRecordsResponse {
     /// Only in the last message of a call without `follow`. If it is missing, the connection was lost.
     #[prost(bool, tag = "3")]
     pub done: bool,
-    /// In the first message: leaves before this one are in archive files and are not searched.
+    /// In the first message: as in ListAccessRecordsResponse.
     #[prost(uint64, tag = "4")]
     pub archived: u64,
     /// In the first message: the origin of the log, such as fr.comity.example/access-log/1.
@@ -3477,7 +3476,7 @@ pub struct AccessLeaf {
     /// The annex, whose digest is in the record.
     #[prost(bytes = "vec", tag = "4")]
     pub annex: ::prost::alloc::vec::Vec<u8>,
-    /// Only for an archived leaf: its RFC 9162 hash. Salt, record and annex are in the archive.
+    /// Only if the leaf's archive is missing at the node, or changed: the leaf's RFC 9162 hash.
     #[prost(bytes = "vec", tag = "5")]
     pub archived_hash: ::prost::alloc::vec::Vec<u8>,
 }

@@ -119,10 +119,10 @@ async fn under_rules_two_a_member_joins_a_federation_whose_history_is_past_one_g
     assert!(fs::metadata(&invitation).unwrap().len() > GIB, "{answer}");
 
     let mut jp = Joined::start(&setup, "JP", &invitation, "jp");
-    wait_up_to(STEP_PATIENCE, "the invitation to be verified", async || jp.folder.join("member.json").exists()).await;
+    wait_up_to(STEP_PATIENCE, "the invitation to be verified", async || jp.keys.join("member.json").exists()).await;
     admit(&setup, &mut jp).await;
     wait_up_to(STEP_PATIENCE, "the newcomer to have the list", async || {
-        jp.runner.wanted_answer("jp-desk-1", &["list", "status"], has_all_entries).await
+        jp.person(Operator).0.wanted_answer("jp-desk-1", &["list", "status"], has_all_entries).await
     })
     .await;
 

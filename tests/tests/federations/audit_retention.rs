@@ -49,11 +49,12 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     let file = moved["segments"].as_array().unwrap().last().unwrap()["file"].as_str().unwrap();
     setup.refused(Exit::Conflict, "FR", Role::Auditor, &["audit", "prove", &last.to_string()], &[file]).await;
 
-    // The log still verifies, also against older checkpoints. A search says which leaves it leaves out.
-    let verified = setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
-    assert!(verified["archived"].as_u64().unwrap() > leaf, "{verified}");
-    let answer = setup.run("FR", Role::Auditor, &["audit", "log", "--record", &draft, "-o", "json"]).await;
-    assert!(answer.err.contains("are archived"), "{}", answer.err);
+    // The log still verifies, also against older checkpoints. A search reads the archives.
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
+    let found = setup.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft]).await;
+    assert_eq!(found["records"], leaves["records"], "{found}");
+    let saw = setup.ok("FR", Role::Auditor, &["audit", "who-saw", &draft]).await;
+    assert!(saw.to_string().contains("operator/desk-1"), "{saw}");
     let n = leaf.to_string();
     let out = setup.file_at("one.bundle").display().to_string();
     let file = segment["file"].as_str().unwrap();
@@ -106,17 +107,24 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     let segments = setup.ok("FR", Role::Auditor, &["audit", "segments"]).await;
     assert_eq!(segments["segments"][0]["is_there"], false);
     setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["MISSING", file]).await;
-    setup.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
+    let verified = setup.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
+    assert!(verified["archived"].as_u64().unwrap() > leaf, "{verified}");
+    let answer = setup.run("FR", Role::Auditor, &["audit", "log", "--record", &draft, "-o", "json"]).await;
+    assert!(answer.err.contains("are not at the node"), "{}", answer.err);
 }
 
 async fn a_report_reads_the_archives_or_says_unknown(setup: &Setup, first_file: &str) {
-    let folder = first_file.rsplit_once('/').unwrap().0;
-    let whole = setup.read("FR", Role::Auditor, &["audit", "report", "--in", folder]).await;
+    let (folder, name) = first_file.rsplit_once('/').unwrap();
+    let at_node = setup.read("FR", Role::Auditor, &["audit", "report"]).await;
+    let elsewhere = format!("{folder}-elsewhere");
+    std::fs::rename(folder, &elsewhere).unwrap();
+    let first_file = &format!("{elsewhere}/{name}");
+    let moved = setup.run("FR", Role::Auditor, &["audit", "report", "--in", &elsewhere]).await.out;
     for words in ["Declared losses: none", "RecordService/CreateRecord", "ARCHIVE_FILES"] {
-        assert!(whole.contains(words), "{words}: {whole}");
+        assert!(at_node.contains(words) && moved.contains(words), "{words}: {at_node}{moved}");
     }
     let file = setup.file_at("review.json").display().to_string();
-    let partial = setup.read("FR", Role::Auditor, &["audit", "report", "--in", first_file, "-O", &file]).await;
+    let partial = setup.run("FR", Role::Auditor, &["audit", "report", "--in", first_file, "-O", &file]).await.out;
     assert!(partial.contains("Declared losses: unknown"), "{partial}");
 
     setup.ok("FR", Role::Auditor, &["audit", "sign-off", &file, "--findings", "Ask Orlo."]).await;
@@ -127,7 +135,8 @@ async fn a_report_reads_the_archives_or_says_unknown(setup: &Setup, first_file: 
     assert!(log.contains("archives_unread"));
     assert!(!log.contains("Orlo"));
 
-    let next = setup.read("FR", Role::Auditor, &["audit", "report"]).await;
+    let next = setup.run("FR", Role::Auditor, &["audit", "report"]).await.out;
+    std::fs::rename(elsewhere, folder).unwrap();
     assert!(next.contains("Declared losses: none"), "{next}");
     assert!(next.contains("keys and readers were not compared"), "{next}");
 }

@@ -107,7 +107,9 @@ fn follow(setup: &Setup, role: Role, said: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_not_found_error_suggests_a_command_that_works() {
-    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
+    let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(2/2)");
+    setup.federation.to_clear.clear();
+    setup.federation.start(crate::support::PATIENCE).await.unwrap();
     let attach = [
         "measure",
         "attach",

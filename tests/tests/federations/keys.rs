@@ -111,7 +111,7 @@ async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
     setup.agreed("FR").await;
     let invite = setup.federation.folder.join("invite.json").display().to_string();
     setup.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
-    let elsewhere = ["member", "join", &invite, "--member", "DE", "--endpoint", "127.0.0.1:9", "--dir"];
+    let elsewhere = ["member", "join", &invite, "--member", "DE", "--endpoint", "127.0.0.1:9", "--keys"];
     let name = setup.federation.genesis.federation().to_string();
     let anew = folder.join("de").display().to_string();
     let elsewhere = [&elsewhere[..], &[&anew, "--federation", &name]].concat();

@@ -175,21 +175,21 @@ async fn an_invitation_is_compared_and_proved_before_anything_is_made() {
     let invite = invite(&setup).await;
     let folder = setup.federation.folder.join("jp").display().to_string();
     let join = |invite: &str, federation: &str| {
-        let join = ["member", "join", invite, "--member", "JP", "--endpoint", "127.0.0.1:9", "--dir", &folder];
+        let join = ["member", "join", invite, "--member", "JP", "--endpoint", "127.0.0.1:9", "--keys", &folder];
         join.map(str::to_owned)
             .into_iter()
             .chain(["--federation".to_owned(), federation.to_owned()])
             .collect::<Vec<_>>()
     };
     let name = setup.federation.genesis.federation().to_string();
-    let unconfirmed = ["member", "join", &invite, "--member", "JP", "--endpoint", "127.0.0.1:9", "--dir", &folder];
+    let unconfirmed = ["member", "join", &invite, "--member", "JP", "--endpoint", "127.0.0.1:9", "--keys", &folder];
     let asked = setup.run("FR", Operator, &unconfirmed).await;
     assert!(asked.exit == Exit::Usage && !asked.err.contains(&name[..8]), "{}", asked.err);
     let altered = std::fs::read_to_string(&invite).unwrap().replace("DOE, Ada", "DOE, Eve");
     let altered = setup.file("altered.json", &altered);
     for (arguments, exit, words) in [
         (join(&invite, "0000000000"), Exit::VerificationFailed, "not to 0000000000"),
-        (join(&invite, &name[..4]), Exit::VerificationFailed, "at least 8 digits"),
+        (join(&invite, &name[..8]), Exit::VerificationFailed, "all 32 digits"),
         (join(&altered, &name), Exit::VerificationFailed, "NOT PROVEN"),
         (join(&setup.federation.contexts().display().to_string(), &name), Exit::Error, "not an invitation"),
     ] {

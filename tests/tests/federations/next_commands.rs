@@ -37,16 +37,19 @@ async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() 
 
     let name = setup.federation.genesis.federation();
     let join = format!("member join invite.json --member DE --endpoint {} --federation {name}", de.peer);
-    let (joined, said) = typed(&folder, &format!("{join} --dir elsewhere"));
-    assert!(!joined && said.contains("nothing was created") && said.contains("--dir new/de"), "{said}");
-    assert!(!folder.join("elsewhere").exists());
-    let (joined, said) = typed(&folder, &format!("{join} --dir new/de"));
+    let (joined, said) = typed(&folder, &format!("{join} --dir node"));
+    assert!(!joined && said.contains("must not stay on the node") && said.contains("--keys DIR"), "{said}");
+    let (joined, said) = typed(&folder, &format!("{join} --keys elsewhere --dir node"));
+    assert!(!joined && said.contains("nothing was created") && said.contains("its keys as --keys"), "{said}");
+    assert!(!folder.join("elsewhere").exists() && !folder.join("node").exists());
+    let (joined, said) = typed(&folder, &format!("{join} --keys new --dir node"));
     assert!(joined && !said.contains("member admit"), "{said}");
-    let config = fs::read_to_string(folder.join("new/de/node.toml")).unwrap();
+    assert!(!folder.join("node/ca.key").exists());
+    let config = fs::read_to_string(folder.join("node/node.toml")).unwrap();
     assert!(config.contains("incarnation = 2"), "{config}");
     // The configuration of the lost node is not accepted for the next one.
-    fs::write(folder.join("new/de/node.toml"), config.replace("incarnation = 2", "incarnation = 1")).unwrap();
-    let (joined, said) = typed(&folder, &format!("{join} --dir new/de"));
+    fs::write(folder.join("node/node.toml"), config.replace("incarnation = 2", "incarnation = 1")).unwrap();
+    let (joined, said) = typed(&folder, &format!("{join} --keys new --dir node"));
     assert!(!joined && said.contains("set incarnation = 2"), "{said}");
 }
 
@@ -63,24 +66,11 @@ async fn a_recipient_that_joins_again_keeps_its_node() {
     let name = setup.federation.genesis.federation();
     let endpoint = &opcw.peer;
     let join = format!("member join invite.json --member OPCW --recipient --endpoint {endpoint} --federation {name}");
-    let (joined, said) = typed(&folder, &format!("{join} --dir second"));
-    assert!(!joined && said.contains("nothing was created") && said.contains("--dir opcw"), "{said}");
+    let (joined, said) = typed(&folder, &format!("{join} --keys other --dir second"));
+    assert!(!joined && said.contains("nothing was created") && said.contains("node.toml as --dir"), "{said}");
     let (joined, said) = typed(&folder, &format!("{join} --dir opcw"));
     assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
     assert!(opcw.folder.join("list.json").exists());
-
-    // If its keys are in another folder, it is still directed to its node, not to that folder.
-    let keys = folder.join("pki/opcw");
-    fs::create_dir_all(&keys).unwrap();
-    for name in ["member.json", "ca.key"] {
-        fs::rename(opcw.folder.join(name), keys.join(name)).unwrap();
-    }
-    fs::remove_file(opcw.folder.join("list.json")).unwrap();
-    let (joined, said) = typed(&folder, &format!("{join} --dir second"));
-    assert!(!joined && said.contains("where DIR has the node.toml of its node"), "{said}");
-    let (joined, said) = typed(&folder, &format!("{join} --dir opcw"));
-    assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
-    assert!(opcw.folder.join("list.json").exists() && !opcw.folder.join("ca.key").exists());
     setup.ok("OPCW", Operator, &["--stale-ok", "member", "list"]).await;
 }
 

@@ -221,6 +221,10 @@ async fn a_recipient_joins_by_invitation_and_receives() {
     policies(&setup, &[("FR", "OPCW")]).await;
     let proposal = setup.draft("FR", &["OPCW"]).await;
     setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "OPCW"]).await;
+    // The record is CONFIDENTIAL, and the newcomer has no table of people yet.
+    opcw.until(&["node", "status"], |status| status.to_string().contains("NO_TABLE_OF_PEOPLE")).await;
+    assert_eq!(opcw.run(Operator, &["proposal", "show", &proposal]).await.exit, Exit::NotFound);
+    opcw.clear_people().await;
     let shown = opcw.until(&["proposal", "show", &proposal], |_| true).await;
     assert_eq!(shown["originator"], "FR");
     let refused = opcw.run(Operator, &["ballot", "list"]).await;

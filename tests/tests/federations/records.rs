@@ -245,7 +245,7 @@ async fn a_members_own_people_see_what_they_are_cleared_for() {
     }
     // An approval is hidden from people who are not cleared for its record.
     let history = setup.ok("FR", Role::Auditor, &["policy", "history", "--party", "FR"]).await;
-    assert_eq!(history["policies"].as_array().map(Vec::len), Some(1));
+    assert_eq!(history["policies"].as_array().map(Vec::len), Some(2));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -50,7 +50,8 @@ async fn listed(staff: &Staff) -> BTreeMap<String, v1::Record> {
 
 async fn waiting(staff: &Staff) -> usize {
     let request = v1::ListApprovalsRequest { page_size: 0, page_token: String::new(), all: true, ..Default::default() };
-    staff.approvals().list_approvals(request).await.unwrap().into_inner().approvals.len()
+    // The first one is that of the table of people.
+    staff.approvals().list_approvals(request).await.unwrap().into_inner().approvals.len() - 1
 }
 
 fn words() -> Value {

@@ -144,6 +144,8 @@ async fn declare(setup: &Setup, name: &str) {
         Err(format!("{status}\n{}", asked.err))
     })
     .await;
+    setup.refused(Exit::Conflict, name, Role::Operator, &["proposal", "list"], &["PEOPLE_UNCONFIRMED"]).await;
+    setup.confirm_after_loss(name).await;
 }
 
 /// Waits until a warning with this reason is present, or absent.
@@ -306,10 +308,4 @@ async fn a_restore_does_not_undo_a_narrowed_policy() {
     assert!(!reads(&setup, first[0]).await, "the copy's policy counts again");
     staff.share(&first, member("DE")).await.unwrap();
     until_read(&setup, first[0], true).await;
-
-    staff.apply_policy(member("DE"), DISCOVERS).await.unwrap();
-    until_warned(&setup, "FR", "POLICIES_UNCONFIRMED", true).await;
-    let confirmed = setup.ok("FR", Role::Policy, &["policy", "confirm"]).await;
-    assert!(confirmed["people"] == true && !confirmed["partners"].to_string().contains("DE"), "{confirmed}");
-    until_warned(&setup, "FR", "POLICIES_UNCONFIRMED", false).await;
 }

@@ -119,13 +119,13 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
     fs::remove_file(left).unwrap();
 
     for (option, words) in [
-        ("--ceiling restricted", "ceiling secret"),
+        ("--ceiling secret", "ceiling restricted"),
         ("--recipient", "voting true"),
         ("--encrypt", "without a passphrase"),
     ] {
         refused(folder, &format!("{set_up} {option}"), words);
     }
-    assert!(done(folder, &set_up).contains("ceiling secret vote yes"));
+    assert!(done(folder, &set_up).contains("ceiling restricted vote yes"));
     assert_system_layout(&folder.join("fr"), false);
     done(folder, "comity-node config check --config fr/etc/comity/node.toml");
     let person = files(&folder.join("safe/fr/people/desk-1"));
@@ -178,7 +178,7 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     for left in ["safe/jp", "jp/var"] {
         fs::remove_dir_all(folder.join(left)).unwrap();
     }
-    assert!(done(&folder, &corrected).contains("127.0.0.1:8 ceiling secret vote no"));
+    assert!(done(&folder, &corrected).contains("127.0.0.1:8 ceiling restricted vote no"));
 
     // Only the recovery key is left.
     let host = setup.host_of("FR");
@@ -190,6 +190,8 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
         lost.peer, ports[0], ports[1]
     );
     let replace = format!("{common} --root new --replace invite.json --member FR");
+    refused(&folder, &replace, "--stolen or --not-stolen");
+    let replace = format!("{replace} --not-stolen");
     let command = folder.join("safe/fr/replacement/replace-node.json");
     let submit = ["member", "submit", command.to_str().unwrap()];
     assert!(done(&folder, &replace).contains("comity member submit"));
@@ -362,7 +364,7 @@ async fn only_a_whole_dump_counts_as_a_restored_database_on_postgres() {
     fs::write(folder.join("tape.yaml"), "title: A tape\nmarking: {tier: official}\nmaterial: audio").unwrap();
     done(folder, &format!("{} evidence add -f tape.yaml", as_person("desk-1")));
     tool("psql", &["-d", &url, "-c", "CREATE EXTENSION pg_stat_statements; CREATE TABLE theirs (n BIGINT)"]);
-    let back_up = format!("comity-node backup --pg-dump --config {CONFIG}");
+    let back_up = format!("comity-node backup --config {CONFIG}");
     let key = folder.join("fr/var/lib/comity/keys/store.key");
     let right_key = fs::read(&key).unwrap();
     fs::write(&key, format!("comity-store-key/1\n{}\n", "ab".repeat(32))).unwrap();

@@ -163,7 +163,7 @@ async fn a_restore_keeps_the_tokens_key_or_makes_another_there_although_the_keys
     assert!(hsm.run(Command::new("sh").args(["-c", &elsewhere.replace('\n', "")])).contains("not where --token says"));
 
     fs::remove_dir_all(&replacement).unwrap();
-    hsm.comity_node(&restore);
+    hsm.comity_node(&format!("{restore} --not-stolen"));
     setup.ok("DE", Admin, &["member", "submit", &format!("{replacement}/replace-node.json")]).await;
     setup.ok("DE", Admin, &invite).await;
     hsm.comity_node(&restore);

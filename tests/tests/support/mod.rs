@@ -55,6 +55,18 @@ pub fn program() -> PathBuf {
     PathBuf::from(env!("CARGO_BIN_EXE_comity-under-test"))
 }
 
+/// The name of each member's person with this role.
+fn name_of(role: Role) -> &'static str {
+    match role {
+        Role::Operator => "desk-1",
+        Role::Approver => "desk-2",
+        Role::Policy => "legal-1",
+        Role::Auditor => "audit-1",
+        Role::Admin => "ops-1",
+        Role::Node => "node-1",
+    }
+}
+
 /// A running federation, and a way to run commands as its people.
 pub struct Setup {
     pub federation: Federation,
@@ -221,15 +233,7 @@ impl Setup {
     }
 
     pub fn context(&self, member: &str, role: Role) -> String {
-        let name = match role {
-            Role::Operator => "desk-1",
-            Role::Approver => "desk-2",
-            Role::Policy => "legal-1",
-            Role::Auditor => "audit-1",
-            Role::Admin => "ops-1",
-            Role::Node => "node-1",
-        };
-        self.federation.host(member).unwrap().context(role, name)
+        self.federation.host(member).unwrap().context(role, name_of(role))
     }
 
     /// Runs a command as the member's person with this role.
@@ -283,6 +287,16 @@ impl Setup {
                 Err(error) if error.to_string().contains("a new warning") => {}
                 answer => return answer.unwrap(),
             }
+        }
+    }
+
+    /// After a declared loss, the policy officer confirms what is in force. A store that began empty gets a table of
+    /// people again.
+    pub async fn confirm_after_loss(&self, member: &str) {
+        self.ok(member, Role::Policy, &["policy", "confirm"]).await;
+        if self.run(member, Role::Policy, &["policy", "people"]).await.exit == Exit::NotFound {
+            let table = self.file("cleared.yaml", "default: {tier: secret}\n");
+            self.approved(member, Role::Policy, &["policy", "people", "--apply", &table]).await;
         }
     }
 
@@ -359,14 +373,16 @@ impl Setup {
 /// A new member. One command, which runs in the background, makes its node and keeps it running.
 pub struct Joined {
     pub member: &'static str,
+    /// The folder of its keys.
+    pub keys: PathBuf,
+    /// The folder of its node.
     pub folder: PathBuf,
-    pub runner: Runner,
     process: Child,
     log: PathBuf,
 }
 
 impl Joined {
-    /// Runs `comity member join` in a folder within the federation's.
+    /// Runs `comity member join` with its keys in this folder within the federation's. Its node's is beside that.
     pub fn start(setup: &Setup, member: &'static str, invite: &str, folder: &str) -> Self {
         let endpoint = format!("127.0.0.1:{}", free_ports(1).unwrap()[0]);
         Self::start_at(setup, member, invite, folder, &endpoint)
@@ -396,7 +412,8 @@ impl Joined {
         [endpoint, listen]: [&str; 2],
         options: &[&str],
     ) -> Self {
-        let folder = setup.federation.folder.join(folder);
+        let keys = setup.file_at(folder);
+        let folder = setup.file_at(&format!("{folder}-node"));
         let ports = free_ports(2).unwrap();
         let address = |n: usize| format!("127.0.0.1:{}", ports[n]);
         let name = setup.federation.genesis.federation().to_string();
@@ -406,14 +423,16 @@ impl Joined {
             .args(["member", "join", invite, "--member", member, "--run"])
             .args(options)
             .args(["--endpoint", endpoint, "--listen", listen, "--operator-listen", &address(0)])
-            .args(["--health-listen", &address(1), "--federation", &name[..8], "--dir"])
+            .args(["--health-listen", &address(1), "--federation", &name, "--ceiling", "secret", "--keys"])
+            .arg(keys.parent().unwrap())
+            .arg("--dir")
             .arg(&folder)
             .stdin(Stdio::null())
             .stdout(log.try_clone().unwrap())
             .stderr(log)
             .spawn()
             .unwrap();
-        Self { member, runner: Runner::new(&folder), folder, process, log: log_path }
+        Self { member, keys, folder, process, log: log_path }
     }
 
     /// Its people declare the loss of its old access log, as soon as the node knows how much of it the others have
@@ -426,13 +445,25 @@ impl Joined {
         })
         .await;
         let asked: Value = serde_json::from_str(&asked.out).unwrap();
+        self.approve(&asked).await;
+        self.clear_people().await;
+    }
+
+    /// Its people apply a table that clears everybody to SECRET.
+    pub async fn clear_people(&self) {
+        let table = self.keys.join("people.yaml").display().to_string();
+        std::fs::write(&table, "default: {tier: secret}\n").unwrap();
+        self.approve(&self.ok(Role::Policy, &["policy", "people", "--apply", &table]).await).await;
+    }
+
+    async fn approve(&self, asked: &Value) {
         self.ok(Role::Approver, &["approve", "show", asked["id"].as_str().unwrap()]).await;
         self.ok(Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
     }
 
     /// The contents of its member.json, once it is written.
     pub async fn row(&mut self) -> String {
-        let path = self.folder.join("member.json");
+        let path = self.keys.join("member.json");
         wait_until("member.json", async || {
             let is_written = path.exists();
             assert!(is_written || self.process.try_wait().unwrap().is_none(), "it ended");
@@ -442,28 +473,27 @@ impl Joined {
         path.display().to_string()
     }
 
-    fn context(&self, role: Role) -> String {
-        let name = match role {
-            Role::Approver => "desk-2",
-            Role::Admin => "ops-1",
-            _ => "desk-1",
-        };
-        format!("{}-{name}", self.member.to_lowercase())
+    /// The runner with the folder of the person who has this role, and the name of that person's context.
+    pub fn person(&self, role: Role) -> (Runner, String) {
+        let name = name_of(role);
+        (Runner::new(&self.keys.join("people").join(name)), format!("{}-{name}", self.member.to_lowercase()))
     }
 
     pub async fn run(&self, role: Role, arguments: &[&str]) -> Answer {
-        self.runner.run(&self.context(role), arguments).await
+        let (runner, context) = self.person(role);
+        runner.run(&context, arguments).await
     }
 
     pub async fn ok(&self, role: Role, arguments: &[&str]) -> Value {
-        self.runner.json(&self.context(role), arguments).await.unwrap()
+        let (runner, context) = self.person(role);
+        runner.json(&context, arguments).await.unwrap()
     }
 
     /// Repeats a command of its operator until the answer is as wanted.
     pub async fn until(&self, arguments: &[&str], wanted: impl Fn(&Value) -> bool) -> Value {
-        let context = self.context(Role::Operator);
+        let (runner, context) = self.person(Role::Operator);
         wait_until("what the new member waits for", async || {
-            self.runner.wanted_answer(&context, arguments, &wanted).await.map_err(|seen| {
+            runner.wanted_answer(&context, arguments, &wanted).await.map_err(|seen| {
                 let log = std::fs::read_to_string(&self.log).unwrap_or_default();
                 (seen, log.lines().rev().take(20).map(str::to_owned).collect::<Vec<_>>())
             })
@@ -474,8 +504,7 @@ impl Joined {
     pub async fn vote(&self, ballot: &str) {
         self.until(&["ballot", "show", ballot], |_| true).await;
         let asked = self.ok(Role::Operator, &["ballot", "vote", ballot, "yes"]).await;
-        self.ok(Role::Approver, &["approve", "show", asked["id"].as_str().unwrap()]).await;
-        self.ok(Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+        self.approve(&asked).await;
     }
 
     /// Kills the command. Its node ends with it.

@@ -33,14 +33,16 @@ pub async fn next_node(setup: &mut Setup, member: &'static str, older: &Path) ->
     setup.agreed("DE").await;
     let invite = setup.file_at("invite.json").display().to_string();
     setup.ok("DE", Role::Admin, &["member", "invite", "-O", &invite]).await;
-    let data = made.join("data");
+    let node = setup.file_at(&format!("anew/{}-node", member.to_lowercase()));
+    let data = node.join("data");
     fs::create_dir_all(&data).unwrap();
     for name in TAKEN.into_iter().filter(|name| older.join(name).exists()) {
         fs::copy(older.join(name), data.join(name)).unwrap();
     }
     // The key that encrypts the store.
-    fs::copy(host.folder.join("store.key"), made.join("store.key")).unwrap();
+    fs::copy(host.folder.join("store.key"), node.join("store.key")).unwrap();
     let joined = Joined::start_at(setup, member, &invite, &format!("anew/{}", member.to_lowercase()), &host.peer);
     joined.declare_loss().await;
+    joined.ok(Role::Policy, &["policy", "confirm"]).await;
     joined
 }

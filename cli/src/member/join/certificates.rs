@@ -13,7 +13,7 @@ use comity_system::now;
 
 use super::files::Folders;
 use super::options::JoinOptions;
-use crate::pki::{self, NodeAccess, Revoked, Standing, address_for_people, browser};
+use crate::pki::{self, NodeAccess, Revoked, Standing, address_for_people, browser, console_authority};
 use crate::session::Session;
 
 /// The administrator among the first people.
@@ -50,10 +50,9 @@ pub(super) fn issue(
         missing.push(Needed::Person(role, name));
         missing.extend(options.console.is_some().then_some(Needed::Browser(role, name)));
     }
-    missing.retain(|needed| {
-        let path = needed.path(folders);
-        if folders.are_apart() { !is_usable(&path, row) } else { !path.exists() }
-    });
+    let mut roots = row.roots_pem.clone();
+    roots.extend(console_authority::certificate(&folders.keys));
+    missing.retain(|needed| !is_usable(&needed.path(folders), &roots));
     if missing.is_empty() || pki::has_own_pki(&folders.keys) {
         return Ok(Vec::new());
     }
@@ -118,8 +117,8 @@ fn read(path: &Path) -> Option<CertificateInfo> {
 }
 
 /// After a loss, the certificate may have expired or be of an authority that was replaced.
-fn is_usable(path: &Path, row: &RosterMember) -> bool {
-    read(path).is_some_and(|found| found.not_after > now() && row.roots_pem.iter().any(|root| found.is_issued_by(root)))
+fn is_usable(path: &Path, roots: &[String]) -> bool {
+    read(path).is_some_and(|found| found.not_after > now() && roots.iter().any(|root| found.is_issued_by(root)))
 }
 
 /// The lifetime that the ministry chose at its first setup, if the authority lasts that long.
@@ -152,7 +151,9 @@ impl Needed<'_> {
         let issued = match self {
             Self::Node(name) => authority.issue(Role::Node, name, now(), of_node),
             Self::Console(host) => {
-                authority.issue_with_dns_names("console", std::slice::from_ref(host), now(), of_node)
+                let names = std::slice::from_ref(host);
+                let authority = console_authority::open_or_create(authority, &folders.keys, names)?;
+                authority.issue_with_dns_names("console", names, now(), of_node)
             }
             Self::Person(role, name) => authority.issue(role, name, now(), chosen.unwrap_or(default_validity(role))),
             Self::Browser(role, name) => authority.issue(role, name, now(), chosen.unwrap_or(of_browser)),
@@ -164,9 +165,9 @@ impl Needed<'_> {
             Self::Browser(..) => return browser::save(&folders.keys, &issued, None).map(|()| issued.id.to_string()),
         };
         pki::record_issued(&folders.keys, &issued.chain_pem)?;
-        issued.save(&holder, folders.are_apart()).map_err(Failure::error)?;
+        issued.save(&holder, true).map_err(Failure::error)?;
         // This copy stays when a person takes their folder. The console's is renewed only while the node uses it.
-        if folders.are_apart() && !matches!(self, Self::Console(_)) {
+        if !matches!(self, Self::Console(_)) {
             let copy = folders.keys.join(format!("{}.pem", issued.file_stem));
             key_file::write_public(&copy, issued.chain_pem.as_bytes(), true).map_err(Failure::error)?;
         }
@@ -181,22 +182,17 @@ pub(super) fn contexts(
     row: &RosterMember,
     genesis: &[u8],
 ) -> Result<(), Failure> {
-    let mut access =
-        NodeAccess { member: row.member, endpoint: options.operator_listen.clone(), genesis: genesis.to_vec() };
-    if folders.are_apart() {
-        access.endpoint = address_for_people(&options.operator_listen, &row.endpoint);
-        access.save(&folders.keys)?;
-    }
+    let endpoint = address_for_people(&options.operator_listen, &row.endpoint);
+    let access = NodeAccess { member: row.member, endpoint, genesis: genesis.to_vec() };
+    access.save(&folders.keys)?;
     for (role, name) in first_people(folders) {
         let folder = folders.of_person(name);
-        if folders.are_apart() {
-            let was_handed_over = !folder.exists() && Needed::Person(role, name).path(folders).exists();
-            // A person without a certificate was revoked, unless the ministry's PKI has yet to issue it.
-            if was_handed_over || (!folder.exists() && !pki::has_own_pki(&folders.keys)) {
-                continue;
-            }
-            access.copy_public_files(&folders.keys, &folder)?;
+        let was_handed_over = !folder.exists() && Needed::Person(role, name).path(folders).exists();
+        // A person without a certificate was revoked, unless the ministry's PKI has yet to issue it.
+        if was_handed_over || (!folder.exists() && !pki::has_own_pki(&folders.keys)) {
+            continue;
         }
+        access.copy_public_files(&folders.keys, &folder)?;
         access.add_context(&folder, role, name)?;
     }
     Ok(())

@@ -7,28 +7,20 @@ use comity_client::invitation::Invitation;
 use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
-use comity_identity::pki::AUTHORITY_KEY_FILE;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::files::{CONFIG_FILE, LIST_FILE};
-use crate::pki::MEMBER_FILE;
 
-/// The recipient whose node is set up in this folder for this federation, if its certificate authority is kept
-/// elsewhere, as recommended.
-pub(super) fn recipient_without_authority<'a>(
-    invitation: &'a Invitation,
-    member: MemberId,
-    folder: &Path,
-) -> Option<&'a Standing> {
+/// The recipient whose node is set up in this folder for this federation.
+pub(super) fn recipient_in<'a>(invitation: &'a Invitation, member: MemberId, folder: &Path) -> Option<&'a Standing> {
     let standing = invitation.list.state.roster().get(member)?;
     let config = read(&folder.join(CONFIG_FILE));
     let setting = |name: &str| config.get(name).and_then(toml::Value::as_str);
     let is_its_node = setting("member")?.parse::<MemberId>().ok()? == member
         && fs::read(folder.join(setting("genesis")?)).ok()? == invitation.genesis_bytes;
-    let has_authority = folder.join(MEMBER_FILE).exists() && folder.join(AUTHORITY_KEY_FILE).exists();
     let is_recipient = !standing.row.voting && standing.status != MemberStatus::Expelled;
-    (is_recipient && is_its_node && !has_authority).then_some(standing)
+    (is_recipient && is_its_node).then_some(standing)
 }
 
 /// Empty if the file cannot be read.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use comity_client::invitation::Invitation;
 use comity_core::genesis::Genesis;
+use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::ComparedOption;
 
@@ -17,17 +18,24 @@ pub(super) struct Federation {
     pub(super) invitation: Option<Invitation>,
 }
 
+/// The options that say which invitation a person trusts.
+pub(in crate::member) struct Trust<'a> {
+    /// The digits of the federation's name.
+    pub(in crate::member) federation: Option<&'a str>,
+    pub(in crate::member) compared: &'a ComparedOption,
+    pub(in crate::member) allow_older: bool,
+}
+
 impl Federation {
     /// Reads an invitation or a genesis, and has the person confirm the federation's name.
     pub(super) fn read(
         session: &mut Session<'_>,
         path: &Path,
         is_genesis: bool,
-        expected: Option<&str>,
-        compared: &ComparedOption,
+        trust: &Trust<'_>,
     ) -> Result<Self, Failure> {
         if !is_genesis {
-            let invitation = confirmed_invitation(session, path, expected, compared)?;
+            let invitation = confirmed_invitation(session, path, trust)?;
             let (genesis, genesis_bytes) = (Arc::clone(&invitation.genesis), invitation.genesis_bytes.clone());
             return Ok(Self { genesis, genesis_bytes, invitation: Some(invitation) });
         }
@@ -35,7 +43,7 @@ impl Federation {
         let genesis = Genesis::from_bytes(&genesis_bytes).map_err(|violations| {
             Failure::error(format!("{}: not a genesis file", path.display())).fields(&violations)
         })?;
-        compare(session, &genesis, None, expected)?;
+        compare(session, &genesis, None, trust.federation)?;
         Ok(Self { genesis: Arc::new(genesis), genesis_bytes, invitation: None })
     }
 }
@@ -44,12 +52,17 @@ impl Federation {
 pub(in crate::member) fn confirmed_invitation(
     session: &mut Session<'_>,
     path: &Path,
-    expected: Option<&str>,
-    compared: &ComparedOption,
+    trust: &Trust<'_>,
 ) -> Result<Invitation, Failure> {
-    let invitation = invite::read(session, path, compared)?;
+    let invitation = invite::read(session, path, trust.compared)?;
+    // Its roster may have keys that were replaced, and members that were expelled.
+    if let Some(older) = invitation.list.older.as_ref().filter(|_| !trust.allow_older) {
+        let message = format!("{}: the invitation is older: {older}; nothing was written", path.display());
+        return Err(Failure::new(Exit::VerificationFailed, message)
+            .next("ask a member for a new invitation, or repeat this with --allow-older"));
+    }
     invite::warn(session, &invitation.list);
-    compare(session, &invitation.genesis, Some(&invitation), expected)?;
+    compare(session, &invitation.genesis, Some(&invitation), trust.federation)?;
     let digests: Vec<String> = invitation.list.digests().iter().map(ToString::to_string).collect();
     session.output.note(&format!(
         "compare with what  comity member invite  prints at a second member: {}",

@@ -18,14 +18,20 @@ pub(super) const CONFIG_FILE: &str = "node.toml";
 
 pub(super) struct Folders {
     pub(super) node: PathBuf,
-    /// The member's folder of keys. Without `--keys` it is the node's.
+    /// The member's folder of keys, which is outside the node's.
     pub(super) keys: PathBuf,
 }
 
 impl Folders {
     pub(super) fn of(options: &JoinOptions) -> Result<Self, Failure> {
-        let node = options.dir.clone().unwrap_or_else(|| PathBuf::from(options.member.to_lowercase()));
-        let Some(keys) = &options.keys else { return Ok(Self { keys: node.clone(), node }) };
+        let node = options.node_folder();
+        // INVARIANT: the authority's key is never in the node's folder. Whoever reads it can be both of the two people.
+        let Some(keys) = &options.keys else {
+            return Err(Failure::usage(
+                "the keys of the authority and of people must not stay on the node; nothing was written",
+            )
+            .next("repeat this with --keys DIR, a folder on a removable disk"));
+        };
         let keys = keys_folder::of(keys, options.member);
         if resolved(&keys).starts_with(resolved(&node)) {
             let message = format!("--keys: {} must not be in the node's folder, {}", keys.display(), node.display());
@@ -34,13 +40,9 @@ impl Folders {
         Ok(Self { node, keys })
     }
 
-    pub(super) fn are_apart(&self) -> bool {
-        self.node != self.keys
-    }
-
     /// The folder with a person's key and contexts file.
     pub(super) fn of_person(&self, name: &str) -> PathBuf {
-        if self.are_apart() { crate::pki::person_folder(&self.keys, name) } else { self.node.clone() }
+        crate::pki::person_folder(&self.keys, name)
     }
 }
 

@@ -15,9 +15,6 @@ use crate::session::Session;
 
 /// Copies what the node needs from the folder of keys. It never replaces another node's keys.
 pub(super) fn copy_keys(folders: &Folders) -> Result<(), Failure> {
-    if !folders.are_apart() {
-        return Ok(());
-    }
     for name in [NODE_KEY_FILE, DECISION_KEY_FILE] {
         let (from, to) = (folders.keys.join(name), folders.node.join(name));
         if !to.exists() {
@@ -29,11 +26,6 @@ pub(super) fn copy_keys(folders: &Folders) -> Result<(), Failure> {
         }
     }
     keys_folder::copy(&folders.keys.join(MEMBER_FILE), &folders.node.join(MEMBER_FILE))
-}
-
-/// The name in the node's certificate.
-pub(super) fn node_name(folders: &Folders, status: RosterStatus) -> String {
-    keys_folder::node_name(if folders.are_apart() { status.incarnation } else { 1 })
 }
 
 pub(super) fn write_all(
@@ -61,7 +53,10 @@ pub(super) fn write_all(
             row.member
         ));
     }
-    write(&config, config_text(options, row, status.incarnation, &node_name(folders, status)).as_bytes())
+    write(
+        &config,
+        config_text(options, row, status.incarnation, &keys_folder::node_name(status.incarnation)).as_bytes(),
+    )
 }
 
 fn config_text(options: &JoinOptions, row: &RosterMember, incarnation: u32, node_name: &str) -> String {

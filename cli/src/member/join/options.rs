@@ -7,6 +7,7 @@ use comity_core::{MemberId, Tier, TrustDomain};
 use comity_identity::browser::ConsoleAddress;
 use comity_offline::known_voters::ComparedOption;
 
+use super::federation::Trust;
 use crate::pki::PassphraseOptions;
 
 #[derive(Debug, Clone, Args)]
@@ -40,11 +41,14 @@ pub(crate) struct JoinOptions {
     pub(super) federation: Option<String>,
     #[command(flatten)]
     pub(super) compared: ComparedOption,
+    /// Take the invitation although this machine has verified a newer list
+    #[arg(long)]
+    pub(super) allow_older: bool,
     /// The node's folder; existing files are kept [default: the code in lower case]
     #[arg(long, value_name = "DIR")]
     pub(super) dir: Option<PathBuf>,
-    /// The folder for what must not stay on the node: the authority, the recovery key, and a folder for each person
-    /// [default: they are written to the node's folder]
+    /// The folder for what must not stay on the node: the authority, the recovery key, and a folder for each person.
+    /// It is needed, except to give a recipient's node a newer list
     #[arg(long, value_name = "DIR")]
     pub(super) keys: Option<PathBuf>,
     /// The member is in the genesis, with the keys that `comity pki init` made, and its node has never run
@@ -61,9 +65,10 @@ pub(crate) struct JoinOptions {
     /// The trust domain of its people and nodes [default: jp.comity.example for JP]
     #[arg(long, value_name = "DOMAIN")]
     pub(super) trust_domain: Option<TrustDomain>,
-    /// The highest tier that its node is accredited for
-    #[arg(long, default_value = "secret", value_name = "TIER")]
-    pub(super) ceiling: Tier,
+    /// The highest tier that its node is accredited for. It cannot be changed later [default: you are asked; without a
+    /// terminal, restricted]
+    #[arg(long, value_name = "TIER")]
+    pub(super) ceiling: Option<Tier>,
     /// Join as a recipient, which receives records and has no vote. Its node learns the members from the invitation,
     /// and follows later changes. If it cannot, run this again with a newer invitation, and with the folder of its
     /// node.toml as --dir
@@ -75,8 +80,11 @@ pub(crate) struct JoinOptions {
 }
 
 impl JoinOptions {
-    /// The option that names the folder with the keys.
-    pub(super) fn keys_option(&self) -> &'static str {
-        if self.keys.is_some() { "--keys" } else { "--dir" }
+    pub(super) fn trust(&self) -> Trust<'_> {
+        Trust { federation: self.federation.as_deref(), compared: &self.compared, allow_older: self.allow_older }
+    }
+
+    pub(super) fn node_folder(&self) -> PathBuf {
+        self.dir.clone().unwrap_or_else(|| PathBuf::from(self.member.to_lowercase()))
     }
 }

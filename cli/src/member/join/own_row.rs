@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
+use comity_core::Tier;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::roster::MemberStatus;
 use comity_identity::pki::AUTHORITY_KEY_FILE;
@@ -40,10 +41,7 @@ pub(super) fn invited(
         return Err(keys_folder::not_submitted(&command));
     }
     let status = check_roster(invitation, &row)?;
-    if status.is_in_roster
-        && options.keys.is_some()
-        && roster.get(row.member).is_some_and(|it| it.row.node_key != row.node_key)
-    {
+    if status.is_in_roster && roster.get(row.member).is_some_and(|it| it.row.node_key != row.node_key) {
         let message = format!("{}: its node key is not the one in the invitation", folder.join(MEMBER_FILE).display());
         return Err(Failure::new(Exit::Conflict, message)
             .next("ask for a new invitation; if the node is lost:  comity-node setup --replace INVITE"));
@@ -87,14 +85,12 @@ fn existing(session: &mut Session<'_>, options: &JoinOptions, folder: &Path) -> 
     let row = read_row(&path)?;
     if row.member != member {
         return Err(Failure::new(Exit::Conflict, format!("{}: belongs to {}", path.display(), row.member))
-            .next(format!("comity member join ... --member {member} {} ANOTHER", options.keys_option())));
+            .next(format!("comity member join ... --member {member} --keys ANOTHER")));
     }
     let is_known = |root: &String| row.roots_pem.iter().any(|known| known.trim() == root.trim());
     if !pki::read_roots(&options.root)?.iter().all(is_known) {
         let message = format!("{}: already exists with another root certificate; nothing was written", path.display());
-        return Err(
-            Failure::new(Exit::Conflict, message).next(format!("repeat this with another {}", options.keys_option()))
-        );
+        return Err(Failure::new(Exit::Conflict, message).next("repeat this with another --keys"));
     }
     session.output.note(&format!("{}: keys and authority already exist and are kept", folder.display()));
     Ok(row)
@@ -104,21 +100,30 @@ fn create(session: &mut Session<'_>, options: &JoinOptions, folder: &Path) -> Re
     let member = options.member;
     if folder.join(AUTHORITY_KEY_FILE).exists() {
         let message = format!("{}: contains an authority but no {MEMBER_FILE}", folder.display());
-        return Err(Failure::error(message).next(format!(
-            "comity member join ... {} ANOTHER, or comity pki init --member {member}",
-            options.keys_option()
-        )));
+        return Err(Failure::error(message)
+            .next(format!("comity member join ... --keys ANOTHER, or comity pki init --member {member}")));
     }
     let founding = Founding {
         member,
         trust_domain: options.trust_domain.clone().map_or_else(|| pki::default_trust_domain(member), Ok)?,
         endpoint: options.endpoint.clone().ok_or_else(no_endpoint)?,
-        ceiling: options.ceiling,
+        ceiling: options.ceiling.map_or_else(|| ask_for_ceiling(session), Ok)?,
         voting: !options.recipient,
         roots_pem: pki::read_roots(&options.root)?,
         passphrase: options.passphrase.for_new_keys(session, options.encrypt)?,
     };
     pki::found(founding, folder, false).map(|(_, row)| row)
+}
+
+fn ask_for_ceiling(session: &mut Session<'_>) -> Result<Tier, Failure> {
+    if !session.output.can_ask() {
+        return Ok(RosterMember::DEFAULT_CEILING);
+    }
+    let typed = session.ask(&format!("{} [{}]: ", RosterMember::CEILING_QUESTION, RosterMember::DEFAULT_CEILING))?;
+    match typed.trim() {
+        "" => Ok(RosterMember::DEFAULT_CEILING),
+        tier => tier.parse().map_err(|error| Failure::usage(error).next("repeat this with --ceiling TIER")),
+    }
 }
 
 fn no_endpoint() -> Failure {
@@ -166,7 +171,7 @@ fn check_roster(invitation: &Invitation, row: &RosterMember) -> Result<RosterSta
         Some(other) => {
             let message = format!("the trust domain {} belongs to {}", row.trust_domain, other.row.member);
             Err(Failure::new(Exit::Conflict, message)
-                .next("comity member join ... --trust-domain DOMAIN --dir ANOTHER"))
+                .next("comity member join ... --trust-domain DOMAIN --keys ANOTHER"))
         }
         // An expelled member returns with the next incarnation.
         None => {

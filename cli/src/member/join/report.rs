@@ -2,6 +2,7 @@
 
 use comity_core::counted;
 use comity_core::genesis::RosterMember;
+use comity_identity::pki::CONSOLE_AUTHORITY_FILE;
 use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 use serde::Serialize;
@@ -9,11 +10,11 @@ use serde::Serialize;
 use super::certificates::ADMIN_NAME;
 use super::federation::Federation;
 use super::files::{CONFIG_FILE, CONTEXTS_FILE, Folders};
-use super::node_files::node_name;
 use super::options::JoinOptions;
 use super::own_row::RosterStatus;
 use crate::member::invite::CommandsView;
-use crate::pki::{self, MEMBER_FILE, RECOVERY_KEY_FILE};
+use crate::member::keys_folder::node_name;
+use crate::pki::{self, MEMBER_FILE};
 use crate::session::Session;
 
 #[derive(Debug, Clone, Serialize)]
@@ -24,7 +25,7 @@ struct JoinView {
     folder: String,
     member_file: String,
     config: String,
-    /// The path of the file of contexts. With `--keys`, it is the administrator's file.
+    /// The path of the administrator's file of contexts.
     contexts: String,
     #[serde(flatten)]
     commands: Option<CommandsView>,
@@ -58,8 +59,7 @@ pub(super) fn show(
         keys: folders.keys.display().to_string(),
         in_roster: status.is_in_roster,
     };
-    let people =
-        if folders.are_apart() { folders.of_person("NAME").display().to_string() } else { CONTEXTS_FILE.to_owned() };
+    let people = folders.of_person("NAME").display().to_string();
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{} joins {}", view.member, view.name));
@@ -72,9 +72,8 @@ pub(super) fn show(
             commands.add_digests(&mut page);
         }
         page.field("folder", &view.folder);
-        if folders.are_apart() {
-            page.field("keys", &view.keys);
-        }
+        page.field("keys", &view.keys);
+        page.field("ceiling", row.ceiling.to_string());
         if !view.in_roster {
             page.field("to be admitted", format!("{MEMBER_FILE} (public)"));
         }
@@ -85,7 +84,7 @@ pub(super) fn show(
     })?;
     let mut steps = Vec::new();
     let (has_own_pki, node) =
-        (pki::has_own_pki(&folders.keys), folders.node.join(format!("node-{}", node_name(folders, status))));
+        (pki::has_own_pki(&folders.keys), folders.node.join(format!("node-{}", node_name(status.incarnation))));
     if has_own_pki && !node.with_extension("pem").exists() {
         steps.push(format!("get certificates from your PKI with  comity pki request: the node's as {0}.pem and {0}.key, and each person's as its context names it", node.display()));
     }
@@ -99,15 +98,9 @@ pub(super) fn show(
         ));
     }
     steps.push(format!("comity --config {} node status", view.contexts));
-    if folders.are_apart() {
-        steps.push(format!("give each person their folder, and keep {} away from this machine", view.keys));
-    } else {
-        session.output.note(&format!(
-            "warning: move {}{RECOVERY_KEY_FILE} off this machine, and each person's key to that person: whoever reads {} can request and \
-             approve alone. --keys DIR keeps them apart",
-            if has_own_pki { "" } else { "ca.key and " },
-            view.folder
-        ));
+    steps.push(format!("give each person their folder, and keep {} away from this machine", view.keys));
+    if options.console.is_some() && !has_own_pki {
+        steps.push(format!("have their browsers trust {}", folders.keys.join(CONSOLE_AUTHORITY_FILE).display()));
     }
     session.output.note(&format!("next:  {}", steps.join("\n       ")));
     Ok(())

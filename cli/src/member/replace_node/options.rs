@@ -26,6 +26,9 @@ pub(crate) struct ReplaceNodeOptions {
     pub(super) federation: Option<String>,
     #[command(flatten)]
     pub(super) compared: ComparedOption,
+    /// Take the invitation although this machine has verified a newer list
+    #[arg(long)]
+    pub(super) allow_older: bool,
     /// The keys folder of `comity-node setup` or `comity member join --keys`, or a folder with any of the old node's
     /// ca.key, ca.pem and signing-decision.key. These are kept [default: make new ones]
     #[arg(long, value_name = "DIR")]

@@ -100,7 +100,10 @@ impl Signed {
             page.field("node key", NEW);
             page.finish()
         })?;
-        let folder = keys.map_or_else(|| format!("--dir {}", self.folder), |keys| format!("--keys {}", keys.display()));
+        let folder = keys.map_or_else(
+            || format!("--keys {0} --dir {0}-node", self.folder.trim_end_matches('/')),
+            |keys| format!("--keys {}", keys.display()),
+        );
         let join =
             format!("comity member join invite.json --member {} --endpoint {} {folder}", self.member, self.endpoint);
         session.output.note(&if self.submitted { format!("next:  {join}") } else { format!(

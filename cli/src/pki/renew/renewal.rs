@@ -16,6 +16,8 @@ use crate::pki::revoked::{Revoked, Standing};
 /// What decides the status of a certificate.
 pub(super) struct Rules {
     pub(super) root_pem: String,
+    /// The certificate of the console's authority, if the folder has one.
+    pub(super) console_root_pem: Option<String>,
     pub(super) former_roots: Vec<String>,
     pub(super) revoked: Revoked,
     pub(super) all: bool,
@@ -38,9 +40,15 @@ pub(super) enum Status {
 }
 
 impl Rules {
+    pub(super) fn is_of_console(&self, certificate: &CertificateInfo) -> bool {
+        self.console_root_pem.as_ref().is_some_and(|root| certificate.is_issued_by(root))
+    }
+
     fn status(&self, certificate: &CertificateInfo) -> Status {
-        let is_own = certificate.is_issued_by(&self.root_pem);
-        let standing = self.revoked.standing(certificate);
+        let is_of_console = self.is_of_console(certificate);
+        let is_own = is_of_console || certificate.is_issued_by(&self.root_pem);
+        // The console's authority has no revocation list, because browsers would not fetch it.
+        let standing = if is_of_console { Standing::NotRevoked } else { self.revoked.standing(certificate) };
         if !is_own && !self.former_roots.iter().any(|root| certificate.is_issued_by(root)) {
             Status::OtherAuthority
         } else if standing == Standing::Revoked {

@@ -214,7 +214,7 @@ impl v1::audit_service_server::AuditService for Audits {
             records,
             next_page_token,
             loss_time: self.node.access_log.loss_after(filter.since).await.map_err(status::of)?.and_then(convert::time),
-            archived: self.node.access_log.first_unarchived().await.map_err(status::of)?,
+            archived: self.node.access_log.unsearched_before(&filter).await.map_err(status::of)?,
         }))
     }
 

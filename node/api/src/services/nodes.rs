@@ -121,7 +121,8 @@ impl v1::node_service_server::NodeService for Nodes {
             true => self.node.exchange.loss_warnings(&caller.peer.id).await.map_err(status::of)?,
             false => Vec::new(),
         };
-        let of_groups = self.node.policies.group_warnings().await.map_err(status::of)?;
+        let mut of_policies = self.node.policies.group_warnings().await.map_err(status::of)?;
+        of_policies.extend(self.node.policies.warning_without_table().await.map_err(status::of)?);
         let of_lists = self.node.official_lists.stale_warning().await.map_err(status::of)?;
         let sees_sizes = may_count || is_admitted && caller.peer.id.role() == Role::Admin;
         let of_node = self.node.upkeep.warnings().into_iter();
@@ -135,7 +136,7 @@ impl v1::node_service_server::NodeService for Nodes {
                 missing: history.missing,
                 archive_bytes: history.archive_bytes,
             }),
-            warnings: of_node.chain(of_losses).chain(of_groups).chain(of_lists).map(warning).collect(),
+            warnings: of_node.chain(of_losses).chain(of_policies).chain(of_lists).map(warning).collect(),
             quorum: self.node.upkeep.quorum().map(convert::quorum),
             standing: state.as_str().to_owned(),
             witnesses_heard: heard,

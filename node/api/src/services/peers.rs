@@ -120,7 +120,7 @@ struct Sender {
 /// How far a round of sending came.
 struct Sent {
     last_number: u64,
-    /// More may be due once this node follows the roster.
+    /// More may be due once this node follows the roster, and the partner's policy is confirmed.
     is_holding_back: bool,
     /// More may be due once the partner has reported its copies.
     awaits_report: bool,
@@ -248,7 +248,7 @@ impl Sender {
                     }
                     Err(_) => Event::End,
                 },
-                () = self.node.exchange.until_releases_allowed(), if is_holding_back => Event::News,
+                () = self.node.exchange.until_releases_allowed(self.partner), if is_holding_back => Event::News,
                 _ = beat.tick(), if quiet => Event::Beat,
                 () = tokio::time::sleep_until(overdue.unwrap_or_else(Instant::now)), if overdue.is_some() => Event::End,
                 _ = stopping.wait_for(|stopping| *stopping) => Event::End,

@@ -171,15 +171,6 @@ impl AccessLog {
         Ok(opening.and_then(|leaf| Some(leaf.record().ok()?.at)).filter(|at| Some(*at) > since))
     }
 
-    /// The first leaf that is not archived. A read that ended before this call missed no leaf from this one on.
-    ///
-    /// # Errors
-    /// The log cannot be read.
-    #[boxed]
-    pub async fn first_unarchived(&self) -> Result<u64, AppError> {
-        Ok(self.stored.archived_now().await.map_err(InternalError::from)?)
-    }
-
     /// The end of the leaves that can be archived: those older than `before` that enough members have cosigned.
     async fn archivable(&self, before: Timestamp) -> Result<u64, AppError> {
         let cosigned = self.witnessed_checkpoint().await?.map_or(0, |note| note.checkpoint.size);

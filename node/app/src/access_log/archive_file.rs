@@ -5,8 +5,9 @@ use std::io::{self, Read, Write};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
-use comity_core::access::bundle::{BundleVerifier, Header};
+use comity_core::access::bundle::{BundleVerifier, Header, LeafBytes};
 use comity_core::canonical::Hex32;
+use comity_store::access_log::StoredLeaf;
 use comity_system::file::{self, NewFile};
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
@@ -93,19 +94,35 @@ impl ArchiveFile {
     }
 
     fn read_back(&self, path: &Path) -> io::Result<ReadBack> {
-        let file = File::open(path)?;
-        let mut bundle: Box<dyn Read> = match self.encoding {
-            Encoding::Plain => Box::new(file),
-            Encoding::Gzip => Box::new(MultiGzDecoder::new(file)),
-        };
-        let (mut verifier, mut piece) = (BundleVerifier::new(Vec::new()), vec![0; PIECE_BYTES]);
-        loop {
-            match bundle.read(&mut piece)? {
-                0 => break,
-                read => verifier.push(piece.get(..read).unwrap_or_default(), |_| {}).map_err(io::Error::other)?,
-            }
+        Ok(ReadBack { header: verify(File::open(path)?, self.encoding, |_| {})?, digest: digest_of(path)? })
+    }
+}
+
+/// The leaves of an archive, if its file has the digest that the log names.
+pub(super) fn read_leaves(path: &Path, digest: Hex32) -> io::Result<Vec<StoredLeaf>> {
+    // The bytes that are read are those that were hashed, whatever happens to the file meanwhile.
+    let bytes = fs::read(path)?;
+    if Hex32(comity_core::sha256(&bytes)) != digest {
+        return Err(io::Error::other("it was changed"));
+    }
+    let encoding = if path.extension().is_some_and(|it| it == "gz") { Encoding::Gzip } else { Encoding::Plain };
+    let mut leaves = Vec::new();
+    verify(bytes.as_slice(), encoding, |leaf| leaves.push(StoredLeaf { n: leaf.number, leaf: leaf.to_leaf() }))?;
+    Ok(leaves)
+}
+
+fn verify(file: impl Read, encoding: Encoding, mut take: impl FnMut(LeafBytes<'_>)) -> io::Result<Header> {
+    let mut bundle: Box<dyn Read> = match encoding {
+        Encoding::Plain => Box::new(file),
+        Encoding::Gzip => Box::new(MultiGzDecoder::new(file)),
+    };
+    let mut verifier = BundleVerifier::new(Vec::new());
+    let mut piece = vec![0; PIECE_BYTES];
+    loop {
+        match bundle.read(&mut piece)? {
+            0 => return Ok(verifier.finish().map_err(io::Error::other)?.header),
+            read => verifier.push(piece.get(..read).unwrap_or_default(), &mut take).map_err(io::Error::other)?,
         }
-        Ok(ReadBack { header: verifier.finish().map_err(io::Error::other)?.header, digest: digest_of(path)? })
     }
 }
 

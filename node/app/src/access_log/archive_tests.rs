@@ -3,6 +3,8 @@ use std::io::Read as _;
 use comity_core::access::bundle::BundleVerifier;
 use comity_core::access::review::Review;
 use comity_core::checkpoint::Checkpoint;
+use comity_core::reason::Reason;
+use comity_store::access_log::{AccessFilter, Order};
 use flate2::read::GzDecoder;
 
 use super::*;
@@ -104,4 +106,39 @@ async fn a_file_that_was_complete_before_a_crash_is_used_unless_it_is_damaged() 
         assert!(views.iter().all(|view| view.is_there));
         assert_eq!(log.stored.archived(), 3);
     }
+}
+
+/// The leaves that a search finds, newest first, in pages of two.
+async fn found(node: &TestNode, filter: &AccessFilter) -> Result<Vec<u64>, AppError> {
+    let mut leaves = Vec::new();
+    let mut range = node.access_log.range_to_search(filter).await?;
+    while !range.is_empty() {
+        let step = node.access_log.search_step(filter, Order::NewestFirst, range, 2).await?;
+        leaves.extend(step.found.iter().map(|leaf| leaf.n));
+        range = step.rest;
+    }
+    Ok(leaves)
+}
+
+#[tokio::test]
+async fn a_search_reads_the_archives_at_the_node_and_names_those_that_were_moved() {
+    let node = node_with_leaves(&[900, 800, 700, 500, 450, 10]).await;
+    let ago = |days| Some(earlier(comity_system::now(), days * DAY));
+    let all = AccessFilter { until: ago(5), ..AccessFilter::default() };
+    let some = AccessFilter { since: ago(750), until: ago(480), ..AccessFilter::default() };
+    for age in [600, 400] {
+        node.retain_access_log(Some(age * DAY)).await.unwrap();
+        assert_eq!(found(&node, &all).await.unwrap(), [5, 4, 3, 2, 1, 0]);
+        assert_eq!(found(&node, &some).await.unwrap(), [3, 2]);
+        assert_eq!(node.access_log.unsearched_before(&all).await.unwrap(), 0);
+    }
+
+    let older = node.access_log.archived_segments(0).await.unwrap().remove(0).segment;
+    let node = node.restart().await;
+    let path = node.access_log.settings.archive_dir.join(&older.file);
+    std::fs::write(&path, "something else").unwrap();
+    assert_eq!(found(&node, &all).await.unwrap_err().reason(), Reason::LeafArchived);
+    std::fs::remove_file(path).unwrap();
+    assert_eq!(found(&node, &all).await.unwrap(), [5, 4, 3]);
+    assert_eq!(node.access_log.unsearched_before(&all).await.unwrap(), 3);
 }

@@ -14,6 +14,7 @@ use tokio::sync::watch;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::access_log::AccessLog;
+use crate::access_log::searching::Searched;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
@@ -21,10 +22,10 @@ use crate::error::{AppError, InternalError};
 pub(crate) const STEP_LEAVES: usize = 32;
 /// An answer ends when its leaves reach this size. The last leaf may exceed it.
 const ANSWER_FULL_BYTES: usize = 4 * 1024 * 1024;
-/// The most leaves that one query scans, however few match, so that no query occupies the store for long.
-pub(crate) const SCAN_LEAVES: u64 = 65_536;
 /// The most ranges that are scanned for one answer. The page token says where to continue.
 const ANSWER_MAX_SCANS: usize = 64;
+/// As how many of those an archive counts.
+const SCANS_OF_ARCHIVE: usize = 8;
 
 /// How often a check reports its progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
@@ -40,7 +41,7 @@ pub struct LogCheck {
     pub faults: Option<Vec<String>>,
 }
 
-/// A leaf, or only its hash if it is archived.
+/// A leaf, or only its hash if its archive is not at the node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReadLeaf {
     /// Exactly as it is hashed.
@@ -53,6 +54,19 @@ pub enum ReadLeaf {
 pub(crate) fn parse_record(stored: &StoredLeaf) -> Result<AccessRecord, AppError> {
     let corrupt = |problem: String| InternalError::Corrupt { what: "access record", problem };
     Ok(stored.record().map_err(|e| corrupt(e.to_string()))?)
+}
+
+fn within_one_answer(leaves: &[StoredLeaf], range: Range<u64>) -> Vec<(u64, ReadLeaf)> {
+    let mut answer = Vec::new();
+    let mut bytes = 0;
+    for StoredLeaf { n, leaf } in leaves.iter().filter(|stored| range.contains(&stored.n)) {
+        bytes += leaf.record.len() + leaf.annex.len();
+        if bytes > ANSWER_FULL_BYTES && !answer.is_empty() {
+            break;
+        }
+        answer.push((*n, ReadLeaf::Here(leaf.clone())));
+    }
+    answer
 }
 
 impl AccessLog {
@@ -68,44 +82,38 @@ impl AccessLog {
         before: Option<u64>,
         limit: usize,
     ) -> Result<(Vec<(u64, AccessRecord)>, Option<u64>), AppError> {
-        let Range { start, mut end } = self.matching_range(filter).await?;
-        end = end.min(before.unwrap_or(u64::MAX));
-        let (mut records, mut bytes, mut stretches) = (Vec::new(), 0, 0);
-        while end > start && records.len() < limit && bytes < ANSWER_FULL_BYTES && stretches < ANSWER_MAX_SCANS {
-            let stretch = end.saturating_sub(SCAN_LEAVES).max(start)..end;
+        let Range { start, end } = self.range_to_search(filter).await?;
+        let mut range = start..end.min(before.unwrap_or(u64::MAX));
+        let mut records = Vec::new();
+        let mut bytes = 0;
+        let mut scans = 0;
+        while !range.is_empty() && records.len() < limit && bytes < ANSWER_FULL_BYTES && scans < ANSWER_MAX_SCANS {
             let step = STEP_LEAVES.min(limit - records.len());
-            let found = self.stored.query(filter, Order::NewestFirst, stretch.clone(), step).await;
-            let found = found.map_err(AppError::of_search)?;
-            end = match found.last() {
-                Some(last) if found.len() == step => last.n,
-                _ => stretch.start,
-            };
-            stretches += usize::from(end == stretch.start);
+            let Searched { found, rest, was_archive } =
+                self.search_step(filter, Order::NewestFirst, range, step).await?;
+            range = rest;
+            if found.len() < step {
+                scans += if was_archive { SCANS_OF_ARCHIVE } else { 1 };
+            }
             for stored in found {
                 bytes += stored.leaf.record.len();
                 records.push((stored.n, parse_record(&stored)?));
             }
         }
-        Ok((records, Some(end).filter(|end| *end > start)))
+        Ok((records, (!range.is_empty()).then_some(range.end)))
     }
 
-    /// The range of leaves in the filter's period.
-    pub(crate) async fn matching_range(&self, filter: &AccessFilter) -> Result<Range<u64>, AppError> {
-        let log = &self.stored;
-        let size = log.head().size;
-        let start = match filter.since {
-            None => 0,
-            Some(since) => log.first_since(since).await.map_err(AppError::of_search)?.unwrap_or(size),
-        };
-        let end = match filter.until {
-            None => size,
-            Some(until) => log.last_until(until).await.map_err(AppError::of_search)?.map_or(0, |last| last + 1),
-        };
-        Ok(start..end)
+    /// The leaf before which a search can lack leaves, because their archives are not at the node. 0 if it lacks none.
+    ///
+    /// # Errors
+    /// The log cannot be read.
+    #[boxed]
+    pub async fn unsearched_before(&self, filter: &AccessFilter) -> Result<u64, AppError> {
+        self.end_of_moved_archives(&self.range_to_search(filter).await?).await
     }
 
-    /// Up to `limit` leaves from `first` on, exactly as they are hashed; fewer if they are large. For archived leaves
-    /// only the hash is returned.
+    /// Up to `limit` leaves from `first` on, exactly as they are hashed; fewer if they are large. Of an archive that
+    /// is missing or changed, only the hashes are returned.
     ///
     /// # Errors
     /// The log cannot be read.
@@ -128,7 +136,14 @@ impl AccessLog {
         archived: u64,
     ) -> Result<Vec<(u64, ReadLeaf)>, AppError> {
         if first < archived {
-            let end = archived.min(first.saturating_add(limit as u64));
+            let segment = self.segment_with(first).await?;
+            let end = segment.as_ref().map_or(archived, |it| it.end).min(first.saturating_add(limit as u64));
+            // The reader learns of a changed file from the list of archives.
+            if let Some(segment) = &segment
+                && let Ok(Some(leaves)) = self.leaves_of_archive(segment).await
+            {
+                return Ok(within_one_answer(&leaves, first..end));
+            }
             let hashes = self.stored.leaf_hashes(first, end).await.map_err(InternalError::from)?;
             // Leaves that record a loss or an archive stay in the store.
             let kept = self.stored.kept_leaves(first..end).await.map_err(InternalError::from)?;

@@ -7,12 +7,12 @@
 
 use comity_core::SpiffeId;
 use comity_core::access::{AccessRecord, Touched};
-use comity_core::reason::Reason;
 use comity_store::access_log::{AccessFilter, Head, Order};
 use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
-use crate::access_log::reading::{SCAN_LEAVES, STEP_LEAVES, parse_record};
+use crate::access_log::reading::{STEP_LEAVES, parse_record};
+use crate::access_log::searching::Searched;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::watchers::WatchPermit;
@@ -57,7 +57,7 @@ pub struct AccessWatch {
     next: u64,
     /// `None` when following the log.
     end: Option<u64>,
-    /// Leaves before this one were already archived when the watch began.
+    /// When the watch began, archives with leaves before this one were not at the node.
     archived: u64,
     head: watch::Receiver<Head>,
     stopping: watch::Receiver<bool>,
@@ -89,9 +89,9 @@ impl AccessLog {
         let permit = self.readers.watch(&reader.who)?;
         let head = self.stored.watch();
         let size = head.borrow().size;
-        let archived = self.first_unarchived().await?;
-        let stretch = self.matching_range(&filter).await?;
+        let stretch = self.range_to_search(&filter).await?;
         let from = if reach.only_new { size } else { reach.from };
+        let archived = self.end_of_moved_archives(&(from.max(stretch.start)..stretch.end)).await?;
         Ok(AccessWatch {
             // `since` may be in the future, so skip no further than the current size.
             next: from.max(stretch.start.min(size)),
@@ -114,7 +114,7 @@ impl AccessWatch {
         self.next
     }
 
-    /// Leaves before this one are archived, and are not read.
+    /// Leaves before this one can be missing, because their archives are not at the node.
     pub fn archived(&self) -> u64 {
         self.archived
     }
@@ -127,7 +127,7 @@ impl AccessWatch {
     /// Waits for the next records. Returns `None` when all were shown or the node stops.
     ///
     /// # Errors
-    /// The log cannot be read, or the next leaves were archived meanwhile. A new watch reports them as archived.
+    /// The log or one of its archives cannot be read.
     #[boxed]
     pub async fn next(&mut self) -> Result<Option<AccessBatch>, AppError> {
         loop {
@@ -161,28 +161,15 @@ impl AccessWatch {
 
     /// A batch of matching records before `end`. INVARIANT: each leaf before `next` was shown or does not match.
     async fn read_to(&mut self, end: u64) -> Result<Vec<(u64, AccessRecord)>, AppError> {
-        let (mut records, mut bytes, begun) = (Vec::new(), 0, self.next);
+        let mut records = Vec::new();
+        let mut bytes = 0;
         while self.next < end && records.len() < BATCH_MAX_RECORDS && bytes < BATCH_FULL_BYTES {
-            let stretch = self.next..end.min(self.next.saturating_add(SCAN_LEAVES));
-            let found = self.log.stored.query(&self.filter, Order::OldestFirst, stretch.clone(), STEP_LEAVES).await;
-            let found = found.map_err(AppError::of_search)?;
-            self.next = match found.last() {
-                Some(last) if found.len() == STEP_LEAVES => last.n + 1,
-                _ => stretch.end,
-            };
+            let step = self.log.search_step(&self.filter, Order::OldestFirst, self.next..end, STEP_LEAVES);
+            let Searched { found, rest, .. } = step.await?;
+            self.next = rest.start;
             for stored in found {
                 bytes += stored.leaf.record.len();
                 records.push((stored.n, parse_record(&stored)?));
-            }
-        }
-        if begun < self.next {
-            let archived = self.log.first_unarchived().await?;
-            if archived > begun.max(self.archived) {
-                self.next = begun;
-                return Err(AppError::Conflict {
-                    reason: Reason::LeavesArchived,
-                    problem: format!("leaves before {archived} were archived while they were read: start again"),
-                });
             }
         }
         Ok(records)

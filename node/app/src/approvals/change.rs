@@ -108,7 +108,7 @@ impl Approvals {
         in_force.into_values().for_each(|policy| by_text.entry(policy.text).or_default().push(policy.party));
         let policies = by_text.into_iter().map(|(text, partners)| json!({"partners": partners, "text": text}));
         let mut returning = vec![("clearances", people), ("policies", Value::from_iter(policies))];
-        if let Some(hidden) = self.policies.uncounted(person).await? {
+        if let Some(hidden) = self.policies.uncounted_by_table(person).await? {
             let records = self.store.markings().count_records(&hidden).await.map_err(InternalError::Store)?;
             returning.push((Change::RECORDS, json!(records)));
         }

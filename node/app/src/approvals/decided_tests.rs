@@ -114,7 +114,7 @@ async fn the_declaration_of_a_loss_shows_its_two_people_what_returns() {
     let action = LogAction::DeclareLoss { lost: Vec::new(), reason: "The disk failed.".into() };
     let id = ask(&node, Ok(Asked::new(&admin, action, String::new(), None))).await;
     let policies = json!([{"partners": ["DE"], "text": text}]);
-    let returning = json!({"clearances": {"default": {"tier": "secret"}}, "policies": policies, "records": 0});
+    let returning = json!({"clearances": {"default": {"tier": "restricted"}}, "policies": policies, "records": 0});
     for (reader, expected) in [(admin, Some(&returning)), (approver(), Some(&returning)), (operator(), None)] {
         let view = node.approvals.approval(&reader, &id).await.unwrap();
         let change = node.approvals.approval_details(&reader, &view, 1).await.unwrap().details.change;

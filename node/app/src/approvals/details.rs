@@ -71,7 +71,6 @@ impl Approvals {
             }
             (Action::Policy(PolicyAction::Policies(shared)), None) => {
                 (details.policies, details.gained) = self.policies.preview_of(person, shared).await?;
-                details.suspended = self.policies.suspended_outside(shared).await?;
             }
             _ => {}
         }

@@ -21,7 +21,7 @@ use crate::ballots::undoing_tests::delist;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
 use crate::{Enclosures, NewDossier, Origin};
 
-pub(super) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
+pub(crate) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     let node = TestNode::with_rules(2).await;
     let proposal = node.draft().await.id;
     let entry = table(&node, proposal, None).await;
@@ -31,7 +31,7 @@ pub(super) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     (node, entry, created.unwrap().id)
 }
 
-pub(super) async fn ask(node: &TestNode, entry: &EntryId) -> Result<String, Reason> {
+pub(crate) async fn ask(node: &TestNode, entry: &EntryId) -> Result<String, Reason> {
     ask_adding(node, entry, &[]).await
 }
 
@@ -49,12 +49,12 @@ async fn ask_adding(node: &TestNode, entry: &EntryId, add: &[RecordId]) -> Resul
     Ok(node.approvals.ask(asked).await.unwrap().approval.id)
 }
 
-pub(super) async fn approve(node: &TestNode, id: &str) -> Result<(), Reason> {
+pub(crate) async fn approve(node: &TestNode, id: &str) -> Result<(), Reason> {
     node.approve_with(id, SetDecision::default()).await.map(drop).map_err(|error| error.reason())
 }
 
 /// Returns the index.
-pub(super) async fn write(
+pub(crate) async fn write(
     node: &TestNode,
     who: SpiffeId,
     id: &str,

@@ -168,9 +168,7 @@ impl Approvals {
             Action::Policy(action) => {
                 self.policies.plan(occasion, action).await?;
                 self.records.cap_hidden_evidence(approver, action).await?;
-                let committed = self.policies.commit(occasion, action, approver).await;
-                let applied = committed.map_err(AppError::unsettled_unless_refused)?;
-                self.confirm_applied(action).await.map(|()| applied).map_err(AppError::unsettled)
+                self.policies.commit(occasion, action, approver).await.map_err(AppError::unsettled_unless_refused)
             }
             Action::Pins(action) => {
                 self.pins.commit(action, author, approver).await.map_err(AppError::unsettled_unless_refused)
@@ -179,6 +177,7 @@ impl Approvals {
                 let declared = match self.confirmation.plan_loss(occasion, lost, reason).await? {
                     LossPlan::Declare { lost } => {
                         self.pins.note_restored().await?;
+                        self.policies.unconfirm_all();
                         self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone()).await
                     }
                     LossPlan::Declared { leaf, incarnation } => {
@@ -186,7 +185,7 @@ impl Approvals {
                     }
                 };
                 let declared = declared.map_err(AppError::unsettled_unless_refused)?;
-                self.warn_of_restored_policies().await.map(|()| declared).map_err(AppError::unsettled)
+                self.policies.load_unconfirmed().await.map(|()| declared).map_err(AppError::unsettled)
             }
             Action::Set(_) => Err(is_a_set(&view.approval.id)),
         }

@@ -9,6 +9,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
+use comity_store::restriction_lines::Restriction;
 
 use crate::approvals::Approvals;
 use crate::approvals::attempt::{Attempt, Ending};
@@ -16,7 +17,7 @@ use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::view::{ApprovalView, SetDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::Struck;
+use crate::records::notes::{Note as _, Struck};
 
 /// After this time the caller is told that the set is running.
 const ANSWER_AFTER: Duration = Duration::from_secs(4);
@@ -109,11 +110,17 @@ impl Approvals {
 
     async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &SetAction) -> Result<(), AppError> {
         let struck = self.item_states(id).await?.into_iter().filter(|(_, state)| *state == ItemState::Struck);
-        let notes = struck.filter_map(|(number, _)| {
-            let CommandAction::Table { proposal, version, .. } = set.item(number)? else { return None };
-            Some((*proposal, Struck { approval: id.to_owned(), version: *version }))
-        });
-        let notes = notes.collect();
-        self.records.add_notes(approver, notes).await
+        let mut notes = Vec::new();
+        let mut restrictions = Vec::new();
+        for (number, _) in struck {
+            if let Some(&CommandAction::Table { proposal, version, .. }) = set.item(number) {
+                notes.push(Struck { approval: id.to_owned(), version }.to_stored(proposal.to_string(), approver));
+                restrictions.push(Restriction::Excluded { record: proposal, version, approval: id.to_owned() });
+            }
+        }
+        if notes.is_empty() {
+            return Ok(());
+        }
+        Ok(self.store.restrictions().add(notes, None, restrictions).await?)
     }
 }

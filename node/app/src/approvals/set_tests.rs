@@ -390,3 +390,17 @@ async fn a_set_of_several_steps_is_carried_out_whole() {
     assert_eq!(done.set.unwrap().counts, SetCounts { items: 130, done: 129, not_done: 0, struck: 1 });
     assert_eq!(node.ballots.ballots(true, None, 200).await.unwrap().len(), 129);
 }
+
+#[tokio::test]
+async fn a_draft_that_was_struck_after_the_backup_is_still_marked() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &NAMES[..2]).await;
+    let backup = node.back_up();
+    let first = waiting_tablings(&node, &ids).await;
+    node.approve_with(&first, striking(&[2])).await.unwrap();
+
+    let node = node.restore(&backup).await;
+    let second = waiting_tablings(&node, &ids[1..]).await;
+    let attention = &items(&node, &second).await[0].attention;
+    assert!(attention.iter().any(|it| it.code().starts_with("STRUCK")), "{attention:?}");
+}

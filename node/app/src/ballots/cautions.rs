@@ -95,11 +95,6 @@ impl Ballots {
             found.extend(self.records.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, true).await?);
         }
-        if let Motion::Admit { member: row } = motion
-            && self.members.party(row.member).is_some()
-        {
-            found.push(Attention::SharesReturn { party: row.member });
-        }
         if let Motion::Merge { entry, into } = motion {
             found.extend(self.cautions_of_merger(entry, into).await?);
         }

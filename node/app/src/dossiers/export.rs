@@ -96,7 +96,7 @@ impl Dossiers {
             proof_sha256: enclosures.proof_sha256,
         };
         let files = dossier.sign(&self.members.keys().node).map_err(not_made)?;
-        self.note_written(approval, written, list.size, &ties).await?;
+        self.note_written(approval, selection, written, list.size, &ties).await?;
         Ok(files)
     }
 

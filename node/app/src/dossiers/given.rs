@@ -13,6 +13,7 @@ use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, Given, named_entries};
 use comity_store::approvals::Approval;
 use comity_store::markings::MarkedVersion;
+use comity_store::restriction_lines::{GivenDossier, Restriction};
 use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
@@ -27,13 +28,13 @@ use crate::records::notes::Note;
 /// A note that a dossier was written. Its key is the id of the approval.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Written {
+pub(crate) struct Written {
     /// The first time.
-    pub(super) at: Timestamp,
+    pub(crate) at: Timestamp,
     /// How many publications its proof had then.
-    pub(super) list_size: u64,
+    pub(crate) list_size: u64,
     /// The entries that any copy of it names.
-    pub(super) network: BTreeSet<EntryId>,
+    pub(crate) network: BTreeSet<EntryId>,
 }
 
 impl Note for Written {
@@ -263,6 +264,7 @@ impl Dossiers {
     pub(super) async fn note_written(
         &self,
         approval: &Approval,
+        selection: &Selection,
         at: Timestamp,
         list_size: u64,
         ties: &[Tie],
@@ -273,7 +275,17 @@ impl Dossiers {
         }
         let mut written = first.unwrap_or(Written { at, list_size, network: BTreeSet::new() });
         written.network.extend(named_entries(ties));
-        self.records.add_notes(&approval.author, vec![(&approval.id, written)]).await
+        let given = GivenDossier {
+            approval: approval.id.clone(),
+            requested: approval.created,
+            entry: selection.entry.clone(),
+            intended_use: selection.intended_use,
+            list_size: written.list_size,
+            network: written.network.clone(),
+            exhibits: selection.exhibits.clone(),
+        };
+        let note = written.to_stored(approval.id.clone(), &approval.author);
+        Ok(self.store.restrictions().add(vec![note], None, vec![Restriction::Dossier(given)]).await?)
     }
 
     /// Whether a dossier of this time may have been written without a note: by a version before 0.5.0, or before a

@@ -147,6 +147,7 @@ fn because(delivery: Delivery, level: Level) -> Vec<String> {
         Some(NoAccess::Withdrawn) => TAKEN_BACK,
         _ if delivery.view().is_some() || level.action.is_none() => return level.because,
         Some(NoAccess::Annulled) => "annulled",
+        Some(NoAccess::BeforeExpulsion) => "before-expulsion",
         Some(NoAccess::UnseenCondition) => "unseen-condition",
         Some(NoAccess::Withheld) => "withheld",
         _ => return level.because,

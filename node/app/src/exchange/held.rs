@@ -116,7 +116,7 @@ impl Exchange {
             if ends_pause {
                 decisions.no_longer_withheld.insert(candidate.record);
             }
-            if decision.delivery == Delivery::Nothing(NoAccess::Policy) {
+            if decision.delivery == Delivery::Nothing(NoAccess::Policy) && !self.policies.is_unconfirmed(partner) {
                 decisions.ended_by_policy.insert(candidate.record);
             }
             let is_settled = match decision.delivery {

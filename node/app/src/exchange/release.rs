@@ -12,9 +12,11 @@ use std::collections::BTreeMap;
 
 use comity_core::access::{ExchangedPage, Touched};
 use comity_core::canonical::Hex32;
+use comity_core::no_access::NoAccess;
 use comity_core::release::{Action as View, Party, PartyStatus};
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
 use comity_core::{MemberId, RecordId, merkle};
+use comity_policy::Delivery;
 use comity_store::outbox::{Candidate, Decided, ReleasedChange};
 
 use crate::boxed::boxed;
@@ -47,7 +49,7 @@ pub struct Page {
 #[derive(Debug, Default)]
 pub struct NextPage {
     pub page: Option<Page>,
-    /// The node does not follow the roster, so more may be due once it does.
+    /// The node does not follow the roster, or the partner's policy is unconfirmed. More may be due once that ends.
     pub is_holding_back: bool,
     /// The partner must first report what it has from a lost store, so more may be due once it has.
     pub awaits_report: bool,
@@ -60,6 +62,9 @@ enum Turn {
     /// Those that the partner once got and may not have any more. It got them under no newer roster than this node's,
     /// so the reason is not one that a missed entry would undo.
     Retractions,
+    /// Those of [`Self::Retractions`] that no policy has a part in. The partner's own is unconfirmed, and may be
+    /// narrower than the one that a restore has lost.
+    EndedShares,
     /// Those of withdrawn and recalled records. Any other item could replace or retract a version that this store has
     /// lost, and of which the partner has not yet told it.
     Withdrawals,
@@ -107,15 +112,19 @@ impl Exchange {
         let began = tokio::time::Instant::now();
         let mut paging = state.paging.lock().await;
         // Before the roster is read, so that it has all that this node knew to be decided.
-        let is_holding_back = !self.consensus.settled_roster_standing().await.allows_releases();
+        let is_behind = !self.consensus.settled_roster_standing().await.allows_releases();
         let steady = self.policies.lock_pages(partner).await;
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
         let resume_point = self.store.outbox().resume_point(partner).await.map_err(InternalError::Store)?;
         let awaits_report = party.status == PartyStatus::Active && resume_point.is_some_and(|it| it.awaits_report());
-        let turn = match (awaits_report, is_holding_back) {
-            (true, _) => Turn::Withdrawals,
-            (false, true) => Turn::Retractions,
-            (false, false) => Turn::All,
+        self.policies.note_expulsions().await?;
+        let is_unconfirmed = party.status == PartyStatus::Active && self.policies.is_unconfirmed(partner);
+        let is_holding_back = is_behind || is_unconfirmed;
+        let turn = match (awaits_report, is_unconfirmed, is_behind) {
+            (true, _, _) => Turn::Withdrawals,
+            (false, true, _) => Turn::EndedShares,
+            (false, false, true) => Turn::Retractions,
+            (false, false, false) => Turn::All,
         };
         let released = match party.status {
             PartyStatus::Active => self.release_after(&party, sent, &state, &mut paging, turn).await?,
@@ -162,7 +171,7 @@ impl Exchange {
         if released.first().is_some_and(|first| first.row.number != sent + 1) {
             return match turn {
                 Turn::All => self.release_again(party, sent, paging.fits).await,
-                Turn::Retractions | Turn::Withdrawals => Ok(Vec::new()),
+                Turn::Retractions | Turn::EndedShares | Turn::Withdrawals => Ok(Vec::new()),
             };
         }
         Ok(released)
@@ -216,7 +225,8 @@ impl Exchange {
         if rows.is_empty() {
             return Ok(Vec::new());
         }
-        let decided = self.decide_rows(party, rows).await?;
+        let mut decided = self.decide_rows(party, rows).await?;
+        decided.retain(|(_, decision)| turn != Turn::EndedShares || has_ended_whatever_the_policy(decision.delivery));
         let refused = decided.iter().filter(|(_, decision)| decision.delivery.view().is_none());
         let refused: Vec<RecordId> = refused.map(|(row, _)| row.record).collect();
         let once_sent =
@@ -299,6 +309,11 @@ impl Exchange {
         let sent = SentPage { last_number, root: statement.root };
         Ok(Page { envelope, items, next_cursor, sent, touched })
     }
+}
+
+fn has_ended_whatever_the_policy(delivery: Delivery) -> bool {
+    use NoAccess::{AboveCeiling, Expired, NotReleasable, Withdrawn};
+    matches!(delivery, Delivery::Nothing(Withdrawn | NotReleasable | Expired | AboveCeiling))
 }
 
 fn upsert(views: Option<Views>, level: View, candidate: &Candidate, decision: Decision) -> (Change, Touched) {

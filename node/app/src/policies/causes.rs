@@ -44,6 +44,7 @@ impl Policies {
         Ok(match cause {
             NoAccess::Withdrawn => Some(Obstacle::Withdrawn { record }),
             NoAccess::Withheld => Some(Obstacle::ShareWithheld { party }),
+            NoAccess::BeforeExpulsion => Some(Obstacle::BeforeExpulsion { party }),
             NoAccess::UnseenCondition => Some(Obstacle::UnseenCondition { party }),
             NoAccess::Annulled if self.may_know_annulment(reader, candidate).await? => {
                 Some(Obstacle::Annulled { record })

@@ -4,6 +4,7 @@ use comity_core::access::Touched;
 use comity_core::clearance::{Clearance, People};
 use comity_core::reason::Reason;
 use comity_core::release::{Action as View, RecordHeader};
+use comity_core::warning::Warning;
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
 use comity_store::markings::{HiddenMarkings, MarkedVersion};
@@ -15,10 +16,33 @@ use crate::policies::Policies;
 impl Policies {
     /// How far a person of this member is cleared.
     pub(crate) fn clearance(&self, person: &SpiffeId) -> Clearance {
+        if self.are_people_unconfirmed() {
+            return People::all_cleared_to(Tier::Public).default;
+        }
+        self.clearance_in_table(person)
+    }
+
+    /// The same by the table in the store, even if a restore has brought that back and nobody has confirmed it.
+    fn clearance_in_table(&self, person: &SpiffeId) -> Clearance {
         match self.people.load().as_ref() {
             Some(people) => people.of(person),
             None => People::before_any(self.members.roster_row().ceiling).default,
         }
+    }
+
+    /// The warning if the node has records that nobody can read, because no table of people was ever applied.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn warning_without_table(&self) -> Result<Option<Warning>, AppError> {
+        if self.people.load().is_some() {
+            return Ok(None);
+        }
+        let cleared = People::before_any(self.members.roster_row().ceiling).default.tier;
+        let is_above = |marking: &Marking| marking.tier > cleared;
+        let has_higher = self.store.markings().is_any_in_use(&is_above).await.map_err(InternalError::Store)?;
+        Ok(has_higher.then_some(Warning::NoTableOfPeople))
     }
 
     /// The names of the people who have a display name, each with it.
@@ -31,13 +55,16 @@ impl Policies {
     /// Whether this is an auditor who may see the titles of records.
     pub fn audits_titles(&self, person: &SpiffeId) -> bool {
         let people = self.people.load_full();
-        person.role() == Role::Auditor && people.iter().any(|table| table.row(person.name()).sees_titles)
+        person.role() == Role::Auditor
+            && !self.are_people_unconfirmed()
+            && people.iter().any(|table| table.row(person.name()).sees_titles)
     }
 
     /// INVARIANT: nobody approves a table that extends their own rights.
     pub(crate) fn ensure_not_own_rights(&self, approver: &SpiffeId, document: &str) -> Result<(), AppError> {
         let in_force = self.people.load_full().as_ref().clone();
-        let before = in_force.unwrap_or_else(|| People::before_any(self.members.roster_row().ceiling));
+        // The first table is judged against the ceiling. Otherwise a ministry's only approver could not approve it.
+        let before = in_force.unwrap_or_else(|| People::all_cleared_to(self.members.roster_row().ceiling));
         if !People::from_json(document.as_bytes())?.gives_more_to(approver.name(), &before) {
             return Ok(());
         }
@@ -53,8 +80,9 @@ impl Policies {
     pub(crate) fn may_see(&self, person: &SpiffeId, view: View, header: &RecordHeader, held: Option<Held>) -> bool {
         let clearance = self.clearance(person);
         let now = comity_system::now();
-        comity_policy::decide_local(self.members.member(), person.role(), &clearance, view, header, held.as_ref(), now)
-            .allow
+        let own = self.members.member();
+        let decision = comity_policy::decide_local(own, person.role(), &clearance, view, header, held.as_ref(), now);
+        decision.allow && !self.are_people_unconfirmed()
     }
 
     /// Whether a person may know that one of this member's records exists, by the marking of one version.
@@ -91,7 +119,16 @@ impl Policies {
     /// The store cannot be read.
     #[boxed]
     pub async fn uncounted(&self, person: &SpiffeId) -> Result<Option<HiddenMarkings>, AppError> {
-        let clearance = self.clearance(person);
+        if self.are_people_unconfirmed() {
+            return Ok(None);
+        }
+        self.uncounted_by_table(person).await
+    }
+
+    /// The same by the table that a restore has brought back. Whoever declares the loss needs one total, to notice a
+    /// wrong backup.
+    pub(crate) async fn uncounted_by_table(&self, person: &SpiffeId) -> Result<Option<HiddenMarkings>, AppError> {
+        let clearance = self.clearance_in_table(person);
         if clearance.tier < self.members.roster_row().ceiling {
             return Ok(None);
         }
@@ -102,6 +139,7 @@ impl Policies {
     pub(crate) fn is_cleared(&self, person: &SpiffeId, originator: MemberId, marking: &Marking, at: Timestamp) -> bool {
         let tier = self.equivalences.tier(originator, marking, at);
         matches!(person.role(), Role::Operator | Role::Approver)
+            && !self.are_people_unconfirmed()
             && self.clearance(person).lacks(tier, marking).is_none()
     }
 

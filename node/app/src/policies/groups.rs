@@ -135,12 +135,6 @@ impl Policies {
         Ok(changed)
     }
 
-    /// The suspended members of a policy's groups that do not get it.
-    pub(crate) async fn suspended_outside(&self, shared: &SharedPolicy) -> Result<Vec<MemberId>, AppError> {
-        let (groups, parties) = (self.groups().await?, Vec::from_iter(shared.replaces.keys().copied()));
-        Ok(PartyGroup::suspended_except(groups.iter().filter(|it| shared.groups.contains_key(&it.name)), &parties))
-    }
-
     /// Begins with `@all`.
     async fn stored_groups(&self) -> Result<Vec<StoredGroup>, AppError> {
         let stored = self.store.party_groups().all().await.map_err(InternalError::Store)?;

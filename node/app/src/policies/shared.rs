@@ -140,7 +140,8 @@ impl Policies {
             let problem = FieldProblem::none_or_too_many(named.len(), PartyGroup::MEMBERS_MAX);
             return Err(Violations::one("parties", problem).into());
         }
-        Expansion::of(named, &self.groups().await?).map_err(|unusable| {
+        let groups: Vec<PartyGroup> = self.groups().await?.into_iter().map(PartyGroup::including_suspended).collect();
+        Expansion::of(named, &groups).map_err(|unusable| {
             let problem = match unusable {
                 UnusableGroup::Unknown(_) => FieldProblem::NotFound,
                 UnusableGroup::Empty(_) => FieldProblem::Empty,

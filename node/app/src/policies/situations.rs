@@ -44,6 +44,7 @@ impl Policies {
         let all: BTreeSet<RecordId> = candidates.iter().map(|candidate| candidate.record).collect();
         let shared: Vec<RecordId> = candidates.iter().filter(|it| it.share.is_some()).map(|it| it.record).collect();
         let annulled = self.shared_before_annulment(party.member, candidates).await?;
+        let expelled = self.shared_before_expulsion(party.member, &shared).await?;
         let caps = self.caps(party.member, &shared).await?;
         let restored = self.shared_before_restore(party.member, &all, reading).await?;
         let mut taken_back = BTreeSet::new();
@@ -51,7 +52,8 @@ impl Policies {
         if !is_active {
             taken_back = outbox.taken_back_among(party.member, &all).await.map_err(InternalError::Store)?;
         }
-        let mut wanted = if is_active && reading != Reading::ForPeople { &annulled | &restored } else { all };
+        let mut wanted =
+            if is_active && reading != Reading::ForPeople { &(&annulled | &expelled) | &restored } else { all };
         wanted.extend(candidates.iter().filter(|it| it.reported.is_some()).map(|it| it.record));
         let mut last_items = outbox.last_items(party.member, &wanted).await.map_err(InternalError::Store)?;
         if let Reading::ForPage { asked_after: Some(number) } = reading {
@@ -61,6 +63,7 @@ impl Policies {
             let record = &candidate.record;
             let pauses = Pauses {
                 by_annulment: annulled.contains(record),
+                by_expulsion: expelled.contains(record),
                 by_condition: caps.get(record).copied(),
                 by_restore: restored.contains(record),
             };
@@ -139,7 +142,7 @@ fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) 
     if item.is_unconfirmed {
         return Holding::Unconfirmed(item.level);
     }
-    let share = candidate.share.as_ref().filter(|_| pauses.by_annulment || pauses.by_restore);
+    let share = candidate.share.as_ref().filter(|_| pauses.freezing().is_some() || pauses.by_restore);
     let has_terms = share.and_then(|share| is_within_terms(share, item, &candidate.links));
     Holding::Copy(HeldCopy {
         view: item.level,

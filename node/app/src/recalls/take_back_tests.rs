@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::approval::Attention;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::{GrantDecision, IntendedUse};
@@ -333,13 +334,14 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
 
 #[tokio::test]
 async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_return() {
-    for verb in ["suspend", "expel"] {
+    // An expulsion has paused the share, so no policy gives more of it.
+    for (verb, gained) in [("suspend", 1), ("expel", 0)] {
         let node = node().await;
         shared(&node, "restricted").await;
         decide_on_germany(&node, verb).await;
         let wider = policy("DE", &["discover", "read", "read_sources"]);
         let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await;
-        assert_eq!(simulation.unwrap().unwrap().gained, 1);
+        assert_eq!(simulation.unwrap().unwrap().gained, gained);
         node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
     }
 }
@@ -424,4 +426,41 @@ async fn a_share_with_a_suspended_party_is_refused_alike_for_a_hidden_record_and
     };
     assert!(refusal(hidden).await.contains("suspended"));
     assert_eq!(refusal(hidden).await, refusal(proposal_id(member("FR"), 9)).await);
+}
+
+#[tokio::test]
+async fn after_a_loss_nobody_reads_and_nothing_is_released_until_a_policy_officer_has_acted() {
+    let node = node().await;
+    let id = shared(&node, "restricted").await;
+    let (lost, reason, signature) = Default::default();
+    let loss =
+        DeclaredLoss { incarnation: 2, lost, declared_by: operator(), approved_by: operator(), reason, signature };
+    let record = AccessRecord::new(comity_system::now(), "this node", "declare loss");
+    node.store.access_log().open_incarnation(AccessRecord { loss: Some(loss.into()), ..record }).await.unwrap();
+    let node = node.restart().await;
+    let [mut germany, mut canada] = ["DE", "CA"].map(|code| Partner::of(&node, code));
+    assert!(node.records.visible(&operator(), id).await.is_err());
+    assert_eq!(germany.fetch().await, [].into());
+
+    node.approve(ask_policy(&node, "DE", &["discover", "read"]).await).await;
+    assert_eq!(germany.fetch().await, [(id, COPY)].into());
+    assert_eq!(canada.fetch().await, [].into());
+    assert!(node.records.visible(&operator(), id).await.is_err());
+
+    node.policies.confirm_all().await.unwrap();
+    assert_eq!(canada.fetch().await, [(id, COPY)].into());
+    assert!(node.records.visible(&operator(), id).await.is_ok());
+}
+
+#[tokio::test]
+async fn an_expulsion_pauses_only_that_states_shares_and_unconfirms_its_policy() {
+    let node = node().await;
+    let id = shared(&node, "restricted").await;
+    decide_on_germany(&node, "expel").await;
+    let node = node.restart().await;
+    for (party, is_paused) in [("DE", true), ("CA", false)] {
+        let paused = node.store.expulsions().paused_among(member(party), &[id]).await.unwrap();
+        assert_eq!(paused.contains(&id), is_paused, "{party}");
+        assert_eq!(node.policies.is_unconfirmed(member(party)), is_paused, "{party}");
+    }
 }

@@ -6,9 +6,10 @@ use comity_core::action::{PolicyAction, RecordAction};
 use comity_core::approval::Attention;
 use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
-use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations, canonical};
+use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_policy::Cap;
-use comity_store::judgements::Judgement;
+use comity_store::records::StoredRecord;
+use comity_store::restriction_lines::Restriction;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -48,14 +49,20 @@ impl Records {
         let last = self.store.judgements().history(Conditions::KIND, &matter, None, 1).await;
         let expected = last.map_err(InternalError::Store)?.first().map_or(0, |last| last.position);
         let mut conditions = self.stored_conditions(id).await?;
-        // A national wording may mean a higher tier, and its meaning can change.
-        let (marking, at) = (row.document.marking(), comity_system::now());
-        let tier = self.policies.equivalences.tier(id.originator(), marking, row.written);
-        let marking = Marking { tier, national: None, ..marking.clone() };
+        let before = conditions.count();
+        let marking = self.marking_of_condition(&row);
         conditions.change(change, (author.name(), &marking), |it| self.may_read_condition(author, it))?;
-        let (document, author) = (canonical::to_vec(&conditions), author.clone());
-        let note = Judgement { position: 0, kind: Conditions::KIND, matter, document, author, at };
-        Ok(self.store.judgements().add(vec![note], Some(expected)).await?)
+        let added = (conditions.count() > before).then_some(Restriction::Condition { record: id });
+        let note = conditions.to_stored(matter, author);
+        Ok(self.store.restrictions().add(vec![note], Some(expected), added.into_iter().collect()).await?)
+    }
+
+    /// The marking of a condition that a record gets now. A national wording may mean a higher tier, and its meaning
+    /// can change.
+    pub(crate) fn marking_of_condition(&self, row: &StoredRecord) -> Marking {
+        let marking = row.document.marking();
+        let tier = self.policies.equivalences.tier(row.id.originator(), marking, row.written);
+        Marking { tier, national: None, ..marking.clone() }
     }
 
     /// The conditions of a record. The caller has checked that the reader may see the record.
@@ -153,7 +160,7 @@ impl Records {
         Ok(has_changed && self.has_condition(record).await?)
     }
 
-    pub(super) async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {
+    pub(crate) async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {
         if id.kind() != RecordKind::Evidence {
             return Ok(Conditions::default());
         }

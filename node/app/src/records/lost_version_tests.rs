@@ -269,10 +269,9 @@ async fn a_record_that_was_withdrawn_after_the_backup_is_shown_so_and_can_be_wit
 
 #[tokio::test]
 async fn an_erasure_after_a_restore_names_the_partners_that_have_not_reported() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join(comity_store::RESTORED_FILE), "").unwrap();
-    let node = TestNode::in_folder(folder, 1).await;
+    let node = TestNode::new().await;
     let record = node.draft().await.id;
+    let node = node.restart_after(|folder| std::fs::write(folder.join(comity_store::RESTORED_FILE), "").unwrap()).await;
     let remains = async || node.recalls.remains(None, record).await.unwrap();
     let germany = Remainder::Unanswered { party: de() };
     assert!(!remains().await.contains(&germany));

@@ -116,6 +116,8 @@ impl Records {
         match plan {
             RecordPlan::Nothing => {}
             RecordPlan::Release { new, shares } => {
+                // An expulsion that is noted only later would pause these shares, too.
+                self.policies.note_expulsions().await?;
                 let notes = self.ends_of_pauses(occasion.author(), &shares).await?;
                 let approval = occasion.approval().map(|approval| approval.position);
                 // INVARIANT: this is one transaction, so a share that fails ends no pause.

@@ -36,12 +36,13 @@ pub(super) fn stays_behind(standing: RosterStanding) -> bool {
 pub(super) fn caution(standing: RosterStanding, now: Timestamp) -> Option<Attention> {
     match standing {
         RosterStanding::Confirmed => None,
-        RosterStanding::Unconfirmed { lasts, is_since_start } => {
+        RosterStanding::Unconfirmed { lasts, is_since_start } if standing.allows_releases() => {
             Some(Attention::RosterUnconfirmed { since: before(now, lasts), or_earlier: is_since_start })
         }
-        RosterStanding::Starting | RosterStanding::Behind { .. } | RosterStanding::Stopped => {
-            Some(Attention::ReleasesWait)
-        }
+        RosterStanding::Unconfirmed { .. }
+        | RosterStanding::Starting
+        | RosterStanding::Behind { .. }
+        | RosterStanding::Stopped => Some(Attention::ReleasesWait),
     }
 }
 

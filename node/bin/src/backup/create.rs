@@ -17,13 +17,13 @@ use zeroize::Zeroizing;
 
 use super::dump::{Dump, Server};
 use super::error::BackupError;
-use super::files::{self, BackupFile};
+use super::files::{self, BackupFile, Quality};
 use super::manifest::{DUMP, Manifest, STORE_KEY};
 use super::verify::describe;
 use super::{contents, damage, signers, writer};
 use crate::config::{Backup, Config};
 use crate::disk_space::free_bytes;
-use crate::signing_key_files;
+use crate::{jobs, signing_key_files};
 
 const MB: u64 = 1_000_000;
 /// A backup leaves so much room on a disk, which may be the node's.
@@ -31,29 +31,40 @@ const SPARE_BYTES: u64 = 100 * MB;
 /// How long to wait for other programs' transactions.
 const PATIENCE: Duration = Duration::from_secs(60);
 
+/// A backup that is written, and has no name yet.
+struct Written {
+    file: NewFile,
+    manifest: Manifest,
+    quality: Quality,
+    /// Whether the key that signed it is known to be the member's.
+    is_key_known: bool,
+}
+
 /// `print` gets the lines for the administrator.
 ///
 /// INVARIANT: old backups are deleted whether or not a new one can be made, because answers to recalls promise that.
+/// The one exception is [`files::best`].
 pub(super) fn back_up(
     config_path: &Path,
     config: &Config,
-    with_dump: bool,
     now: Timestamp,
     print: &mut dyn FnMut(&str),
 ) -> Result<(), BackupError> {
     let settings = config.backup.as_ref().ok_or_else(|| BackupError::NotConfigured { path: config_path.to_owned() })?;
     let mut deleted = Vec::new();
     // This makes room. What it cannot delete is tried again below.
-    delete(config, settings, &mut deleted, |file| file.is_expired(config, now)).ok();
-    let made = make(config_path, config, with_dump, settings, now, print);
+    delete(config, settings, now, &mut deleted, |file| file.is_expired(config, now)).ok();
+    let made = make(config_path, config, settings, now, print);
     let is_due = |file: &BackupFile| file.expires_before_next_run(config, now) && file.created_at != now;
-    let undeleted = delete(config, settings, &mut deleted, is_due);
+    let undeleted = delete(config, settings, now, &mut deleted, is_due);
     deleted.iter().for_each(|path| print(&format!("deleted {}", path.display())));
     if let (Err(_), Err(error @ BackupError::Delete { .. })) = (&made, &undeleted) {
         print(&with_causes(error));
     }
-    if let Some(warning) = files::warnings(config, now).iter().find(|it| matches!(it, Warning::BackupDamaged { .. })) {
-        print(&format!("warning: {warning}"));
+    for warning in files::warnings(config, now) {
+        if matches!(warning, Warning::BackupDamaged { .. } | Warning::BackupsNotDeleted { .. }) {
+            print(&format!("warning: {warning}"));
+        }
     }
     made.and(undeleted)
 }
@@ -62,14 +73,15 @@ pub(super) fn back_up(
 fn delete(
     config: &Config,
     settings: &Backup,
+    now: Timestamp,
     deleted: &mut Vec<PathBuf>,
     is_due: impl Fn(&BackupFile) -> bool,
 ) -> Result<(), BackupError> {
     let files = files::list(&settings.dir, config.member);
+    let files = files.map_err(|source| BackupError::Folder { path: settings.dir.clone(), source })?;
+    let best = files::best(&files, now).cloned();
     let mut result = Ok(());
-    for file in
-        files.map_err(|source| BackupError::Folder { path: settings.dir.clone(), source })?.into_iter().filter(is_due)
-    {
+    for file in files.into_iter().filter(|file| is_due(file) && Some(file) != best.as_ref()) {
         match fs::remove_file(&file.path) {
             Ok(()) => deleted.push(file.path),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
@@ -83,7 +95,6 @@ fn delete(
 fn make(
     config_path: &Path,
     config: &Config,
-    with_dump: bool,
     settings: &Backup,
     now: Timestamp,
     print: &mut dyn FnMut(&str),
@@ -104,20 +115,20 @@ fn make(
     let partial = folder.join(format!(".comity-{}.partial", config.member));
     // A crash may have left it, and its room may be needed.
     fs::remove_file(&partial).ok();
-    let written = write(config_path, config, with_dump, settings, now, &partial, print).and_then(
-        |(file, manifest, is_key_known)| {
-            let path = folder.join(files::name(config.member, now, !manifest.damage.is_empty()));
-            file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
-            Ok((path, manifest, is_key_known))
-        },
-    );
-    if let Err(BackupError::Store(OpenError::Store(_))) = &written {
+    let written = write(config_path, config, settings, now, &partial, print).and_then(|written| {
+        let Written { file, manifest, quality, is_key_known } = written;
+        let path = folder.join(files::name(config.member, now, quality));
+        file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
+        Ok((path, manifest, is_key_known))
+    });
+    // With PostgreSQL this error says that the server is down or refuses the node, which is no corruption.
+    if config.store.url.is_none() && matches!(written, Err(BackupError::Store(OpenError::Store(_)))) {
         // The store is too damaged to be opened. An empty file makes the node warn.
         File::options()
             .write(true)
             .create_new(true)
             .mode(0o600)
-            .open(folder.join(files::name(config.member, now, true)))
+            .open(folder.join(files::name(config.member, now, Quality::Damaged)))
             .ok();
     }
     // Closing alone would not unlock it while a child process has a copy of the descriptor.
@@ -132,16 +143,14 @@ fn make(
     if manifest.damage.is_empty() { Ok(()) } else { Err(BackupError::Damaged { path, damage: manifest.damage }) }
 }
 
-/// Writes the backup, and also returns whether the key that signed it is known to be the member's.
 fn write(
     config_path: &Path,
     config: &Config,
-    with_dump: bool,
     settings: &Backup,
     now: Timestamp,
     path: &Path,
     print: &mut dyn FnMut(&str),
-) -> Result<(NewFile, Manifest, bool), BackupError> {
+) -> Result<Written, BackupError> {
     let genesis = signers::read_genesis(&config.genesis)?;
     let key = signing_key_files::node_key(config, signers::current_node_key(config, &genesis))?;
     let federation = genesis.federation();
@@ -149,11 +158,12 @@ fn write(
     let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
     let mut snapshot = config.store.url.is_none().then(take).transpose()?;
     // The dump is made before the archives are read, because they must be at least as new as it is.
-    let (dump, store_key) = match (&snapshot, with_dump) {
-        (Some(_), true) => return Err(BackupError::NotPostgres),
-        (Some(snapshot), false) => (None, Zeroizing::new(snapshot.key().to_vec())),
-        (None, true) => Server::of(config, federation)?.dump_with_key().map(|(dump, key)| (Some(dump), key))?,
-        (None, false) => (None, Server::of(config, federation)?.key()?),
+    let (dump, store_key) = match (&snapshot, &config.store.url) {
+        (Some(snapshot), _) => (None, Zeroizing::new(snapshot.key().to_vec())),
+        (None, url) => {
+            let server = Server::of(config, url.as_deref().unwrap_or_default(), federation)?;
+            server.dump_with_key().map(|(dump, key)| (Some(dump), key))?
+        }
     };
     if let Some(Dump { additions, .. }) = dump.as_ref().filter(|dump| !dump.additions.is_empty()) {
         print(&format!(
@@ -177,6 +187,14 @@ fn write(
     let has_room_for_copy = free_bytes(&config.data_dir).is_none_or(|free| free >= needed + database_bytes);
     let archives = config.access_log.archive_folder(&config.data_dir);
     let damage = snapshot.as_mut().map(|snapshot| damage::find(snapshot, &archives, settings.archives_elsewhere));
+    let damage = damage.unwrap_or_default();
+    let quality = if !damage.is_empty() {
+        Quality::Damaged
+    } else if is_empty(snapshot.as_mut(), dump.as_ref())? {
+        Quality::Empty
+    } else {
+        Quality::Good
+    };
     let manifest = Manifest {
         federation,
         member: config.member,
@@ -187,7 +205,8 @@ fn write(
         has_database: snapshot.is_some(),
         has_dump: dump.is_some(),
         node_key: PublicKey(key.verifying_key()),
-        damage: damage.unwrap_or_default(),
+        damage,
+        jobs: jobs::to_remember(config_path, &config.data_dir),
         files: 0,
         bytes: 0,
         sums_sha256: Hex32([0; 32]),
@@ -208,5 +227,13 @@ fn write(
     });
     let manifest = written.map_err(unwritable)??;
     let is_key_known = signers::node_keys(config, &genesis).contains(&manifest.node_key);
-    Ok((file, manifest, is_key_known))
+    Ok(Written { file, manifest, quality, is_key_known })
+}
+
+/// Whether the store has neither a record nor a copy.
+fn is_empty(snapshot: Option<&mut Snapshot>, dump: Option<&Dump>) -> Result<bool, OpenError> {
+    match snapshot {
+        Some(snapshot) => Ok(snapshot.is_empty()?),
+        None => Ok(dump.is_some_and(|dump| dump.is_empty)),
+    }
 }

@@ -33,35 +33,28 @@ pub(super) struct Dump {
     pub(super) bytes: u64,
     /// What others have attached to the store's tables: see [`DumpScope::additions`].
     pub(super) additions: Vec<String>,
+    /// Whether the store has neither a record nor a copy.
+    pub(super) is_empty: bool,
 }
 
 /// A store in PostgreSQL.
 pub(super) struct Server<'a> {
     config: &'a Config,
+    url: &'a str,
     federation: Hex32,
     runtime: Runtime,
 }
 
 impl<'a> Server<'a> {
-    pub(super) fn of(config: &'a Config, federation: Hex32) -> Result<Self, BackupError> {
-        Ok(Self { config, federation, runtime: runtime()? })
-    }
-
-    /// Reads the file of the store's key, for a backup without a dump. Such a backup is made even while the server is
-    /// down.
-    pub(super) fn key(&self) -> Result<Zeroizing<Vec<u8>>, BackupError> {
-        let key = self.read_key()?;
-        match self.location().and_then(|location| self.test_key(&location, &key)) {
-            Err(error @ BackupError::WrongKey(_)) => Err(error),
-            Ok(()) | Err(_) => Ok(key),
-        }
+    pub(super) fn of(config: &'a Config, url: &'a str, federation: Hex32) -> Result<Self, BackupError> {
+        Ok(Self { config, url, federation, runtime: runtime()? })
     }
 
     /// INVARIANT: the key opens the database before and after the dump, and was not replaced in between.
     pub(super) fn dump_with_key(&self) -> Result<(Dump, Zeroizing<Vec<u8>>), BackupError> {
         let location = self.location()?;
         // The timer can fire during a recovery. A dump of what is there then must not become the newest backup.
-        let found = self.runtime.block_on(contents(&location)).map_err(OpenError::from)?;
+        let found = self.runtime.block_on(contents(&location)).map_err(BackupError::NoServer)?;
         if !matches!(found, Contents::Loaded { .. }) {
             return Err(BackupError::NotLoaded { found });
         }
@@ -77,9 +70,8 @@ impl<'a> Server<'a> {
 
     fn dump(&self, scope: DumpScope) -> Result<Dump, BackupError> {
         let Config { store, data_dir, .. } = self.config;
-        let url = store.url.as_deref().ok_or(BackupError::NotPostgres)?;
         let password = store.password_file.as_deref().map(store_password).transpose().map_err(Box::new)?;
-        let connection = ToolConnection::to(url, password.as_deref().map(String::as_str))?;
+        let connection = ToolConnection::to(self.url, password.as_deref().map(String::as_str))?;
         let unwritable = |source: io::Error| BackupError::Write { path: data_dir.clone(), source };
         let folder = tempfile::tempdir_in(data_dir).map_err(unwritable)?;
         let mut file = tempfile::tempfile_in(data_dir).map_err(unwritable)?;
@@ -90,7 +82,8 @@ impl<'a> Server<'a> {
             return Err(BackupError::DumpFailed);
         }
         file.rewind().map_err(unwritable)?;
-        Ok(Dump { bytes: file.metadata().map_err(unwritable)?.len(), file, additions: scope.additions })
+        let bytes = file.metadata().map_err(unwritable)?.len();
+        Ok(Dump { bytes, file, additions: scope.additions, is_empty: scope.is_empty })
     }
 
     fn location(&self) -> Result<StoreLocation, BackupError> {

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use comity_identity::SigningKeyError;
-use comity_store::{KeyFileError, OpenError};
+use comity_store::{KeyFileError, OpenError, StoreError};
 
 use super::key::KeyError;
 use super::manifest::{Damage, ForeignBackup};
@@ -40,8 +40,8 @@ pub(crate) enum BackupError {
     Delete { path: PathBuf, source: io::Error },
     #[error("{path} is no good backup: {}", damage.iter().map(ToString::to_string).collect::<Vec<_>>().join(". Also, "))]
     Damaged { path: PathBuf, damage: Vec<Damage> },
-    #[error("--pg-dump: the store is in SQLite, which every backup has: leave the option out")]
-    NotPostgres,
+    #[error("no backup was made, because the server of store.url cannot be read: repeat this when it answers")]
+    NoServer(#[source] StoreError),
     #[error("no backup was made, because pg_dump cannot be started: install the postgresql-client of your server")]
     NoPgDump(#[source] io::Error),
     #[error("no backup was made, because pg_dump failed: correct what it says above, and repeat this")]

@@ -39,9 +39,8 @@ pub(crate) fn card_file(setting: &str, index: usize) -> String {
     format!("config/{setting}-{index}")
 }
 
-/// What a backup lacks if the store is in PostgreSQL.
-pub(crate) const POSTGRES_NOTE: &str = "the PostgreSQL database is not in it: add --pg-dump, or back that up \
-    with the server's tools just before each backup, as docs/postgresql.md says";
+/// What a backup of a store in PostgreSQL lacks if a version before 0.9.0 has made it without a dump.
+pub(crate) const POSTGRES_NOTE: &str = "the PostgreSQL database is not in it, so it has no records";
 
 /// What the node signs about a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,6 +63,9 @@ pub(crate) struct Manifest {
     /// What the check of the store has found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) damage: Vec<Damage>,
+    /// The services of the jobs that ran beside the node, which a new machine needs again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) jobs: Vec<String>,
     /// How many files `SHA256SUMS` names, and their size.
     pub(crate) files: u64,
     pub(crate) bytes: u64,

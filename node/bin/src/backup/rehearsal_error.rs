@@ -12,9 +12,7 @@ pub(crate) enum RehearsalError {
     NeedsDatabase,
     #[error("--scratch-database: the store of this backup is in SQLite, so leave the option out")]
     NeedsNoDatabase,
-    #[error(
-        "this backup has no dump of PostgreSQL, so it cannot be rehearsed: make one with `comity-node backup --pg-dump`"
-    )]
+    #[error("this backup has no dump of PostgreSQL, so it cannot be rehearsed: make one with `comity-node backup`")]
     NoDump,
     #[error("--scratch-database: {0}")]
     Url(comity_store::UrlError),

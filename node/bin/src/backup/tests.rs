@@ -68,7 +68,7 @@ impl Stopped {
     }
 
     fn back_up(&self, day: i64) -> Result<PathBuf, BackupError> {
-        create::back_up(&self.at("node.toml"), &self.config, false, on(day), &mut |_| {})?;
+        create::back_up(&self.at("node.toml"), &self.config, on(day), &mut |_| {})?;
         Ok(files::list(&self.at("backups"), self.config.member).unwrap().pop().unwrap().path)
     }
 
@@ -243,10 +243,11 @@ fn damage_is_a_warning_until_it_is_mended() {
     fs::write(&database, [&whole[..38], &[9], &whole[39..]].concat()).unwrap();
     let Err(BackupError::Damaged { path, .. }) = node.back_up(1) else { panic!("the damage was not found") };
     assert!(node.verify(&path, None, None).unwrap_err().to_string().contains("national.db is damaged"));
-    let good_until = Timestamp::from_micros(on(29).as_micros() - 3_600_000_000);
+    let good_until = Some(on(30));
     assert_eq!(files::warnings(&node.config, on(1)), [Warning::BackupDamaged { made: on(1), good_until }]);
     node.back_up(29).unwrap_err();
-    assert_eq!(files::warnings(&node.config, on(29)), [Warning::BackupDamaged { made: on(29), good_until: None }]);
+    assert_eq!(files::warnings(&node.config, on(29)), [Warning::BackupDamaged { made: on(29), good_until }]);
+    assert_eq!(node.days_kept(), [0, 1, 29]);
     fs::write(&database, whole).unwrap();
     node.back_up(30).unwrap();
     assert_eq!((files::warnings(&node.config, on(30)), node.days_kept()), (vec![], vec![29, 30]));
@@ -259,7 +260,7 @@ fn damage_is_a_warning_until_it_is_mended() {
 fn an_empty_file_or_one_from_the_future_does_not_count_as_a_backup() {
     let node = Stopped::new();
     node.back_up(36_500).unwrap();
-    let empty = node.at("backups").join(files::name(node.config.member, files::this_second(), false));
+    let empty = node.at("backups").join(files::name(node.config.member, files::this_second(), files::Quality::Good));
     fs::write(&empty, "").unwrap();
     assert_eq!(files::warnings(&node.config, files::this_second()), [Warning::BackupOld { last: None }]);
     assert_eq!(files::last_backup(&node.config).unwrap(), None);
@@ -273,7 +274,7 @@ fn a_restored_store_is_not_backed_up_before_its_first_start() {
     node.back_up(0).unwrap();
     fs::write(node.config.data_dir.join(comity_store::RESTORED_FILE), "").unwrap();
     assert!(matches!(node.back_up(30), Err(BackupError::Restored { .. })));
-    assert!(node.days_kept().is_empty());
+    assert_eq!(node.days_kept(), [0]);
 }
 
 #[test]
@@ -289,13 +290,42 @@ fn a_disk_that_fills_is_reported_as_the_cause() {
 }
 
 #[test]
-fn with_postgres_a_backup_has_the_key_and_says_what_it_lacks() {
+fn a_server_that_is_down_gives_no_backup_and_is_no_corruption() {
     let mut node = Stopped::new();
-    node.config.store.url = Some("postgres://comity@db.example/comity".into());
-    let backup = node.back_up(0).unwrap();
-    assert!(node.verify(&backup, None, None).unwrap().contains("--pg-dump"));
-    reader::extract(&fs::File::open(&backup).unwrap(), &backup, &node.keys, &node.at("restored")).unwrap();
-    assert!(node.at("restored/store.key").exists() && !node.at("restored/national.db").exists());
+    node.back_up(0).unwrap();
+    node.config.store.url = Some(format!("postgres:///comity?host={}", node.at("no-server").display()));
+    assert!(matches!(node.back_up(1), Err(BackupError::NoServer(_))));
+    assert_eq!(node.days_kept(), [0]);
+    assert_eq!(files::warnings(&node.config, on(1)), []);
+}
+
+#[test]
+fn the_last_backup_with_records_outlives_failed_runs_and_empty_stores() {
+    let node = Stopped::new();
+    let empty = node.back_up(0).unwrap();
+    assert!(empty.to_str().unwrap().ends_with(".empty.tar.age"), "{empty:?}");
+    let with_records = |day| node.at("backups").join(files::name(node.config.member, on(day), files::Quality::Good));
+    fs::rename(&empty, with_records(0)).unwrap();
+    for day in [1, 31, 70] {
+        node.back_up(day).unwrap();
+    }
+    assert_eq!(node.days_kept(), [0, 70]);
+    assert_eq!(files::warnings(&node.config, on(70)), [Warning::BackupsNotDeleted { oldest: on(0), days: 30 }]);
+    assert!(files::has_overdue(&node.config, on(70)));
+    fs::remove_file(&node.config.store.key_file).unwrap();
+    node.back_up(200).unwrap_err();
+    assert_eq!(node.days_kept(), [0]);
+    fs::copy(with_records(0), with_records(201)).unwrap();
+    node.back_up(202).unwrap_err();
+    assert_eq!(node.days_kept(), [201]);
+    assert!(!files::has_overdue(&node.config, on(202)));
+}
+
+#[test]
+fn a_node_without_backups_warns() {
+    let mut node = Stopped::new();
+    node.config.backup = None;
+    assert_eq!(files::warnings(&node.config, on(0)), [Warning::NoBackups]);
 }
 
 #[test]

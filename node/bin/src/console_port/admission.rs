@@ -147,6 +147,7 @@ fn not_admitted(refused: RefusedBrowser, takes_cards: bool) -> NotAdmitted {
     match refused {
         RefusedBrowser::NoCertificate if takes_cards => NotAdmitted::NoCard,
         RefusedBrowser::Untrusted if takes_cards => NotAdmitted::UntrustedCard,
+        RefusedBrowser::CardFault { fault, .. } if fault.lacks_list() => NotAdmitted::CardsDisabled,
         RefusedBrowser::CardFault { .. } => NotAdmitted::UntrustedCard,
         RefusedBrowser::CardsDisabled => NotAdmitted::CardsDisabled,
         RefusedBrowser::CardNotPinned { card, is_pinning_on } => {

@@ -12,10 +12,9 @@ const CHECK: &str = "backup";
 pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
     let config = installation.config;
     let Some(settings) = &config.backup else {
-        let message = "there is no [backup] in the configuration, so this node makes no backups";
         return vec![Finding::warning(
             CHECK,
-            message,
+            Warning::NoBackups.to_string(),
             "comity-node backup key --keys KEYS_FOLDER   # and add the lines that it prints",
         )];
     };
@@ -30,15 +29,7 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
     let mut findings: Vec<Finding> = warnings(config, now()).into_iter().map(finding).collect();
     match last_backup(config) {
         Ok(Some(last)) if findings.is_empty() => {
-            let scope = if config.store.url.is_some() {
-                ". It does not include PostgreSQL's data, unless it was made with --pg-dump"
-            } else {
-                ""
-            };
-            findings.push(Finding::ok(
-                CHECK,
-                format!("the newest is of {}: {}{scope}", last.created_at, last.path.display()),
-            ));
+            findings.push(Finding::ok(CHECK, format!("the newest is of {}: {}", last.created_at, last.path.display())));
         }
         Ok(_) => {}
         Err(error) => findings.push(Finding::warning(

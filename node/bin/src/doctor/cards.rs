@@ -2,7 +2,6 @@
 
 use comity_app::PinsFile;
 use comity_core::counted;
-use comity_core::warning::Warning;
 use comity_identity::browser::{CardAuthority, CardRevocations, CardTrust};
 
 use super::finding::Finding;
@@ -14,10 +13,7 @@ const CHECK: &str = "cards";
 pub(super) fn check(installation: &Installation<'_>, files: &ConsoleFiles) -> Vec<Finding> {
     let Some(cards) = &files.cards else { return Vec::new() };
     let replace = "install -m 644 NEW_FILE FILE   # the node reads it within seconds";
-    let mut findings = Vec::from_iter(files.card_warning().map(|warning| match warning {
-        Warning::CardsDisabled { .. } => Finding::failed(CHECK, warning.to_string(), replace),
-        _ => Finding::warning(CHECK, warning.to_string(), replace),
-    }));
+    let mut findings = Vec::from_iter(files.card_warning().map(|it| Finding::failed(CHECK, it.to_string(), replace)));
     let pins = PinsFile::in_folder(&installation.config.data_dir).read();
     if pins.is_ok_and(|version| version.is_none_or(|version| !version.pins.enforced)) {
         let message = "key pinning is off, and cards work only while it is on";

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use crate::config::Config;
 use crate::config_file::DEFAULT_PATH;
+pub(super) use crate::shell::quoted;
 
 #[derive(Debug)]
 pub(super) struct Installation<'a> {
@@ -73,16 +74,6 @@ impl Installation<'_> {
 pub(super) const SET_CLOCK: &str = "timedatectl set-ntp true";
 pub(super) const READ_LOG: &str = "journalctl -u comity-node -n 50";
 pub(super) const RESTORE: &str = "comity-node restore --help";
-
-/// A path as one word of a shell's command.
-pub(super) fn quoted(path: &Path) -> String {
-    let text = std::path::absolute(path).unwrap_or_else(|_| path.to_owned()).display().to_string();
-    if text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c)) {
-        text
-    } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
-    }
-}
 
 #[cfg(test)]
 mod tests {

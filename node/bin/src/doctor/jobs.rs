@@ -1,8 +1,5 @@
 //! Checks the units that call the node with a certificate of their own: the daily import and the feed for a SIEM.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::time::Duration;
 
 use comity_client::answer::{ArchivedSegment, Snapshot};
@@ -12,37 +9,33 @@ use comity_identity::with_causes;
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
-use crate::config_file::DEFAULT_PATH;
+use crate::jobs::{JOBS, Job, LOST_JOBS_FILE, Unit};
 use crate::node_user::NodeUser;
 
 const CHECK: &str = "job";
 const CALL_WITHIN: Duration = Duration::from_secs(10);
 
-struct Job {
-    /// The unit that an administrator enables.
-    switch: &'static str,
-    service: &'static str,
-    role: Role,
-    /// The page of the manual that sets it up.
-    page: &'static str,
-}
-
-const JOBS: [Job; 2] = [
-    Job { switch: "comity-import.timer", service: "comity-import", role: Role::Operator, page: "daily-import.md" },
-    Job { switch: "comity-audit-log", service: "comity-audit-log", role: Role::Auditor, page: "audit-review.md" },
-];
-
-/// One finding for each job that is enabled on this machine. It needs root's rights, to act as each job's user.
+/// One finding for each job that is enabled on this machine, or was on the lost one. It needs root's rights, to act as
+/// each job's user.
 pub(super) fn check(installation: &Installation<'_>, is_serving: bool) -> Vec<Finding> {
-    // The units of this machine call its installed node, and no other.
-    if installation.path.canonicalize().ok() != Path::new(DEFAULT_PATH).canonicalize().ok() {
-        return Vec::new();
+    let mut findings = Vec::new();
+    for job in &JOBS {
+        if job.is_on_for(installation.path) {
+            findings.push(job.check(installation, is_serving).about(job.service));
+        } else if job.ran_on_lost_machine(&installation.config.data_dir) {
+            findings.push(job.missing(installation).about(job.service));
+        }
     }
-    let enabled = JOBS.iter().filter(|job| Unit::read(job.switch).is_on());
-    enabled.map(|job| job.check(installation, is_serving).about(job.service)).collect()
+    findings
 }
 
 impl Job {
+    fn missing(&self, installation: &Installation<'_>) -> Finding {
+        let file = quoted(&installation.config.data_dir.join(LOST_JOBS_FILE));
+        let fix = format!("pager /usr/share/doc/comity/docs/{}   # or, to do without it: rm {file}", self.page);
+        Finding::warning(CHECK, "it ran on the lost machine, and does not run on this one", fix)
+    }
+
     fn check(&self, installation: &Installation<'_>, is_serving: bool) -> Finding {
         if !rustix::process::geteuid().is_root() {
             return Finding::skipped(CHECK, "only root can use its certificate");
@@ -105,52 +98,5 @@ impl Job {
         steps.extend(context.member.iter().map(|path| format!("install -m 644 {folder}/member.json {}", quoted(path))));
         steps.push(format!("systemctl restart {}   # otherwise see docs/{}", self.service, self.page));
         steps.join(" && ")
-    }
-}
-
-/// The properties of a unit, with its drop-ins. It has none on a machine without systemd.
-struct Unit(BTreeMap<String, String>);
-
-impl Unit {
-    fn read(name: &str) -> Self {
-        let output = Command::new("systemctl").args(["show", name]).output();
-        Self::parse(&String::from_utf8_lossy(&output.map(|output| output.stdout).unwrap_or_default()))
-    }
-
-    fn parse(text: &str) -> Self {
-        let pairs = text.lines().filter_map(|line| line.split_once('='));
-        Self(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
-    }
-
-    fn property(&self, name: &str) -> &str {
-        self.0.get(name).map_or("", String::as_str)
-    }
-
-    fn is_on(&self) -> bool {
-        self.property("UnitFileState").starts_with("enabled") || self.property("ActiveState").starts_with("activ")
-    }
-
-    fn variable(&self, name: &str) -> Option<&str> {
-        self.property("Environment").split(' ').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
-    }
-
-    fn contexts_file(&self) -> PathBuf {
-        let usual = format!("/var/lib/{}/.config/comity/contexts.toml", self.property("StateDirectory"));
-        self.variable("COMITY_CONFIG").unwrap_or(&usual).into()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_job_has_the_contexts_of_its_user_unless_a_drop_in_names_others() {
-        let usual = Unit::parse("StateDirectory=comity-import\nEnvironment=FOLDER=/srv\nActiveState=inactive");
-        assert_eq!(usual.contexts_file(), Path::new("/var/lib/comity-import/.config/comity/contexts.toml"));
-        assert!(!usual.is_on());
-        let changed = Unit::parse("Environment=FOLDER=/srv COMITY_CONFIG=/etc/job.toml\nUnitFileState=enabled");
-        assert_eq!(changed.contexts_file(), Path::new("/etc/job.toml"));
-        assert!(changed.is_on());
     }
 }

@@ -21,11 +21,11 @@ pub(crate) struct Args {
     #[arg(long, value_name = "INVITE", required_unless_present = "store_only", conflicts_with = "config")]
     pub(super) invitation: Option<PathBuf>,
     /// The members have adopted the keys in the keys folder for your next node, so the recovery key signs nothing
-    #[arg(long, conflicts_with_all = ["stolen", "recovery_key"])]
+    #[arg(long, conflicts_with_all = ["stolen", "not_stolen", "recovery_key"])]
     pub(super) by_ballot: bool,
     /// The node is installed here and stopped: restore only its national store, or only the store's key if just that
     /// is lost
-    #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "token", "root", "console", "days"])]
+    #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "not_stolen", "token", "root", "console", "days"])]
     pub(super) store_only: bool,
     /// A copy of the lost data folder's file `erasures`, which names what was destroyed, withdrawn or erased since the
     /// backup; may be repeated
@@ -37,7 +37,7 @@ pub(crate) struct Args {
     /// With PostgreSQL: the database is in place, restored with the server's own tools or never lost
     #[arg(long)]
     pub(super) database_restored: bool,
-    /// With PostgreSQL: only write the dump that `comity-node backup --pg-dump` has put into the backup, for pg_restore
+    /// With PostgreSQL: only write the dump that the backup has, for pg_restore
     #[arg(long, conflicts_with = "database_restored", value_name = "FILE")]
     pub(super) dump_to: Option<PathBuf>,
     /// With PostgreSQL: go on although the database is empty or half loaded. The records that it lacks are lost

@@ -49,7 +49,7 @@ pub(crate) enum RestoreError {
          --database-restored if the database is in place"
     )]
     DumpFirst,
-    #[error("backup {path} was made without --pg-dump: take another one, or restore the database with its own tools")]
+    #[error("backup {path} has no dump of PostgreSQL: take another one, or restore the database with its own tools")]
     NoDump { path: PathBuf },
     #[error("{path} exists, and was not replaced: delete it, or name another file with --dump-to")]
     DumpExists { path: PathBuf },

@@ -9,12 +9,13 @@ use toml::Table;
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
-use super::newer_files::NewerFiles;
+use super::newer_files::{NewerFiles, folder_of_backup};
 use super::store_only::ensure_stopped;
 use super::unpacked::{self, Unpacked};
 use super::{cards, database, invitation, late_erasures, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
 use crate::config::Config;
+use crate::jobs;
 use crate::materials::server_location;
 use crate::setup::{Setup, own_console};
 use crate::start_error::StartError;
@@ -27,7 +28,7 @@ pub(super) fn restore(
     mut args: Args,
     invitation: &Path,
     backup: &BackupFile,
-    newer: NewerFiles,
+    mut newer: NewerFiles,
 ) -> Result<(), RestoreError> {
     let member = *args.setup.member.get_or_insert(backup.manifest.member);
     let incarnation = invitation::ensure_signed_by(member, &backup.manifest, invitation)?;
@@ -59,6 +60,7 @@ pub(super) fn restore(
     let prepared = if args.by_ballot { Some(setup.join(invitation)?) } else { setup.replace(invitation)? };
     let Some(mut prepared) = prepared else { return Ok(()) };
     database::ensure_in_place(&args, &backup.manifest)?;
+    newer.add_copies_in(&[folder_of_backup(&args), &layout.backups()], &backup.manifest)?;
 
     let files = as_node(&setup, || Unpacked::new(backup, &layout.data()))?;
     let settings = old_settings(&setup, &files, &config);
@@ -67,6 +69,7 @@ pub(super) fn restore(
         let (files, settings) = (files, settings?);
         let location = || server(&setup, &settings);
         let found = database::examine(&args, &backup.manifest, &files, &layout.store_key(), location)?;
+        jobs::note_lost(&layout.data(), &backup.manifest.jobs).map_err(at(&layout.data()))?;
         let kept = files.put_in_place(&layout.store_key(), &archive_dir(&setup, &settings), newer)?;
         Ok((settings, found, kept))
     });

@@ -9,6 +9,8 @@ use comity_core::pins::in_force::PinsVersion;
 
 use super::args::Args;
 use super::error::{RestoreError, at};
+use crate::backup::erasures_copy::ErasuresCopy;
+use crate::backup::manifest::Manifest;
 
 /// Millions of lines.
 const FILE_MAX_BYTES: u64 = 256 * 1024 * 1024;
@@ -27,6 +29,22 @@ impl NewerFiles {
             pins: args.pins.iter().map(pins).collect::<Result<_, _>>()?,
         })
     }
+
+    /// Adds the copies of `erasures` that the node has kept in these folders of backups.
+    pub(super) fn add_copies_in(&mut self, folders: &[&Path], backup: &Manifest) -> Result<(), RestoreError> {
+        for folder in folders {
+            let copies = ErasuresCopy::in_folder(folder, backup.member, backup.federation).files();
+            for path in copies.map_err(at(folder))? {
+                self.erasures.push(erasures(&path)?);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The folder of the backup that is restored.
+pub(super) fn folder_of_backup(args: &Args) -> &Path {
+    args.backup.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 fn erasures(path: &Path) -> Result<String, RestoreError> {

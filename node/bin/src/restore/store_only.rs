@@ -5,7 +5,7 @@ use comity_store::RESTORED_FILE;
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
-use super::newer_files::NewerFiles;
+use super::newer_files::{NewerFiles, folder_of_backup};
 use super::unpacked::Unpacked;
 use super::{database, late_erasures, lost_key, report};
 use crate::backup::signers;
@@ -15,7 +15,7 @@ use crate::local_status::ask::{AskError, ask};
 use crate::materials::store_location;
 use crate::node_user::NodeUser;
 
-pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Result<(), RestoreError> {
+pub(super) fn restore(args: &Args, backup: &BackupFile, mut newer: NewerFiles) -> Result<(), RestoreError> {
     let config = Config::load(&args.config.path, std::env::vars())?;
     ensure_stopped(&config)?;
     // The data folder may be lost, too, and the signing key may be sealed.
@@ -39,6 +39,9 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
         }
     }
     database::ensure_in_place(args, &backup.manifest)?;
+    let mut folders = vec![folder_of_backup(args)];
+    folders.extend(config.backup.as_ref().map(|settings| settings.dir.as_path()));
+    newer.add_copies_in(&folders, &backup.manifest)?;
     let work = || -> Result<_, RestoreError> {
         let files = Unpacked::new(backup, &config.data_dir)?;
         let store_key = &config.store_key();

@@ -20,8 +20,13 @@ where
 
 /// Without a terminal the answer is no.
 pub(super) fn is_yes(question: &str, flag: &'static str) -> Result<bool, SetupError> {
+    yes_or_no(question, flag, Some("no"))
+}
+
+/// Without `default`, the person must answer, and without a terminal it is an error that names `flag`.
+pub(super) fn yes_or_no(question: &str, flag: &'static str, default: Option<&str>) -> Result<bool, SetupError> {
     loop {
-        match value::<String>(&format!("{question} yes or no"), flag, Some("no"))?.to_lowercase().as_str() {
+        match value::<String>(&format!("{question} yes or no"), flag, default)?.to_lowercase().as_str() {
             "yes" | "y" => return Ok(true),
             "no" | "n" => return Ok(false),
             _ => {}

@@ -46,7 +46,6 @@ impl Comity {
     /// Adds the options that describe a new member.
     pub(super) fn new_member(self, options: &Options) -> Self {
         self.option("--trust-domain", options.trust_domain.as_ref().map(ToString::to_string))
-            .option("--ceiling", options.ceiling.map(|ceiling| ceiling.to_string()))
             .flag("--recipient", options.recipient)
             .option("--root", &options.pki_root)
     }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::error::{SetupError, at};
 use crate::node_user::NodeUser;
+use crate::shell::quoted;
 
 const ETC: &str = "etc/comity";
 const STATE: &str = "var/lib/comity";
@@ -39,6 +40,16 @@ impl Layout {
         self.user.is_some()
     }
 
+    /// `--root DIR` after a space, for an advised setup. Without it, that would install on the machine itself.
+    pub(super) fn root_option(&self) -> String {
+        if self.is_system() { String::new() } else { format!(" --root {}", quoted(&self.root)) }
+    }
+
+    /// `--config FILE` after a space, for the other advised commands of `comity-node`.
+    pub(super) fn config_option(&self) -> String {
+        if self.is_system() { String::new() } else { format!(" --config {}", quoted(&self.config())) }
+    }
+
     pub(crate) fn etc(&self) -> PathBuf {
         self.root.join(ETC)
     }
@@ -67,7 +78,7 @@ impl Layout {
         self.keys().join("store.key")
     }
 
-    pub(super) fn backups(&self) -> PathBuf {
+    pub(crate) fn backups(&self) -> PathBuf {
         self.root.join(BACKUPS)
     }
 

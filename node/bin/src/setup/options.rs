@@ -30,6 +30,9 @@ pub(crate) struct Options {
     /// founders have cosigned; may be repeated
     #[arg(long, value_name = "DIGEST")]
     pub(crate) compared: Vec<ListDigest>,
+    /// Take the invitation although this machine has verified a newer list
+    #[arg(long)]
+    pub(crate) allow_older: bool,
     /// Where the node listens for other nodes [default: every address, at the port of the endpoint]
     #[arg(long, value_name = "ADDR:PORT")]
     pub(crate) listen: Option<SocketAddr>,
@@ -42,7 +45,8 @@ pub(crate) struct Options {
     /// Serve the console under this DNS name, at port 8443 or the one given, and make a .p12 file for each person
     #[arg(long, value_name = "NAME[:PORT]")]
     pub(crate) console: Option<ConsoleAddress>,
-    /// A certificate for that name that your browsers trust, with its intermediates [default: one of your authority]
+    /// A certificate for that name that your browsers trust, with its intermediates [default: one of a new
+    /// authority for this name alone]
     #[arg(long, requires_all = ["console", "console_key"], value_name = "FILE")]
     pub(crate) console_certificate: Option<PathBuf>,
     /// The private key of that certificate, mode 0600
@@ -55,7 +59,8 @@ pub(crate) struct Options {
     /// For a new member: the trust domain of its people and nodes [default: fr.comity.example for FR]
     #[arg(long, value_name = "DOMAIN")]
     pub(crate) trust_domain: Option<TrustDomain>,
-    /// For a new member: the highest tier that its node is accredited for [default: secret]
+    /// For a new member: the highest tier that its node is accredited for. It cannot be changed later [default:
+    /// you are asked; without a terminal, restricted]
     #[arg(long, value_name = "TIER")]
     pub(crate) ceiling: Option<Tier>,
     /// For a new member: it is a recipient, which receives records and has no vote
@@ -82,6 +87,9 @@ pub(crate) struct Options {
     /// For a replacement: somebody else may have the old machine or its disk, so also replace the decision key and the authority
     #[arg(long)]
     pub(crate) stolen: bool,
+    /// For a replacement: nobody else can have the old machine or its disk [default: you are asked]
+    #[arg(long, conflicts_with = "stolen")]
+    pub(crate) not_stolen: bool,
     /// For a replacement: make a new decision key in the PKCS#11 token with this URI, or with `none` in a file
     /// [default: keep the key]
     #[arg(long, value_name = "URI")]

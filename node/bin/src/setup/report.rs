@@ -6,13 +6,15 @@ use std::path::Path;
 
 use comity_core::genesis::RosterMember;
 use comity_core::{MemberId, Role, SpiffeId};
+use comity_identity::pki::CONSOLE_AUTHORITY_FILE;
 
 use super::layout::Layout;
 use super::options::OWN_CONSOLE_CERTIFICATE;
 use crate::config::Config;
 use crate::local_status::{LocalStatus, Standing};
+use crate::shell::quoted;
 
-pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
+pub(super) fn keys_made(layout: &Layout, row: &RosterMember, keys: &Path, member_file: &Path) {
     let member = row.member;
     say(&format!("{member}: its keys are in {}", keys.display()));
     row_fields(row);
@@ -21,8 +23,9 @@ pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
         "  comity member genesis FILE... --name NAME -O genesis.json".to_owned(),
         "when you have the genesis, and the federation's name through a separate channel:".to_owned(),
         format!(
-            "  comity-node setup --genesis genesis.json --member {member} --keys {} --federation HEX",
-            keys.display()
+            "  comity-node setup --genesis genesis.json --member {member} --keys {}{} --federation HEX",
+            quoted(keys),
+            layout.root_option()
         ),
         "  add --console NAME if your people work in a browser, and --days 90 for fewer renewals".to_owned(),
     ]);
@@ -129,6 +132,8 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
         steps.push(format!("  {} node restore --declare-loss --reason TEXT", comity("ops-1")));
         steps.push(format!("  {} approve show APPROVAL", comity("desk-2")));
         steps.push(format!("  {} approve yes APPROVAL", comity("desk-2")));
+        steps.push("then nobody reads a record until a policy officer has checked the clearances and policies:".into());
+        steps.push(format!("  {} policy confirm", comity("legal-1")));
     }
     if folder.join("people").read_dir().is_ok_and(|mut people| people.next().is_some()) {
         steps.push(format!("give each person their folder in {}", folder.join("people").display()));
@@ -140,18 +145,16 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
     steps.extend(browser_steps(config, folder));
     if config.incarnation == 1 {
         steps.push("no partner gets a record until a policy officer and an approver have given it a policy".to_owned());
-    } else {
-        steps.push("on a new machine, set up the daily import and the feed for a SIEM again, if you had them:".into());
-        steps.push("  see docs/recovery/machine.md".to_owned());
+        steps.push("nobody reads above restricted until they have also applied a table of people".to_owned());
     }
     steps.push(
         "take the keys folder off this machine, and keep a second copy of it; refresh that after each renewal"
             .to_owned(),
     );
-    steps.push(
-        "`comity-node firewall` prints the rules that the node needs, and `comity-node doctor` checks everything"
-            .to_owned(),
-    );
+    steps.push(format!(
+        "`comity-node firewall{0}` prints the rules that the node needs, and `comity-node doctor{0}` checks everything",
+        layout.config_option()
+    ));
     next(&steps);
 }
 
@@ -168,17 +171,14 @@ fn browser_steps(config: &Config, folder: &Path) -> Vec<String> {
         steps.push("  its .password file by another route, and then delete both files".to_owned());
     }
     if console.certificate.ends_with(OWN_CONSOLE_CERTIFICATE) {
-        steps.push(format!("have their browsers trust {}", folder.join("ca.pem").display()));
+        steps.push(format!("have their browsers trust {}", folder.join(CONSOLE_AUTHORITY_FILE).display()));
     }
     steps
 }
 
 /// The step that starts the node, if systemd does not.
 pub(super) fn run_by_hand(layout: &Layout) -> Vec<String> {
-    (!layout.is_system())
-        .then(|| format!("comity-node run --config {}", layout.config().display()))
-        .into_iter()
-        .collect()
+    (!layout.is_system()).then(|| format!("comity-node run{}", layout.config_option())).into_iter().collect()
 }
 
 pub(super) fn next(steps: &[String]) {

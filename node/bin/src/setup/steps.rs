@@ -112,7 +112,10 @@ impl Setup {
 
     fn prepare(&self, file: &Path, is_genesis: bool) -> Result<Prepared, SetupError> {
         self.ensure_keys_folder()?;
-        let (options, endpoint, encrypt) = (&self.options, self.endpoint()?, self.encrypts()?);
+        let options = &self.options;
+        let endpoint = self.endpoint()?;
+        let ceiling = self.ceiling()?;
+        let encrypt = self.encrypts()?;
         let operator = match (options.operator_listen, &self.installed) {
             (Some(address), _) => address.to_string(),
             (None, Some(old)) => old.operator.listen.clone(),
@@ -132,6 +135,7 @@ impl Setup {
         let join =
             self.comity("member", "join").new_member(options).flag("--founder", is_genesis).flag("--encrypt", encrypt);
         let join = join.option("--endpoint", endpoint).option("--operator-listen", [operator]);
+        let join = join.option("--ceiling", ceiling).flag("--allow-older", options.allow_older);
         let join = join.option("--compared", options.compared.iter().map(ToString::to_string));
         let join = join.option("--console", options.console.iter().map(ToString::to_string));
         let join = join.option("--days", options.days.iter().map(ToString::to_string));

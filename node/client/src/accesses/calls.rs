@@ -17,7 +17,7 @@ use crate::wire::{instant, text_or_empty, to_wire};
 /// What a search could not read.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Unsearched {
-    /// Leaves before this one are archived.
+    /// Leaves before this one can be missing, because their archives are not at the node.
     pub archived: u64,
     /// When a loss was declared. Leaves from before that may be missing.
     pub loss_time: Option<Timestamp>,

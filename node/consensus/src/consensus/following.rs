@@ -61,6 +61,11 @@ impl Consensus {
         self.applied.roster_checks().note_start_checked();
     }
 
+    /// Notes for how long nobody had confirmed the roster when this node started.
+    pub fn note_unconfirmed_before_start(&self, lasted: Duration) {
+        self.applied.roster_checks().note_unconfirmed_before_start(lasted);
+    }
+
     /// Notes that a member has no newer roster than this recipient's node. That counts for the given time.
     pub fn note_roster_confirmed(&self, counts_for: Duration) {
         self.applied.roster_checks().note_confirmed_by_member(counts_for);
@@ -113,13 +118,16 @@ impl Consensus {
         let lasts = match confirmed {
             Some((age, counts_for)) if age <= counts_for => return RosterStanding::Confirmed,
             Some((age, _)) => age,
-            None => checks.started.elapsed(),
+            None => checks.since_start(),
         };
         // Only without a leader, so that a node that shows commands which were never committed holds nothing up.
         if self.part.is_some() && self.applied.knows_newer_list() {
             return RosterStanding::Behind { lasts };
         }
-        RosterStanding::Unconfirmed { lasts, is_since_start: confirmed.is_none() }
+        match confirmed {
+            Some(_) => RosterStanding::Unconfirmed { lasts, is_since_start: false },
+            None => checks.never_confirmed(),
+        }
     }
 }
 

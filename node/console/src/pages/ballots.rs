@@ -80,7 +80,7 @@ struct List {
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let name = visit.asked(Search::NAME);
+    let name = visit.searched();
     let is_all = visit.asked("all") == "yes";
     let (mut ballots, more) = if is_all {
         Ballot::list(visit.node(), &BallotFilter { name: name.to_owned(), ..BallotFilter::default() }, ALL_MAX).await?

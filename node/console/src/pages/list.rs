@@ -124,7 +124,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let is_all = visit.asked("all") == "yes";
     let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.asked(name).is_empty());
     let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, visit.asked(NextPage::TOKEN)) };
-    let (entries, token) = entry_search::page(visit, visit.asked(Search::NAME), is_all, size, from).await?;
+    let (entries, token) = entry_search::page(visit, visit.searched(), is_all, size, from).await?;
     let columns = [words.name, words.status, words.measures, words.since];
     let caption = if is_all { words.all } else { words.listed };
     let table = Table::new(language, caption, &columns, entries.iter().map(|entry| row(visit, entry)).collect());

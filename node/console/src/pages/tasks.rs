@@ -49,6 +49,8 @@ texts! { pub(super) struct Words {
         "La comparaison des listes officielles avec la liste commune est en cours. Rechargez la page dans un instant.";
     no_quorum: "Too few nodes are reachable, so the newest ballots and entries may not be known here.",
         "Trop peu de nœuds sont joignables : les derniers scrutins et inscriptions peuvent être inconnus ici.";
+    people_unconfirmed: "Tasks about records are missing until a policy officer has confirmed the clearances.",
+        "Les tâches relatives aux documents manquent tant qu’un responsable des politiques n’a pas confirmé les habilitations.";
     not_serving: "Your ministry’s node is out of service until its access log is confirmed.",
         "Le nœud de votre ministère est hors service tant que son journal des accès n’est pas confirmé.";
     unconfirmed: "Since the node was restored, some partners have not confirmed their questions and requests.",
@@ -144,6 +146,7 @@ pub(super) fn notices(language: Language, found: Result<&Tasks, &Problem>) -> Ve
     let notices = found.incomplete.iter().map(|reason| match reason.code {
         Some(Incomplete::Comparing) => words.comparing.to_owned(),
         Some(Incomplete::NoQuorum) => words.no_quorum.to_owned(),
+        Some(Incomplete::PeopleUnconfirmed) => words.people_unconfirmed.to_owned(),
         Some(Incomplete::NotServing) => words.not_serving.to_owned(),
         Some(Incomplete::CopiesUnconfirmed) => words.unconfirmed.to_owned(),
         Some(Incomplete::Damaged) => words.damaged.to_owned(),

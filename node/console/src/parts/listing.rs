@@ -44,6 +44,8 @@ pub(crate) struct Listing {
     key: &'static str,
     path: String,
     query: Fields,
+    /// What was typed into the filter. `query` has only its key.
+    pub(crate) filter_text: String,
 }
 
 /// The heading of a column.
@@ -58,11 +60,29 @@ pub(crate) struct Heading {
 
 impl Listing {
     /// `table` has all rows. `key` tells several lists of one page apart, and is empty for the first.
-    pub(crate) fn new(language: Language, key: &'static str, path: &str, query: &Fields, mut table: Table) -> Self {
+    pub(crate) fn new(
+        language: Language,
+        key: &'static str,
+        path: &str,
+        query: &Fields,
+        query_with_texts: &Fields,
+        mut table: Table,
+    ) -> Self {
         let mut rows = std::mem::take(&mut table.rows);
-        let (words, path, query, total) = (Words::of(language), path.to_owned(), query.clone(), rows.len());
-        let mut listing =
-            Self { words, table, matching: Vec::new(), total, found: 0, tags: None, begin: 0, key, path, query };
+        let mut listing = Self {
+            words: Words::of(language),
+            table,
+            matching: Vec::new(),
+            total: rows.len(),
+            found: 0,
+            tags: None,
+            begin: 0,
+            key,
+            path: path.to_owned(),
+            query: query.clone(),
+            filter_text: String::new(),
+        };
+        listing.filter_text = query_with_texts.get(&listing.name("filter")).to_owned();
         listing.filter(&mut rows);
         listing.sort(language, &mut rows);
         listing.found = rows.len();
@@ -88,7 +108,7 @@ impl Listing {
             }
             self.tags = self.table.columns.get(column).map(|name| (*name, tags));
         }
-        let wanted = plain(self.asked("filter"));
+        let wanted = plain(&self.filter_text);
         if !wanted.is_empty() {
             rows.retain(|row| {
                 let texts: Vec<&str> = row.iter().flat_map(|cell| [cell.text.as_str(), cell.note.as_str()]).collect();
@@ -229,7 +249,8 @@ mod tests {
             vec![Cell::from(format!("Émile {n}")).tick("ids", n.to_string(), false), state]
         };
         let table = Table::new(Language::English, "Ballots", &["Name", "Status"], (1..=400).map(row).collect());
-        Listing::new(Language::English, "", "/ballots", &Fields::read(query.as_bytes()), table)
+        let query = Fields::read(query.as_bytes());
+        Listing::new(Language::English, "", "/ballots", &query, &query, table)
     }
 
     #[test]

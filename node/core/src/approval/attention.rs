@@ -254,8 +254,6 @@ crate::code::codes! {
             .details.join("; ")
         )]
         ScreeningEnds = "SCREENING_ENDS" { entry: EntryId, details: Vec<String> },
-        #[error("{party} gets what is still shared with it, under its old policy: take that back or narrow it first")]
-        SharesReturn = "SHARES_RETURN" { party: MemberId },
         /// `at` is when a rule of a policy ends. Without it, the parties are suspended or expelled.
         #[error("{}", later(parties, *at, *gained, *lost))]
         TakesEffectLater = "TAKES_EFFECT_LATER" {

@@ -60,9 +60,6 @@ pub struct Details {
     /// For a policy for several partners: the records of which partners would see more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gained: Option<GainedRecords>,
-    /// For a policy for several partners: the suspended members of its groups. They keep any policy that they have.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub suspended: Vec<MemberId>,
     /// For a recall: those for whom the record was approved in a dossier.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dossiers: Vec<Addressee>,
@@ -95,7 +92,6 @@ impl Details {
             voted_since: None,
             policies: Vec::new(),
             gained: None,
-            suspended: Vec::new(),
             dossiers: Vec::new(),
             remains: Vec::new(),
             erasures: Vec::new(),

@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn the_changes_of_the_largest_table_fit_into_a_leaf() {
-        let before = People::before_any(Tier::Confidential);
+        let before = People::all_cleared_to(Tier::Confidential);
         let row = |n| (format!("{n:064}"), Person::new(Tier::Restricted, BTreeSet::new()));
         let changes =
             People { people: (0..People::MAX_PEOPLE).map(row).collect(), ..before.clone() }.changes_since(&before);

@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_new_default_is_an_effect_on_all_who_have_no_row() {
-        let effects = People::before_any(Tier::Secret).effects_since(&People::before_any(Tier::Official));
+        let effects = People::all_cleared_to(Tier::Secret).effects_since(&People::all_cleared_to(Tier::Official));
         assert_eq!(effects.iter().map(StaffEffect::who).collect::<Vec<_>>(), [None]);
     }
 }

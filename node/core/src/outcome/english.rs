@@ -176,7 +176,7 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
                 f,
                 "leaf {leaf} opened incarnation {incarnation} of the access log; {node}. Partners still hold their copies of \
                  records that are lost here, and these can be recalled. Approved dossiers have ended, and those \
-                 approved after the backup are forgotten: a recall will not name their addressees{}",
+                 written after the backup have lost their addressees{}",
                 ended.map(|count| format!(". Pending approvals that were ended, because they may have been decided since: {count}")).unwrap_or_default()
             ),
         }

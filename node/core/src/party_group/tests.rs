@@ -57,9 +57,8 @@ fn a_name_is_a_short_word() {
 }
 
 #[test]
-fn a_suspended_member_keeps_its_policy_unless_it_is_named() {
-    let history = history();
-    let groups = [named("one", "CA DE", &history), named("two", "AU CA", &history)];
-    assert_eq!(PartyGroup::suspended_except(groups.iter(), &codes("DE")), codes("CA"));
-    assert_eq!(PartyGroup::suspended_except(groups.iter(), &codes("CA DE")), []);
+fn a_suspended_member_gets_the_policy_of_its_group() {
+    let group = named("one", "CA DE", &history());
+    assert_eq!(group.parties, codes("DE"));
+    assert_eq!(group.including_suspended().parties, codes("CA DE"));
 }

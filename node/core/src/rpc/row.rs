@@ -83,6 +83,12 @@ pub struct Rpc {
 
 /// The parts of a row.
 impl Rpc {
+    /// Whether it is part of the work on records, whose answers depend on the caller's clearance.
+    pub fn needs_clearance(&self) -> bool {
+        let is_for_desks = self.roles.contains(&Role::Operator) && !self.roles.contains(&Role::Admin);
+        is_for_desks && self.admits != Admits::Importers && !self.name.starts_with("PolicyService/")
+    }
+
     pub(super) const fn for_people(
         name: &'static str,
         roles: &'static [Role],

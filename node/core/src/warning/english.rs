@@ -105,6 +105,11 @@ impl fmt::Display for Warning {
                 free_bytes / 1_000_000,
                 counted(days.saturating_add(1), "day")
             ),
+            Self::NoBackups => "there is no [backup] in the configuration, so this node makes no backups".to_owned(),
+            Self::ErasuresNotCopied { cause } => format!(
+                "the file erasures cannot be copied to backup.dir, so a restore without the data folder would bring \
+                 back what was erased since the last backup: {cause}"
+            ),
             Self::BackupOld { last: Some(last) } => {
                 format!("the newest backup is from {last}: newer records would be lost with this machine")
             }
@@ -115,14 +120,16 @@ impl fmt::Display for Warning {
                 "the backup from {made} has found damage in the store or in the archives of the access log. {}",
                 good_until.map_or_else(
                     || "No good backup is left on this machine".to_owned(),
-                    |until| format!("Mend it before {until}: the next run after that deletes the last good backup")
+                    |until| format!("The last good backup is kept. Mend it before {until}, or answers to recalls wait")
                 )
             ),
             Self::BackupsNotDeleted { oldest, days } => format!(
-                "the backup from {oldest} is not deleted, although answers to recalls promise that after {days} days (store.backup_days)"
+                "the backup from {oldest} is older than the {days} days that answers to recalls promise \
+                 (store.backup_days), so the answer `destroyed` waits. The last good backup stays until a newer one \
+                 with records is good, or until you delete it"
             ),
             Self::RetentionFailed { cause } => format!(
-                "old parts of the access log cannot be archived or their space given back, so the store keeps growing. Nothing is lost, \
+                "old parts of the access log cannot be archived, or deleted data cannot be removed from the store's files. Nothing is lost, \
                  and the node tries again every hour: {cause}"
             ),
             Self::ListStopped { cause } => format!(
@@ -137,8 +144,8 @@ impl fmt::Display for Warning {
                 "{partner}'s node stays behind the list, and releases nothing new meanwhile: tell its administrator"
             ),
             Self::RosterUnconfirmed { since, or_earlier } => format!(
-                "nobody has confirmed this node's roster since {since}{}. It goes on sharing, but would not know of a \
-                 suspension or expulsion: check its connections to the members",
+                "nobody has confirmed this node's roster since {since}{}, so it would not know of a suspension or \
+                 expulsion. From a day after that, it releases nothing new: check its connections to the members",
                 if *or_earlier { " or earlier" } else { "" }
             ),
             Self::RosterOfGenesis { members } => old_roster(members, "no file here has a newer roster than the genesis"),
@@ -226,14 +233,22 @@ impl fmt::Display for Warning {
             Self::PoliciesUnconfirmed { imports: Some(true), .. } => "the names that may only import, read or draft \
                 were restored or replaced on the node's machine: a policy officer must check and confirm them".to_owned(),
             Self::PoliciesUnconfirmed { people, partners, .. } => {
-                let policies = (!partners.is_empty()).then(|| format!("the policies for {}", codes(partners)));
-                let what = Vec::from_iter(people.then(|| "the table of people".to_owned()).into_iter().chain(policies));
-                format!(
-                    "a restore may have undone changes to {}: a policy officer must apply them again, or confirm \
-                     what is in force",
-                    what.join(" and to ")
-                )
+                let of_people = people.then(|| {
+                    "nobody reads a record until a policy officer has applied or confirmed the table of people, \
+                     because a restore may have undone changes to it"
+                        .to_owned()
+                });
+                let of_partners = (!partners.is_empty()).then(|| {
+                    format!(
+                        "nothing is released to {} until a policy officer has applied or confirmed the policy, which \
+                         is from before a restore or an expulsion",
+                        codes(partners)
+                    )
+                });
+                of_people.into_iter().chain(of_partners).collect::<Vec<_>>().join("; ")
             }
+            Self::NoTableOfPeople => "this node has records above restricted, which nobody can read until a table of \
+                people clears them".to_owned(),
             Self::PinsUnconfirmed { at, is_off } => format!(
                 "{} on the node's machine at {at}, without two people: an auditor must find out why, and confirm it{}",
                 if *is_off { "key pinning was switched off" } else { "the pinned keys were restored or replaced" },
@@ -249,15 +264,15 @@ impl fmt::Display for Warning {
             }
             Self::CardsDisabled { cause } => format!("nobody can sign in with a smart card: {cause}"),
             Self::CardListOverdue { due } => format!(
-                "a revocation list of the smart cards has been overdue since {due}, so a card that was revoked later \
-                 still signs in: replace the list's file"
+                "a revocation list of the smart cards has been overdue since {due}, so the cards that it covers do \
+                 not sign in: replace the list's file"
             ),
             Self::RevocationListOverdue { due } => format!(
                 "a revocation list of this member is overdue since {due}. Certificates that were revoked after the \
                  last one are still accepted: submit the newest list"
             ),
             Self::PolicyUndecided { group, parties } => format!(
-                "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
+                "{} joined {group} after its policy was applied: any earlier policy stays in force until two people decide",
                 codes(parties)
             ),
             Self::ListsStale { lists } => format!(

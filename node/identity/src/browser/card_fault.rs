@@ -44,12 +44,19 @@ pub(super) enum Cause {
     Revoked(PathBuf),
     #[error("card_revocation_lists has lists of its issuer, but none that covers it: add {0}")]
     ListMissing(String),
+    #[error("its revocation list {} is overdue: fetch the newest", .0.display())]
+    ListOverdue(PathBuf),
 }
 
 impl CardFault {
     /// Whether the holder has only chosen another of the card's certificates than that for signing in.
     pub fn is_wrong_choice(&self) -> bool {
         self.cause == Cause::NotForClients
+    }
+
+    /// Whether the card may be fine, and only a revocation list for it is missing or overdue.
+    pub fn lacks_list(&self) -> bool {
+        matches!(self.cause, Cause::ListMissing(_) | Cause::ListOverdue(_))
     }
 
     /// As [`RefusedCertificate::reason`].
@@ -67,7 +74,8 @@ impl CardFault {
             | Cause::TooDeep
             | Cause::Expired(_)
             | Cause::NotYetValid(_)
-            | Cause::ListMissing(_) => "certificate_chain",
+            | Cause::ListMissing(_)
+            | Cause::ListOverdue(_) => "certificate_chain",
         }
     }
 }

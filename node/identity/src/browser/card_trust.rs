@@ -118,7 +118,7 @@ impl CardTrust {
         now: Timestamp,
         tried: &mut [usize],
     ) -> Result<Vec<CertificateId>, CardFault> {
-        self.ensure_unrevoked(link).map_err(|cause| link.fault(cause))?;
+        self.ensure_unrevoked(link, now).map_err(|cause| link.fault(cause))?;
         let mut faults = Vec::new();
         for (place, signer) in self.signers(link) {
             let Some(lowest) = tried.get_mut(place).filter(|lowest| below < **lowest) else { continue };
@@ -143,13 +143,20 @@ impl CardTrust {
         link.signers.iter().filter_map(|place| Some((*place, self.authorities.get(*place)?)))
     }
 
-    fn ensure_unrevoked(&self, link: &Link) -> Result<(), Cause> {
+    fn ensure_unrevoked(&self, link: &Link, now: Timestamp) -> Result<(), Cause> {
         let lists = Vec::from_iter(self.signers(link).flat_map(|(_, signer)| self.lists_of(signer)));
         if let Some(list) = lists.iter().find(|list| list.serials.contains(&link.serial)) {
             return Err(Cause::Revoked(list.file.clone()));
         }
-        if lists.is_empty() || lists.iter().any(|list| list.coverage.covers(&link.points, link.is_authority)) {
+        let covering = lists.iter().filter(|list| list.coverage.covers(&link.points, link.is_authority));
+        // INVARIANT: an overdue list counts as a missing one, because its successor may revoke this certificate.
+        let (overdue, current): (Vec<&&CardList>, Vec<_>) =
+            covering.partition(|list| list.next_due.is_some_and(|due| due < now));
+        if lists.is_empty() || !current.is_empty() {
             return Ok(());
+        }
+        if let Some(list) = overdue.first() {
+            return Err(Cause::ListOverdue(list.file.clone()));
         }
         let points = Vec::from_iter(link.points.iter().map(|point| format!("{:?}", point.text)));
         Err(Cause::ListMissing(match points.is_empty() {
@@ -177,7 +184,7 @@ impl CardTrust {
         self.lists.iter().filter_map(|list| list.last_revoked).max()
     }
 
-    /// When a list was due, if that has passed. It stays in force.
+    /// When a list was due, if that has passed. The cards that it covers do not sign in then.
     pub fn overdue_since(&self, now: Timestamp) -> Option<Timestamp> {
         self.lists.iter().filter_map(|list| list.next_due).min().filter(|due| *due < now)
     }

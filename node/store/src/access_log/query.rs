@@ -104,6 +104,17 @@ impl AccessFilter {
         (self.since.map_or(i64::MIN, Timestamp::as_micros), self.until.map_or(i64::MAX, Timestamp::as_micros))
     }
 
+    /// Whether its period overlaps that between these times, in microseconds.
+    pub fn overlaps(&self, (earliest, latest): (i64, i64)) -> bool {
+        let (since, until) = self.times();
+        since <= latest && earliest <= until
+    }
+
+    /// A leaf that cannot be read counts as a match, so that the caller can report it.
+    pub fn matches_leaf(&self, leaf: &StoredLeaf) -> bool {
+        leaf.record().map_or(true, |record| self.matches(&record))
+    }
+
     fn matches(&self, record: &AccessRecord) -> bool {
         let (since, until) = self.times();
         let search_keys = SearchKeys::of(record);
@@ -128,8 +139,7 @@ impl Search<'_> {
     /// Adds the leaves that match the filter. They are in order.
     fn take(&mut self, leaves: Vec<StoredLeaf>) {
         let wanted = self.limit - self.found.len();
-        let matches = |leaf: &StoredLeaf| leaf.record().map_or(true, |record| self.filter.matches(&record));
-        self.found.extend(leaves.into_iter().filter(matches).take(wanted));
+        self.found.extend(leaves.into_iter().filter(|leaf| self.filter.matches_leaf(leaf)).take(wanted));
     }
 
     /// Reads a range leaf by leaf.

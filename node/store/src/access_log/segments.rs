@@ -41,6 +41,14 @@ impl AccessLog {
         Ok(rows.iter().map(read).collect::<Result<_, StoreError>>()?)
     }
 
+    /// The archived segment that has this leaf.
+    #[boxed]
+    pub async fn segment_with(&self, leaf: u64) -> Result<Option<ArchivedSegment>, AccessLogError> {
+        let select = sql::query("SELECT * FROM access_segment WHERE first <= $1 AND stop > $1").bind(sql_int(leaf));
+        let row = select.fetch_optional(&mut self.inner.database.read().await?).await?;
+        Ok(row.as_ref().map(read).transpose()?)
+    }
+
     /// Appends a record that names a file, and deletes the leaves that are in the file. Both happen in one transaction. Leaves that began
     /// an incarnation or name a file are not deleted. Call this once at a time. Returns the number of the record's leaf.
     ///

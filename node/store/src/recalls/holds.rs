@@ -56,11 +56,8 @@ pub(super) async fn get(
     }))
 }
 
-/// Returns `false`, and stores nothing, if there is no copy.
-pub(super) async fn put(connection: &mut Connection, sealer: &Sealer, new: CopyHold) -> Result<bool, StoreError> {
-    if !has_copy(connection, new.record).await? {
-        return Ok(false);
-    }
+/// It replaces an earlier one.
+pub(super) async fn insert(connection: &mut Connection, sealer: &Sealer, new: CopyHold) -> Result<(), StoreError> {
     query(
         "INSERT INTO copy_hold (record, because, author, approver, at) VALUES ($1, '', $2, $3, $4)
          ON CONFLICT (record) DO UPDATE SET author = excluded.author, approver = excluded.approver, at = excluded.at",
@@ -71,8 +68,7 @@ pub(super) async fn put(connection: &mut Connection, sealer: &Sealer, new: CopyH
     .bind(new.at.as_micros())
     .execute(&mut *connection)
     .await?;
-    ReasonOf::Hold(new.record).set(connection, sealer, Some(new.because.as_bytes())).await?;
-    Ok(true)
+    ReasonOf::Hold(new.record).set(connection, sealer, Some(new.because.as_bytes())).await
 }
 
 pub(super) async fn has_copy(connection: &mut Connection, record: RecordId) -> Result<bool, StoreError> {

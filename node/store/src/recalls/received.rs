@@ -12,9 +12,10 @@ use crate::copies::replaced;
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::markings;
+use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 use crate::sql::{Row, query};
+use crate::{known_restrictions, markings};
 
 /// Recalls by partners, and the reasons why some copies may not be destroyed.
 #[derive(Debug, Clone)]
@@ -208,24 +209,32 @@ impl ReceivedRecalls {
     /// nothing, if there is no copy.
     #[boxed]
     pub async fn put_hold(&self, new: CopyHold) -> Result<bool, StoreError> {
-        let sealer = self.sealer.clone();
-        self.database.write(move |connection| Box::pin(async move { holds::put(connection, &sealer, new).await })).await
+        let Self { sealer, erasures, .. } = self.clone();
+        let line = RestrictionLine::now(Restriction::Retention { record: new.record });
+        let written = self.database.write(move |connection| {
+            Box::pin(async move {
+                if !holds::has_copy(connection, new.record).await? {
+                    return Ok(false);
+                }
+                holds::insert(connection, &sealer, new).await?;
+                known_restrictions::append(connection, &erasures, &[line]).await.map(|()| true)
+            })
+        });
+        written.await
     }
 
     /// Allows a copy to be destroyed again. What was replaced or taken back in the meantime is destroyed now.
     #[boxed]
     pub async fn lift_hold(&self, record: RecordId) -> Result<(), StoreError> {
-        let sealer = self.sealer.clone();
-        self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    if holds::lift(connection, &sealer, record).await? {
-                        destroy(connection, &sealer, record).await?;
-                    }
-                    Ok::<_, StoreError>(())
-                })
+        let Self { sealer, erasures, .. } = self.clone();
+        let line = RestrictionLine::now(Restriction::RetentionEnded { record });
+        let written = self.database.write(move |connection| {
+            Box::pin(async move {
+                lift_hold(connection, &sealer, record).await?;
+                known_restrictions::append(connection, &erasures, &[line]).await
             })
-            .await
+        });
+        written.await
     }
 
     /// The records whose copies may not be destroyed, in the order of their ids.
@@ -274,6 +283,17 @@ async fn take(connection: &mut Connection, sealer: &Sealer, new: NewReceivedReca
         connection.note_erasure();
     }
     Ok(TakenRecall::Taken)
+}
+
+pub(super) async fn lift_hold(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    record: RecordId,
+) -> Result<(), StoreError> {
+    if holds::lift(connection, sealer, record).await? {
+        destroy(connection, sealer, record).await?;
+    }
+    Ok(())
 }
 
 /// Destroys a copy that is back because the database was restored from a backup.

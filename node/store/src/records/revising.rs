@@ -7,13 +7,14 @@ use comity_core::{MemberId, RecordId, VersionId};
 
 use super::rows::{self, Doubt};
 use super::types::{RecordError, RecordState, Revision, StoredRecord};
-use super::{ended_terms, lost_version};
+use super::{ended_terms, lost_version, raised_marking};
 use crate::database::Connection;
 use crate::erasures::Erasures;
 use crate::markings::{self, MarkedVersion};
 use crate::outbox::{lost_copies, queue};
+use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
-use crate::taken_back;
+use crate::{known_restrictions, taken_back};
 
 /// How a new version comes about. The default is a save that ends all shares.
 #[derive(Debug, Default)]
@@ -72,6 +73,10 @@ pub(super) async fn revise(
             rows::delete_share(connection, id, party).await?;
         }
         rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
+    }
+    if raised_marking::is_raised(found.document.marking(), revision.document.marking()) {
+        let line = RestrictionLine::now(Restriction::MarkingRaised { record: id, version: expected });
+        known_restrictions::append(connection, erasures, &[line]).await?;
     }
     rows::require(connection, sealer, id).await
 }

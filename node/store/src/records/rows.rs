@@ -155,7 +155,7 @@ pub(super) async fn put_share(
          VALUES ($1, $2, $3, $4, $5, $6, (SELECT COALESCE(MAX(position), 0) FROM approval))
          ON CONFLICT (record, party) DO UPDATE
          SET at = excluded.at, ends_at = excluded.ends_at, onward = excluded.onward, purpose = excluded.purpose,
-             newest_approval = excluded.newest_approval,
+             newest_approval = excluded.newest_approval, before_expulsion = 0,
              lost_take_back = CASE record_share.lost_take_back WHEN 0 THEN 0 ELSE 2 END",
     )
     .bind(id.to_string())

@@ -63,6 +63,8 @@ pub async fn fill_store(federation: &Federation, with_hidden: bool) -> Ids {
         at,
     };
     store.policies().apply(policy("DE", READS)).await.unwrap();
+    // A member's own code stands for its table of people.
+    store.policies().apply(policy("FR", r#"{"default":{"tier":"secret"}}"#)).await.unwrap();
     if with_hidden {
         let all = "permit (principal, action, resource) when { resource.tier >= 0 };";
         store.policies().apply(policy("CA", all)).await.unwrap();

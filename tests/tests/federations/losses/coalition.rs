@@ -255,6 +255,7 @@ impl Coalition {
             Err(format!("{status}\n{}", asked.err))
         })
         .await;
+        self.setup.confirm_after_loss(member).await;
     }
 
     /// A member's authority, node key and address are replaced.

@@ -99,20 +99,21 @@ impl Coalition {
         let (invite, dir) = (file(&setup.file_at("invite.json")), file(&anew));
         let name = setup.federation.genesis.federation().to_string();
         let invited = ["member", "invite", "-O", &invite, "--force"];
-        let common = ["--member", member, "--federation", &name[..8], "--endpoint", &place.peer, "--dir", &dir];
+        let common = ["--member", member, "--federation", &name, "--endpoint", &place.peer];
 
         setup.ok(other, Admin, &invited).await;
-        let replace = ["member", "replace-node", &invite, "--recovery-key", &recovery, "--keys", &own];
+        let replace = ["member", "replace-node", &invite, "--recovery-key", &recovery, "--keys", &own, "--dir", &dir];
         setup.ok(member, Admin, &[replace.as_slice(), &common].concat()).await;
         setup.ok(other, Admin, &["member", "submit", &file(&anew.join("replace-node.json"))]).await;
         setup.ok(other, Admin, &invited).await;
         let join = ["member", "join", &invite, "--listen", &place.peer, "--operator-listen", &place.operator];
-        setup.ok(member, Admin, &[join.as_slice(), &common].concat()).await;
+        let node = anew.with_extension("node");
+        setup.ok(member, Admin, &[join.as_slice(), &common, &["--keys", &dir, "--dir", &file(&node)]].concat()).await;
 
         let (key, list) = (format!("signing-node-{number}-anew.key"), format!("list-{number}.json"));
         fs::copy(anew.join("signing-node.key"), place.folder.join(&key)).unwrap();
-        fs::copy(anew.join("list.json"), place.folder.join(&list)).unwrap();
-        let made = fs::read_to_string(anew.join("node.toml")).unwrap();
+        fs::copy(node.join("list.json"), place.folder.join(&list)).unwrap();
+        let made = fs::read_to_string(node.join("node.toml")).unwrap();
         let incarnation = made.lines().find(|line| line.starts_with("incarnation = ")).unwrap();
         let former = fs::read_to_string(place.config()).unwrap();
         let kept =

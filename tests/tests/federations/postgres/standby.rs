@@ -82,6 +82,7 @@ async fn declare_loss(setup: &mut Setup, reason: &str) {
     setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", reason, "--yes"]).await;
     let host = setup.host_of("FR");
     setup.federation.wait_serving(host, PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Policy, &["policy", "confirm"]).await;
     setup.witnessed("FR", size + 1).await;
 }
 

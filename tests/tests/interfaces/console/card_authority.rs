@@ -151,12 +151,23 @@ fn a_list_of_any_usual_size_revokes_what_its_own_signer_has_issued() {
     fs::write(folder.path().join("root.crl"), list(&own.root, ISSUING_SERIAL..3, FUTURE)).unwrap();
     assert_eq!(own.verdict(&own.card(7)), "certificate_revoked");
 
-    own.revoke(7..110_000, PAST);
+    own.revoke(7..110_000, FUTURE);
     assert!(fs::metadata(folder.path().join("issuing.crl")).unwrap().len() > 2 << 20);
     let trust = own.load(&["issuing.cer"], &["issuing.crl"]).unwrap();
-    assert!(trust.overdue_since(comity_system::now()).is_some());
     let is_valid = |serial| trust.verify(&[own.card(serial).der()], comity_system::now()).is_ok();
     assert_eq!([6, 7, 109_999].map(is_valid), [true, false, false]);
+}
+
+#[test]
+fn an_overdue_list_lets_no_card_sign_in() {
+    let folder = tempfile::tempdir().unwrap();
+    let own = CardAuthority::new(folder.path());
+    for (next_due, is_current) in [(FUTURE, true), (PAST, false)] {
+        own.revoke(7..8, next_due);
+        let trust = own.load(&["issuing.cer"], &["issuing.crl"]).unwrap();
+        assert_eq!(trust.overdue_since(comity_system::now()).is_none(), is_current);
+        assert_eq!(trust.verify(&[own.card(6).der()], comity_system::now()).is_ok(), is_current);
+    }
 }
 
 #[test]

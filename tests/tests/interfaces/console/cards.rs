@@ -115,7 +115,7 @@ async fn a_card_is_a_person_only_while_it_is_valid_and_pinned() {
         assert!(start_page(&mut stream, &client.host).await.starts_with("HTTP/1.1 200"));
         open.push(stream);
     }
-    authority.revoke(12..13, PAST);
+    authority.revoke(12..13, FUTURE);
     pin(&setup, &cards[..4]).await;
     for mut stream in open {
         // An idle connection would be closed in order, and much later.
@@ -128,7 +128,9 @@ async fn a_card_is_a_person_only_while_it_is_valid_and_pinned() {
         let log = ["audit", "log", "--action", "handshake operator"];
         wait_until(words, async || setup.ok("FR", Auditor, &log).await.to_string().contains(&card.key)).await;
     }
+    authority.revoke(12..13, PAST);
     until_warned(&setup, "CARD_LIST_OVERDUE").await;
+    assert_refused(&fr, Some(&stays.path), "cannot be used at the moment").await;
     assert_eq!(shell(&setup, "find . -path '*/data/*.crl'"), "", "the lists are not kept for partners");
 
     fs::remove_file(fr.folder.join("issuing.crl")).unwrap();
@@ -226,7 +228,7 @@ async fn an_approver_with_only_a_card_declares_the_loss_on_a_new_machine() {
     let invite = ["member", "invite", "-O", &path("invite.json"), "--force"];
     let restore = format!(
         "comity-node restore fr/backups/*.age --invitation invite.json --keys safe --root new --console localhost \
-         --federation {}",
+         --not-stolen --federation {}",
         setup.federation.genesis.federation()
     );
     setup.ok("DE", Admin, &invite).await;
@@ -238,6 +240,8 @@ async fn an_approver_with_only_a_card_declares_the_loss_on_a_new_machine() {
     node.args([NODE_PROCESS, "run", "--until-stdin-closes", "--config", &path("new/etc/comity/node.toml")]);
     let _node = node.stdin(Stdio::piped()).stderr(Stdio::null()).kill_on_drop(true).spawn().unwrap();
 
+    // Browsers trust only the authority that the restore has made for the console.
+    fs::copy(path("safe/fr/console-ca.pem"), fr.folder.join("ca.pem")).unwrap();
     let declare = ["node", "restore", "--declare-loss", "--reason", "the machine burnt", "--yes", "-o", "json"];
     let browser = ConsoleClient::new(&fr, Some(&card.path)).unwrap();
     // A member that answers late may have seen more of the log, and then it is declared again.

@@ -123,6 +123,13 @@ impl Ministry {
         self.shell.type_section(&mut self.setup, page, heading).await;
     }
 
+    /// Types `declare-loss.md` for a store that began empty.
+    async fn declare_total_loss(&mut self) {
+        self.type_section("declare-loss.md", "Declare the loss").await;
+        self.shell.apply_table_of_people(&mut self.setup).await;
+        self.type_section("declare-loss.md", "Check the node").await;
+    }
+
     /// Types the steps that the table in `new-node.md` names for this loss.
     async fn come_back(&mut self, loss: &str) {
         for step in page::losses().into_iter().find(|(row, _)| row == loss).unwrap().1 {
@@ -312,7 +319,7 @@ async fn a_restored_share_lifts_no_newer_terms_also_under_a_new_policy() {
 async fn national_db_without_a_backup() {
     let mut fr = Ministry::at_work().await;
     fr.shell.type_page_without(&mut fr.setup, "national-db.md", "comity-node restore").await;
-    fr.type_page("declare-loss.md").await;
+    fr.declare_total_loss().await;
     fr.has(&Ids::new(), &fr.all()).await;
 }
 
@@ -335,20 +342,21 @@ async fn lose_the_folder(row: &str) -> Ministry {
     fr.stop().await;
     fs::remove_dir_all(fr.data()).unwrap();
     fr.come_back(row).await;
-    fr.type_page("declare-loss.md").await;
     fr
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
 async fn the_data_folder() {
-    let fr = lose_the_folder(FOLDER).await;
+    let mut fr = lose_the_folder(FOLDER).await;
+    fr.type_page("declare-loss.md").await;
     fr.has(&fr.kept, &fr.newer).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_data_folder_without_a_backup() {
-    let fr = lose_the_folder(FOLDER_WITHOUT_BACKUP).await;
+    let mut fr = lose_the_folder(FOLDER_WITHOUT_BACKUP).await;
+    fr.declare_total_loss().await;
     fr.has(&Ids::new(), &fr.all()).await;
 }
 
@@ -375,7 +383,7 @@ async fn the_machine_without_a_backup() {
     let mut fr = Ministry::at_work().await;
     fr.lose_the_machine().await;
     fr.type_section("machine.md", "Without a backup").await;
-    fr.type_page("declare-loss.md").await;
+    fr.declare_total_loss().await;
     fr.has(&Ids::new(), &fr.all()).await;
 }
 

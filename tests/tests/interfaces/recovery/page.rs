@@ -156,6 +156,17 @@ impl Shell {
         }
     }
 
+    /// Applies a table of people, as `declare-loss.md` says for a store that began empty.
+    pub(crate) async fn apply_table_of_people(&mut self, setup: &mut Setup) {
+        let table = setup.file("staff.yaml", "default: {tier: secret}\n");
+        let apply = format!("fr-policy$ comity policy people --apply {table}");
+        for typed in
+            commands("a table", &format!("```console\n{apply}\nfr-approver$ comity approve yes A-7K3M9QXT\n```"))
+        {
+            self.run(setup, "a table", &typed).await;
+        }
+    }
+
     /// Types a page except for one command, which the page says to leave out in some cases.
     pub(crate) async fn type_page_without(&mut self, setup: &mut Setup, page: &str, left_out: &str) {
         let (skipped, rest): (Vec<Typed>, Vec<Typed>) =
@@ -246,6 +257,7 @@ impl Shell {
             let name = match typed.role {
                 Role::Admin => "ops-1",
                 Role::Approver => "desk-2",
+                Role::Policy => "legal-1",
                 _ => "desk-1",
             };
             contexts = people.join(name).join("contexts.toml");

@@ -24,6 +24,8 @@ async fn a_released_backup_is_verified_and_restored() {
         for step in ["show", "yes"] {
             kept.ask("fr-approver-desk-2", &format!("approve {step} {}", asked["id"].as_str().unwrap())).unwrap();
         }
+        wait_until("the node to serve", async || kept.ask("fr-policy-legal-1", "policy confirm")).await;
+        kept.clear_people(kept.host("FR"));
 
         let answer =
             |name: &str| -> Value { serde_json::from_str(&release.read(&format!("expected/{name}.json"))).unwrap() };

@@ -4,6 +4,7 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use comity_core::Role;
 use comity_demo::federation::{Federation, Host};
 use comity_testkit::{Need, need, wait_until};
 use jiff::Timestamp;
@@ -26,6 +27,7 @@ impl Kept {
         let mut kept = Self::spawn_after(release, |_, _| {}).await;
         kept.federation.start(PATIENCE).await.unwrap();
         kept.until_together().await;
+        kept.federation.hosts.iter().for_each(|host| kept.clear_people(host));
         kept
     }
 
@@ -39,6 +41,20 @@ impl Kept {
         change(&root, &clock);
         (0..federation.hosts.len()).for_each(|host| federation.spawn(host).unwrap());
         Self { federation, clock, _ports: ports, _folder: folder }
+    }
+
+    /// Applies a table of people, as the changelog says. No kept member has one.
+    pub fn clear_people(&self, host: &Host) {
+        std::fs::write(self.federation.folder.join("people.yaml"), "default: {tier: secret}\n").unwrap();
+        let asked = self.ask(&host.context(Role::Policy, "legal-1"), "policy people --apply people.yaml").unwrap();
+        for step in ["show", "yes"] {
+            let approve = format!("approve {step} {}", asked["id"].as_str().unwrap());
+            self.ask(&host.context(Role::Approver, "desk-2"), &approve).unwrap();
+        }
+    }
+
+    pub fn host(&self, member: &str) -> &Host {
+        self.federation.host(member).unwrap()
     }
 
     /// The answer to a command as JSON, or its error.
@@ -64,7 +80,7 @@ impl Kept {
     /// Waits until every member's node answers its people and everything is agreed.
     async fn until_together(&self) {
         for host in &self.federation.hosts {
-            let context = host.context(comity_core::Role::Operator, "desk-1");
+            let context = host.context(Role::Operator, "desk-1");
             wait_until(&format!("agreement at {}", host.member), async || {
                 let status = self.ask(&context, "list status")?;
                 if status["publications"] == status["agreed_publications"] { Ok(()) } else { Err(status.to_string()) }

@@ -13,6 +13,7 @@ use comity_consensus::cosign::Cosigner;
 use comity_consensus::simulation::Dialler;
 use comity_core::access::certificate::{LoggedCertificate, Port};
 use comity_core::canonical::Hex32;
+use comity_core::clearance::People;
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::peer_problem::ExchangeProblem;
 use comity_core::testing::{Federation, member};
@@ -150,7 +151,7 @@ impl Running {
             store: store.clone(),
             consensus,
             policies,
-            people,
+            people: people.or_else(|| Some(People::all_cleared_to(comity_core::Tier::Secret))),
             equivalences: Equivalences::from_json(Equivalences::BUILT_IN.as_bytes()).unwrap(),
             backup_days: 0,
             receipt_timeout: DAY,
@@ -162,6 +163,7 @@ impl Running {
             pins_file: folder.join("pins"),
             keys: Keys { decision: keys.decision.clone().into(), node: keys.node.clone() },
         });
+        node.load_restrictions().await.unwrap();
         node.exchange.load_document_versions().await.unwrap();
         node.exchange.apply_equivalences().await.unwrap();
         for witness in node.members.partners() {

@@ -197,6 +197,7 @@ pub(super) async fn adopt_motion(node: &Node, motion: Value) {
 pub(super) async fn declare_loss(node: &Node) {
     let admin = person("FR", "admin", "ops-1");
     decide(node, node.confirmation.ask_declare_loss(&admin, "The disk failed.".into()).await).await;
+    node.policies.confirm_all().await.unwrap();
 }
 
 async fn adopt(node: &Node, asked: Result<Asked, AppError>) {

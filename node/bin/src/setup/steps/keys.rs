@@ -4,6 +4,8 @@ use std::fs::{self, DirBuilder};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
+use comity_core::Tier;
+use comity_core::genesis::RosterMember;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -27,11 +29,12 @@ impl Setup {
         let path = self.member_file();
         if !path.exists() {
             let init = self.comity("pki", "init").new_member(&self.options).option("--endpoint", self.endpoint()?);
+            let init = init.option("--ceiling", self.ceiling()?);
             init.flag("--encrypt", self.encrypts()?).run::<IgnoredAny>()?;
         }
         repeated::ensure_same_row(&self.member_folder(), &self.options, self.options.endpoint.as_ref())?;
         repeated::ensure_encrypted(&self.member_folder(), &self.options)?;
-        report::keys_made(&contexts::row(&self.member_folder())?, &self.keys, &path);
+        report::keys_made(&self.layout, &contexts::row(&self.member_folder())?, &self.keys, &path);
         report::warn_of_keys_on_own_disk(&self.layout, &self.keys);
         Ok(())
     }
@@ -45,9 +48,11 @@ impl Setup {
             if options.recovery_key.is_none() && !self.keys.is_dir() {
                 return Err(SetupError::NoKeys { path: folder.join("signing-recovery.key") });
             }
-            let may_ask = !options.same_machine && !folder.join("replacement").exists();
-            let is_stolen = options.stolen
-                || (may_ask && ask::is_yes("May somebody else have the old machine or its disk?", "--stolen")?);
+            let is_answered = options.not_stolen || options.same_machine || folder.join("replacement").exists();
+            // A guess would leave a thief with the decision key.
+            let question = "May somebody else have the old machine or its disk?";
+            let is_stolen =
+                options.stolen || (!is_answered && ask::yes_or_no(question, "--stolen or --not-stolen", None)?);
             DirBuilder::new().recursive(true).mode(0o700).create(&folder).map_err(at(&folder))?;
             if let Some(key) = self.token_key.as_ref().filter(|key| !folder.join(key.file_name()).exists()) {
                 key.save(&folder.join(key.file_name()))?;
@@ -57,7 +62,7 @@ impl Setup {
             let replace =
                 replace.option("--recovery-key", &options.recovery_key).option("--endpoint", &options.endpoint);
             let replace = replace.option("--compared", options.compared.iter().map(ToString::to_string));
-            let replace = replace.option("--token", &options.token);
+            let replace = replace.option("--token", &options.token).flag("--allow-older", options.allow_older);
             let replacement: Replacement =
                 replace.option("--federation", &options.federation).file(invitation).run()?;
             if !replacement.submitted {
@@ -108,6 +113,16 @@ impl Setup {
         }
         ask::value("Where other members reach this node, such as node.fr.example:7443", "--endpoint HOST:PORT", None)
             .map(Some)
+    }
+
+    /// The ceiling of a new member. `None` if the keys folder has it.
+    pub(super) fn ceiling(&self) -> Result<Option<String>, SetupError> {
+        if self.options.ceiling.is_some() || self.has_keys() {
+            return Ok(self.options.ceiling.map(|ceiling| ceiling.to_string()));
+        }
+        let default = RosterMember::DEFAULT_CEILING.to_string();
+        let ceiling: Tier = ask::value(RosterMember::CEILING_QUESTION, "--ceiling TIER", Some(&default))?;
+        Ok(Some(ceiling.to_string()))
     }
 
     /// Whether a new member's keys get a passphrase that the person types.

@@ -95,10 +95,8 @@ texts! { struct Words {
         "La version {} des clés épinglées est entrée en vigueur. L’épinglage est désactivé.";
     clearances: "Version {} of the staff table came into force.", "La version {} du tableau du personnel est entrée en vigueur.";
     loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des documents perdus, qui peuvent être rappelées.";
-    dossiers_ended: "Approved dossiers have ended. Those approved after the backup are forgotten: a recall will not \
-        name their addressees.",
-        "Les dossiers approuvés ont pris fin. Ceux approuvés après la sauvegarde sont oubliés : un rappel ne \
-        nommera pas leurs destinataires.";
+    dossiers_ended: "Approved dossiers have ended. Those written after the backup have lost their addressees.",
+        "Les dossiers approuvés ont pris fin. Ceux établis après la sauvegarde ont perdu leurs destinataires.";
     ended_by_loss: "The request ended when a loss of data was declared. It may have been approved or refused after the backup: check that before you request it again.", "La demande a pris fin à la déclaration d’une perte de données. Elle a pu être approuvée ou refusée après la sauvegarde. Vérifiez-le avant de la présenter de nouveau.";
     approvals_ended: "The requests that were waiting for approval have ended ({}).", "Les demandes en attente d’approbation ont pris fin ({}).";
     serving: "The node was back in service.", "Le nœud a repris son service.";

@@ -21,8 +21,6 @@ texts! { struct Words {
     none: "nothing: it has no policy", "rien : il n’a pas de politique";
     same: "nothing: it has this text already", "rien : il a déjà ce texte";
     version: "version {} of its policy", "la version {} de sa politique";
-    suspended: "Suspended members", "Membres suspendus";
-    keep: "This policy does not apply to them. Any earlier policy applies again on readmission, unless the policy officer replaces it in a separate request.", "Cette politique ne leur est pas applicable. Toute politique antérieure s’applique de nouveau à leur réadmission, sauf si elle est remplacée par une demande distincte.";
 } }
 
 /// The groups that the author named, with their partners at the time of the request.
@@ -33,8 +31,7 @@ pub(super) fn groups(language: Language, details: &Details) -> Vec<Fact> {
     let facts = shared.groups.iter().map(|(name, parties)| {
         Fact::new(fill(words.group, &[&language.group(name)]), Cell::from(party_names(language, parties)).note(note))
     });
-    let suspended = Fact::new(words.suspended, Cell::from(party_names(language, &details.suspended)).note(words.keep));
-    facts.chain((!details.suspended.is_empty()).then_some(suspended)).collect()
+    facts.collect()
 }
 
 /// `None` for any other action. The node compares with the policies that are in force now, so this is only true before the decision.
@@ -65,15 +62,13 @@ mod tests {
         let preview = |party, replaces| json!({ "party": party, "replaces": replaces, "is_unchanged": false, "gained": 3, "lost": 0 });
         let action =
             json!({ "policies": { "text": "", "replaces": { "CA": 0, "DE": 2 }, "groups": { "@all": ["CA", "DE"] } } });
-        let details =
-            json!({ "action": action, "policies": [preview("CA", 0), preview("DE", 2)], "suspended": ["AU"] });
+        let details = json!({ "action": action, "policies": [preview("CA", 0), preview("DE", 2)] });
         let details: Details = serde_json::from_value(details).unwrap();
         let group = &groups(Language::English, &details)[0];
         assert_eq!(
             (group.label.as_str(), group.values[0].text.as_str()),
             ("Group “All member states”", "Canada, Germany")
         );
-        assert_eq!(groups(Language::English, &details)[1].values[0].text, "Australia");
         let rows = replaced(Language::English, &details).unwrap().rows;
         assert_eq!([&rows[0][1].text, &rows[1][1].text], ["nothing: it has no policy", "version 2 of its policy"]);
     }

@@ -46,7 +46,7 @@ struct Register {
 /// With a target in the address, it lists the references that can be attached to that.
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let title = visit.asked(Search::NAME).to_owned();
+    let title = visit.searched().to_owned();
     let mut filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Evidence) };
     let (all, has_more) = Record::list(visit.node(), &filter, LISTED_MAX).await?;
     let (mut received, mut own): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| it.state == RecordState::Received);

@@ -29,11 +29,11 @@ texts! { struct Words {
     dismiss: "Dismiss", "Classer sans suite";
 } }
 
-/// The actions for the gaps of one kind and one step, among those that a search for `name` finds.
-pub(super) fn of_group(language: Language, kind: &str, step: GapStep, name: &str) -> Vec<Cell> {
+/// The actions for the gaps of one kind and one step, among those that the search with this key finds.
+pub(super) fn of_group(language: Language, kind: &str, step: GapStep, search: &str) -> Vec<Cell> {
     let (words, tag) = (Words::of(language), describe::step(language, step).text);
     let to = |path, kind: &str, tag: &str| {
-        address(path, [(KIND, kind), (Search::NAME, name), ("tag", tag)].into_iter().filter(|it| !it.1.is_empty()))
+        address(path, [(KIND, kind), (Search::NAME, search), ("tag", tag)].into_iter().filter(|it| !it.1.is_empty()))
     };
     let mut links = match (Batch::of(step), step) {
         (Some(batch), GapStep::ReadAndAmend) => vec![Cell::link(batch.title(language), to(batch.path(), kind, &tag))],

@@ -7,7 +7,6 @@ use comity_client::{GapStep, GapSteps};
 use comity_core::list::EntryId;
 use futures::try_join;
 
-use crate::parts::Search;
 use crate::problem::Problem;
 use crate::visit::Visit;
 
@@ -27,7 +26,7 @@ pub(in crate::pages) fn asked(visit: &Visit) -> Result<GapFilter, Problem> {
         ids: parsed(visit.carried(GAP))?,
         kinds: parsed(visit.carried(KIND))?,
         programmes: parsed(visit.asked(PROGRAMME))?,
-        name: visit.asked(Search::NAME).to_owned(),
+        name: visit.searched().to_owned(),
         ..GapFilter::default()
     })
 }

@@ -68,7 +68,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
     let groups = counts.into_iter().map(|((step, kind, code), count)| {
         let can_act = visit.person.role == Role::Operator && kind.is_some();
-        let actions = if can_act { actions::of_group(language, code, step, &filter.name) } else { Vec::new() };
+        let actions =
+            if can_act { actions::of_group(language, code, step, visit.asked(Search::NAME)) } else { Vec::new() };
         Group { kind: describe::kind(language, kind), count, step: describe::step(language, step), actions }
     });
     let mut neighbours = neighbours(visit);

@@ -62,7 +62,7 @@ async fn find_other(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let entry = entry_of(visit).await?;
     let path = format!("/list/{}/merge", entry.id);
-    let typed = visit.asked(Search::NAME);
+    let typed = visit.searched();
     let mut found = Vec::new();
     if !typed.is_empty() {
         let (others, _) = entry_search::page(visit, typed, false, entry_search::CHOICES_MAX, "").await?;

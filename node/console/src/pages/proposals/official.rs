@@ -48,7 +48,7 @@ struct Official {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (found, token) = match visit.asked(Search::NAME) {
+    let (found, token) = match visit.searched() {
         "" => (None, String::new()),
         name => {
             let (subjects, token) =

@@ -79,8 +79,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, proposal) = own_proposal(visit).await?;
     let name = proposal.subject.primary_name();
-    let entries =
-        entry_search::like(visit, &proposal.subject, visit.asked(Search::NAME), record.amends.as_ref()).await?;
+    let entries = entry_search::like(visit, &proposal.subject, visit.searched(), record.amends.as_ref()).await?;
     let part = proposal.public_part();
     let (closed, is_unchanged) = match ProposalStatus::of(visit.node(), &record).await? {
         ProposalStatus::Tabled { .. } => (words.open, false),

@@ -223,6 +223,7 @@ impl World {
             share,
             pauses: Pauses {
                 by_annulment: self.is_annulled,
+                by_expulsion: false,
                 by_condition: self.cap.map(Cap),
                 by_restore: self.is_withheld,
             },

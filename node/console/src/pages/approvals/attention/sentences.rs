@@ -230,7 +230,6 @@ impl Writer {
                 }
             }
             A::TakesEffectLater { parties, at, gained, lost } => self.later(parties, *at, *gained, *lost),
-            A::SharesReturn { party } => say(words.shares_return, words.old_policy, &[&language.the(party.as_str())]),
 
             // Nodes that were restored or are cut off.
             A::LostVersion { record, holders, is_saved_again } => self.lost_version(*record, holders, *is_saved_again),

@@ -223,10 +223,6 @@ texts! { pub(super) struct Words {
         "Une modification supprime ou affaiblit aussi le filtrage sur des données de l’inscription fusionnée";
     no_hits: "After the merger, customers may no longer match {} by {}.",
         "Après la fusion, des clients risquent de ne plus correspondre à {} par {}.";
-    shares_return: "Earlier shares come back into force", "Des partages antérieurs reprennent effet";
-    old_policy: "What is still shared with {} is sent under the old policy: take that back or narrow it first.",
-        "Ce qui reste partagé avec {} sera envoyé selon l’ancienne politique : reprenez-le ou restreignez-la \
-        d’abord.";
     later: "This does not all take effect at once", "Tout ne prend pas effet immédiatement";
     at_rule_end: "When a rule ends on {}, the access {} {}.", "À l’échéance d’une règle, le {}, l’accès {} {}.";
     on_readmission: "The access {} {} only on readmission. A suspended or expelled partner keeps what it has, unless \

@@ -25,7 +25,6 @@ texts! { struct Words {
     applies: "Your choices will replace the current policy for {}.", "Vos choix remplaceront la politique actuelle pour {}.";
     empty: "This group has no active partner, so no policy can be applied to it. Add a member of the coalition to the group first.", "Ce groupe ne compte aucun partenaire actif : aucune politique ne peut lui être appliquée. Ajoutez-y d’abord un membre de la coalition.";
     by_hand: "This replaces the whole of a hand-written policy for {}. Its exceptions and prohibitions will no longer apply, including to records that you share later.", "La politique rédigée à la main pour {} sera entièrement remplacée. Ses exceptions et ses interdictions cesseront de s’appliquer, y compris aux documents que vous partagerez par la suite.";
-    suspended: "Suspended members do not receive this policy: {}. Any earlier policy applies again on readmission.", "Cette politique ne s’applique pas aux membres suspendus : {}. Toute politique antérieure s’applique de nouveau en cas de réadmission.";
     caption: "Effect on each partner", "Effet pour chaque partenaire";
     uncounted: "Records for which you are not cleared are not counted.", "Les documents pour lesquels vous n’avez pas l’habilitation ne sont pas comptés.";
     partner: "Partner", "Partenaire";
@@ -36,7 +35,7 @@ texts! { struct Words {
 pub(in crate::pages::partners) async fn show_form(visit: &Visit) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
-    let group = group::of(visit).await?;
+    let group = group::of(visit).await?.including_suspended();
     let in_force = Policy::in_force_with_texts(visit.node()).await?;
     let policy = group::policy(&group, &in_force);
     let kind = InForce::of(policy);
@@ -77,16 +76,14 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
         Table::new(language, words.caption, &[words.partner, shared.now, words.gained, words.lost], rows.collect());
     let by_hand: Vec<MemberId> =
         group.parties.iter().copied().filter(|party| current(*party).chosen().is_none()).collect();
-    let warnings =
-        [(words.by_hand, &by_hand), (words.suspended, &group.suspended)].into_iter().filter(|(_, it)| !it.is_empty());
-    let warnings = warnings.map(|(text, parties)| fill(text, &[&names(language, parties)]));
+    let by_hand = (!by_hand.is_empty()).then(|| fill(words.by_hand, &[&names(language, &by_hand)]));
     let is_in_force = previews.iter().all(|preview| preview.is_unchanged)
         && group::policy(&group, &in_force).is_some_and(|policy| policy.text == request.text);
     let page = preview::Preview {
         words: shared,
         both: vec![Fact::new(shared.then, then.in_words(language, None))],
         both_id: visit.field(preview::VERSION, shared.now).id,
-        warnings: warnings.chain(attention::in_full(language, &cautions)).collect(),
+        warnings: by_hand.into_iter().chain(attention::in_full(language, &cautions)).collect(),
         hand_written: None,
         changes: vec![visit.listing(table)],
         more: words.uncounted.to_owned(),
