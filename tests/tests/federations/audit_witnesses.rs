@@ -236,6 +236,7 @@ async fn a_restore_undoes_no_refusal_and_a_new_member_does_not_enlarge_the_loss(
         setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", "disk", "--yes"]).await;
     assert!(declared["outcome"].as_str().unwrap().ends_with("decided since: 1"), "{declared}");
     setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    setup.confirm_after_loss("FR").await;
     setup.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", approval], &[]).await;
     assert!(setup.read("FR", Role::Operator, &["approve", "show", approval]).await.contains("ended when a loss"));
     wait_until("the new member's cosignature", async || {
