@@ -2,6 +2,7 @@
 
 mod blocked;
 mod choose;
+pub(super) mod confirm;
 mod describe;
 mod form;
 mod groups;
@@ -16,6 +17,7 @@ use comity_client::answer::{BlockedAnswer, Policy};
 use comity_core::rpc::Rpc;
 use futures::try_join;
 
+use self::confirm::Unconfirmed;
 pub(super) use self::describe::sees;
 use self::policy::InForce;
 use crate::marking::HighestMarking;
@@ -33,6 +35,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: Some(|language| Words::of(language).partners),
         show: |visit| Box::pin(list(visit)),
         send: None,
+    },
+    Page {
+        path: confirm::PATH,
+        call: Rpc::named("PolicyService/ConfirmPolicies"),
+        in_navigation: None,
+        show: |visit| Box::pin(confirm::show(visit)),
+        send: Some(|visit| Box::pin(confirm::send(visit))),
     },
     Page {
         path: "/partners/{party}",
@@ -138,6 +147,7 @@ texts! { struct Words {
     may_see: "Access", "Accès";
     since: "In force since", "En vigueur depuis le";
     blocking: "Blocking a message", "Bloque un message";
+    unconfirmed: "Awaits confirmation", "En attente de confirmation";
     inactive: "Suspended or expelled", "Suspendu ou exclu";
 } }
 
@@ -152,6 +162,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (in_force, blocked) = try_join!(Policy::in_force_with_texts(visit.node()), BlockedAnswer::all(visit.node()))?;
     let active = roster::others(visit).await?;
+    let unconfirmed = Unconfirmed::get(visit).await?;
     // They may still hold what their policy once allowed.
     let inactive = in_force.iter().map(|it| it.party).filter(|it| !active.contains(it) && *it != visit.person.member);
     let rows = active.iter().copied().chain(inactive).map(|party| {
@@ -162,6 +173,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
             Cell::link(language.member(party.as_str()), format!("/partners/{party}")),
             match (active.contains(&party), is_blocking) {
                 (false, _) => Cell::tag(words.inactive, Tone::Alarm),
+                _ if unconfirmed.partners.contains(&party) => Cell::tag(words.unconfirmed, Tone::Alarm),
                 (true, true) => Cell::tag(words.blocking, Tone::Alarm),
                 (true, false) => kind.tag(language),
             },

@@ -8,10 +8,11 @@ use futures::future::join4;
 
 use super::asked::Asked;
 use super::news::Headlines;
+use super::partners::confirm::Unconfirmed;
 use super::tasks::{self, TaskTable};
 use crate::node_warning;
 use crate::page::{Page, PageContent};
-use crate::parts::Table;
+use crate::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -44,6 +45,8 @@ struct Start {
     certificate: Option<String>,
     /// Lists that could not be read, and what to do.
     problems: Vec<String>,
+    /// For a policy officer: what awaits confirmation, and the link to that.
+    to_confirm: Option<(String, Cell)>,
     /// Warnings of a change of the pinned keys, which are for everybody.
     pins: Vec<String>,
     warnings: Vec<String>,
@@ -78,6 +81,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         let wanted = all.filter(|it| matches!(it.message.code, Some(Warning::PinsUnconfirmed { .. })) == about_pins);
         wanted.map(|warning| node_warning::sentence(language, warning)).collect()
     };
+    let unconfirmed = Unconfirmed::of(visit, &status);
     let page = Start {
         words,
         tasks,
@@ -85,6 +89,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         news,
         certificate: visit.node().ending().map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),
         problems,
+        to_confirm: unconfirmed.link(visit).map(|link| (unconfirmed.sentences.join(" "), link)),
         pins: warnings(true),
         warnings: warnings(false),
     };

@@ -257,4 +257,13 @@ async fn an_approver_with_only_a_card_declares_the_loss_on_a_new_machine() {
     })
     .await;
     assert_refused(&fr, Some(&revoked.path), "been revoked").await;
+
+    // The policy officer needs no terminal either.
+    let officer = ConsoleClient::new(&fr, Some(&fr.folder.join("policy-legal-1"))).unwrap();
+    let page = "/confirm-policies";
+    assert!(officer.get("/").await.unwrap().1.contains(page));
+    assert!(officer.get("/partners/DE").await.unwrap().1.contains("What Germany may see"));
+    let form = keys(&officer.get(page).await.unwrap().1, page);
+    ask(&officer, Policy, &format!("POST {page}"), &form).await;
+    assert!(!officer.get("/").await.unwrap().1.contains(page));
 }

@@ -4,6 +4,7 @@ use askama::Template;
 use comity_core::Role;
 
 use super::blocked::Blocked;
+use super::confirm::Unconfirmed;
 use super::held::Held;
 use super::policy::PartnerPolicy;
 use crate::page::PageContent;
@@ -14,6 +15,9 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
+    unconfirmed: "This partner gets nothing new until a policy officer has confirmed or changed this policy.",
+        "Ce partenaire ne reçoit rien de nouveau tant qu’un responsable des politiques n’a pas confirmé ou modifié \
+        cette politique.";
     title: "What {} may see", "Politique de partage pour {}";
     change: "Change the policy", "Modifier la politique";
     replace: "Replace the policy", "Remplacer la politique";
@@ -49,8 +53,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let is_by_hand = current.kind.chosen().is_none();
     let blocked = Blocked::to(visit, party).await?;
     let mut held = None;
-    // An auditor learns of records only from the access log.
-    if visit.person.role != Role::Auditor {
+    let unconfirmed = Unconfirmed::get(visit).await?;
+    // An auditor learns of records only from the access log, and nobody does while the clearances are unconfirmed.
+    if visit.person.role != Role::Auditor && !unconfirmed.people {
         held = Some(Held::by(visit, party).await?);
     }
     let marking = held.iter().fold(blocked.marking(), |marking, held| marking.and(&held.marking));
@@ -75,6 +80,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     PageContent::new(fill(words.title, &[&language.the(party.as_str())]), marking, &page)?
         .cautions(is_inactive.then_some(words.inactive))
+        .cautions(unconfirmed.partners.contains(&party).then_some(words.unconfirmed))
         .status(current.kind.tag(language))
         .with_undecided(visit, &format!("policy/{party}"))
         .await
