@@ -39,6 +39,11 @@ pub(crate) async fn answer(
         let query = shared.search_texts.query_of(&session.id, form, &shared.secrets.fresh());
         return Redirect::to(&address(&asked.path, query.iter())).into_response();
     }
+    if let Some(session) = &asked.session
+        && let Some(query) = shared.search_texts.without_forgotten(&session.id, &asked.query)
+    {
+        return Redirect::to(&address(&asked.path, query.iter())).into_response();
+    }
     let Some(typed) = asked.form.as_ref().filter(|form| form.raw(SWITCH_LANGUAGE).is_some()) else {
         let is_sent = asked.form.is_some();
         return Box::pin(send_and_show(page, shared, asked, ids, is_sent)).await;

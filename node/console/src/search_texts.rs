@@ -10,7 +10,9 @@ use crate::fields::Fields;
 
 /// The hidden field of such a form. Its value is the name of the field with the text.
 pub(crate) const FIELD: &str = "search_text_in";
-/// The oldest text is forgotten when there are more. Its key then finds nothing.
+/// How each key begins.
+const KEY_PREFIX: &str = "typed-";
+/// The oldest text is forgotten when there are more.
 const TEXTS_MAX: usize = 4_096;
 const TEXT_MAX_CHARS: usize = 500;
 
@@ -25,8 +27,9 @@ struct SearchText {
 }
 
 impl SearchTexts {
-    /// The values after `?` for a form that was posted: its fields, with `key` in place of the text.
-    pub(crate) fn query_of(&self, session: &str, form: &Fields, key: &str) -> Fields {
+    /// The values after `?` for a form that was posted: its fields, with a key in place of the text.
+    pub(crate) fn query_of(&self, session: &str, form: &Fields, random: &str) -> Fields {
+        let key = format!("{KEY_PREFIX}{random}");
         let with_text = form.get(FIELD);
         let text: String = form.get(with_text).chars().take(TEXT_MAX_CHARS).collect();
         let others = form.iter().filter(|(name, _)| *name != FIELD && *name != with_text);
@@ -34,10 +37,21 @@ impl SearchTexts {
         if !text.is_empty() {
             let mut texts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
             texts.truncate(TEXTS_MAX - 1);
-            texts.push_front(SearchText { session: session.to_owned(), key: key.to_owned(), text });
-            query.push((with_text.to_owned(), key.to_owned()));
+            texts.push_front(SearchText { session: session.to_owned(), key: key.clone(), text });
+            query.push((with_text.to_owned(), key));
         }
         Fields::of(query)
+    }
+
+    /// The values after `?` without the keys whose texts this session lacks, as after a restart. `None` if it has all.
+    /// Such a key would be searched as a text, and the empty list would look like an answer.
+    pub(crate) fn without_forgotten(&self, session: &str, query: &Fields) -> Option<Fields> {
+        let texts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_known = |key: &str| texts.iter().any(|it| it.key == key && it.session == session);
+        let is_forgotten = |value: &str| value.starts_with(KEY_PREFIX) && !is_known(value);
+        let kept = query.iter().filter(|(_, value)| !is_forgotten(value));
+        let has_forgotten = query.iter().any(|(_, value)| is_forgotten(value));
+        has_forgotten.then(|| Fields::of(kept.map(|(name, value)| (name.to_owned(), value.to_owned()))))
     }
 
     /// The values after `?`, with the texts in place of this session's keys.
@@ -58,9 +72,11 @@ mod tests {
     fn the_address_has_a_key_that_only_its_session_can_read() {
         let texts = SearchTexts::default();
         let query = texts.query_of("one", &Fields::read(b"sort=2&search_text_in=filter&filter=Varnek"), "KEY");
-        assert_eq!(query.iter().collect::<Vec<_>>(), [("sort", "2"), ("filter", "KEY")]);
+        assert_eq!(query.iter().collect::<Vec<_>>(), [("sort", "2"), ("filter", "typed-KEY")]);
         assert_eq!(texts.with_texts("one", &query).get("filter"), "Varnek");
-        assert_eq!(texts.with_texts("two", &query).get("filter"), "KEY");
+        assert!(texts.without_forgotten("one", &query).is_none());
+        assert_eq!(texts.with_texts("two", &query).get("filter"), "typed-KEY");
+        assert_eq!(texts.without_forgotten("two", &query).unwrap().iter().collect::<Vec<_>>(), [("sort", "2")]);
         assert!(texts.query_of("one", &Fields::read(b"search_text_in=filter&filter="), "OTHER").is_empty());
     }
 }
