@@ -22,6 +22,11 @@ async fn conditions(node: &TestNode, record: RecordId) -> Vec<String> {
     node.records.conditions(&operator(), record).await.unwrap().into_iter().map(text).collect()
 }
 
+async fn dossier_changes(node: &TestNode) -> Vec<DossierChange> {
+    let dossiers = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap();
+    dossiers.into_iter().flat_map(|it| it.changes).map(|it| it.change).collect()
+}
+
 #[tokio::test]
 async fn a_lost_condition_gets_one_stand_in_and_a_kept_one_gets_none() {
     let (node, _, tape) = with_evidence().await;
@@ -51,9 +56,21 @@ async fn a_lost_dossier_feeds_the_tasks_and_is_not_written_again() {
     let node = node.restore(&backup).await.restart().await;
     assert!(write(&node, operator(), &id, |_| ()).await.is_err());
     node.records.withdraw_record(&operator(), tape, None).await.unwrap();
-    let dossiers = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap();
-    let changes: Vec<_> = dossiers.into_iter().flat_map(|it| it.changes).map(|it| it.change).collect();
-    assert_eq!(changes, [DossierChange::ExhibitWithdrawn { exhibit: 1, record: tape }]);
+    assert_eq!(dossier_changes(&node).await, [DossierChange::ExhibitWithdrawn { exhibit: 1, record: tape }]);
+}
+
+#[tokio::test]
+async fn an_exhibit_whose_later_version_is_lost_was_changed_and_not_withdrawn() {
+    let (node, entry, tape) = with_evidence().await;
+    let id = ask(&node, &entry).await.unwrap();
+    approve(&node, &id).await.unwrap();
+    write(&node, operator(), &id, |_| ()).await.unwrap();
+    let backup = node.back_up();
+    let text = String::from_utf8(node.stored(tape).await.document.to_json()).unwrap();
+    node.edit(tape, &text.replace("confidential", "secret")).await;
+
+    let node = node.restore(&backup).await;
+    assert_eq!(dossier_changes(&node).await, [DossierChange::ExhibitChanged { exhibit: 1, record: tape }]);
 }
 
 #[tokio::test]

@@ -8,6 +8,7 @@ use comity_core::canonical::{self, Hex32};
 use comity_core::dossier::{Addressee, DossierChange, Selection, WhyOmitted};
 use comity_core::list::EntryId;
 use comity_core::network::Tie;
+use comity_core::reason::Reason;
 use comity_core::task::Tick;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, Given, named_entries};
@@ -211,13 +212,17 @@ impl Dossiers {
             for &(exhibit, chosen) in step {
                 let record = chosen.record;
                 let row = rows.iter().find(|row| row.id == record);
+                // After a restore, the store can have the exhibit's version and know that a later one has replaced it.
+                let refusal = row.and_then(|row| self.ensure_may_be_exhibit(row).err());
+                let is_replaced = refusal.as_ref().is_some_and(|refusal| refusal.reason() == Reason::VersionLost)
+                    && !self.store.records().was_withdrawn(record);
                 let is_withdrawn = match row {
-                    Some(row) => self.ensure_may_be_exhibit(row).is_err(),
+                    Some(_) => refusal.is_some() && !is_replaced,
                     None => self.store.eraser().is_erased(record).await.map_err(InternalError::Store)?,
                 };
                 if is_withdrawn {
                     changes.push((record.to_string(), DossierChange::ExhibitWithdrawn { exhibit, record }));
-                } else if let Some(row) = row.filter(|row| row.version != chosen.version) {
+                } else if let Some(row) = row.filter(|row| is_replaced || row.version != chosen.version) {
                     changes.push((row.version.to_string(), DossierChange::ExhibitChanged { exhibit, record }));
                 }
             }
