@@ -52,7 +52,10 @@ async fn begin(
     record: RecordId,
     at: Timestamp,
 ) -> Result<(), StoreError> {
-    if holds::get(connection, sealer, record).await?.is_some() {
+    // A line that was found after the copy was destroyed has nothing left to retain.
+    let destroyed = query("SELECT recall FROM recall_received WHERE record = $1 AND answer = 'destroyed' LIMIT 1");
+    let is_destroyed = destroyed.bind(record.to_string()).fetch_optional(&mut *connection).await?.is_some();
+    if is_destroyed || holds::get(connection, sealer, record).await?.is_some() {
         return Ok(());
     }
     let because = LOST_REASON.to_owned();
