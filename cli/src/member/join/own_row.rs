@@ -46,6 +46,9 @@ pub(super) fn invited(
         return Err(Failure::new(Exit::Conflict, message)
             .next("ask for a new invitation; if the node is lost:  comity-node setup --replace INVITE"));
     }
+    // A replacement of the keys leaves the ceiling as it is, whatever the new member.json says.
+    let agreed = roster.get(row.member).filter(|_| status.is_in_roster);
+    let row = RosterMember { ceiling: agreed.map_or(row.ceiling, |standing| standing.row.ceiling), ..row };
     if row != found {
         save(&row, folder)?;
     }
