@@ -20,6 +20,7 @@ use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::dsse::PublicKey;
 use comity_core::peer_problem::WitnessProblem;
 use comity_core::reason::Reason;
+use comity_core::roster::MemberStatus;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Violations};
 use tokio::sync::{Semaphore, watch};
 
@@ -92,11 +93,19 @@ impl Confirmation {
 
     /// How many witnesses must answer before this node serves. None if the member is not admitted yet, or if this is a
     /// replacement node with an empty log whose keys are not in the roster yet: nobody would answer it.
+    ///
+    /// A state that returns after its expulsion waits all the same. The members remember its earlier log, and a head
+    /// that it offered before it knew of that would look like a rollback of `consensus.db`.
     fn answers_needed(&self) -> usize {
         let key = PublicKey(self.members.keys().node.verifying_key());
         let (is_member, knows_key) =
             self.members.roster(|roster| (roster.get(self.members.member()).is_some(), roster.keyring().knows(key)));
-        let nobody_knows = !is_member || (!knows_key && self.access_log.stored.head().size == 0);
+        let is_returning = self.members.roster(|roster| {
+            roster.get(self.members.member()).is_some_and(|standing| {
+                standing.status == MemberStatus::Expelled && standing.row.trust_domain == *self.members.trust_domain()
+            })
+        });
+        let nobody_knows = !is_member || (!knows_key && !is_returning && self.access_log.stored.head().size == 0);
         if nobody_knows { 0 } else { answers_needed(self.access_log.witnesses().len()) }
     }
 

@@ -135,6 +135,13 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     assert_eq!(proven["voters"], serde_json::json!(["CA", "DE", "FR"]));
     let rita = proven["entries"].as_array().unwrap().iter().find(|e| e["subject"] == "ROE, Rita").unwrap();
     assert_eq!(rita["consents"], serde_json::json!(["DE", "FR", "JP"]));
+
+    // It is admitted anew. The others remember its earlier access log, so it declares that as lost.
+    let mut jp = Joined::start(&setup, "JP", &invite(&setup).await, "again/jp");
+    decided(&setup, &["member", "admit", &jp.row().await, "--statement", "It has come back."], &["FR", "DE"]).await;
+    jp.declare_loss().await;
+    jp.until(&["node", "status"], |status| status["access_log_witnessed"].as_u64() > Some(0)).await;
+    jp.until(&["list", "show", &entry], |shown| shown["agreed"] == true).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
