@@ -178,6 +178,7 @@ def declare_loss(reader, draft):
     shown = fr.attempt(f"comity proposal show {draft}", COMITY_CONFIG="/media/safe/fr/people/desk-1/contexts.toml")
     check(shown.returncode != 0, "the node serves before the loss is declared")
     reader.follow(DECLARE, "Declare the loss")
+    reader.follow(DECLARE, "Confirm the people and the policies")
     reader.follow(DECLARE, "Check the node")
     check_serves(reader, "fr")
     reader.person("fr", "operator", f"comity proposal show {draft}")
