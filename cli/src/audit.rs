@@ -44,7 +44,8 @@ pub(crate) enum AuditCommand {
     /// Show who looked at what, and with what outcome; with --follow as it happens
     ///
     /// Times are shown in the reader's zone with its offset from UTC; -o json has them in UTC. A period includes both its ends.
-    /// Each search of the log is itself logged, with its filters. Use --in for archives that are not at the node, here and in the other reviews.
+    /// Each search of the log is itself logged, with its filters. Use --in for archives that are not at the node, here
+    /// and in the other reviews.
     #[command(
         after_long_help = "Examples:\n  comity audit log --since 7d\n  comity audit log --outcome denied --partner CA --since 2026-11-01 --until 2026-11-07\n  comity audit log --person operator/desk-7 --action 'RecordService/*'\n  comity audit log --record FR-P-8K3M9QXT2V4N6R7W -o json\n  comity audit log --follow --outcome denied\n  comity audit log --in access-log-1-000000000000-000000008192-1f3a5c7e.bundle --person operator/desk-7"
     )]

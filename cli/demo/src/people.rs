@@ -4,7 +4,8 @@ use std::path::Path;
 
 use crate::runner::{CommandRunner, StepError};
 
-/// A policy officer asks that everybody be cleared to SECRET, and an approver approves. Both are named by their contexts.
+/// A policy officer asks that everybody be cleared to SECRET, and an approver approves. Both are named by their
+/// contexts.
 pub(crate) async fn clear_to_secret(federation: &Path, officer: &str, approver: &str) -> Result<(), StepError> {
     let path = federation.join("first-people.yaml");
     std::fs::write(&path, "default: {tier: secret}\n")

@@ -107,7 +107,10 @@ fn show_returning(page: &mut Page, change: &Change) {
         page.prose("If that is less or older than you expect, refuse this, and restore a better copy.");
     }
     page.heading("The clearances and policies that return with this store");
-    page.prose("Later changes are lost. Nobody reads a record, and nothing is released, until a policy officer has applied those again or confirmed these.");
+    page.prose(
+        "Later changes are lost. Nobody reads a record, and nothing is released, until a policy officer has \
+        applied those again or confirmed these.",
+    );
     page.prose(
         "A partner loses a later version of a record, which may be its last copy, unless the restored marking and \
          policy allow it. Nobody is warned of such a copy until that partner has reported.",

@@ -101,7 +101,8 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
         ),
         Role::Node if !dns.is_empty() => format!(
             "next:  install {} and {} for the node's user, and set them as certificate and key under [operator.dns]. \
-             Then  comity-node config check  and a restart. Standard gRPC clients trust {}. For browsers, add --console",
+             Then  comity-node config check  and a restart. Standard gRPC clients trust {}. For browsers, add \
+             --console",
             view.certificate,
             view.key,
             folder.join(pki::AUTHORITY_CERTIFICATE_FILE).display()

@@ -105,7 +105,8 @@ impl Exchange {
         self.receipt_timeout
     }
 
-    /// Waits until this node follows the roster and the partner's policy is confirmed, so that it may release what is new.
+    /// Waits until this node follows the roster and the partner's policy is confirmed, so that it may release what is
+    /// new.
     pub async fn until_releases_allowed(&self, partner: MemberId) {
         if self.members.exchanges_with(partner) {
             self.policies.until_confirmed(partner).await;

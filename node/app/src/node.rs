@@ -320,8 +320,8 @@ impl Node {
         self.started
     }
 
-    /// Deletes superseded checkpoints of the access log, archives its leaves that are older than `archive_age`, and gives the
-    /// space of deleted data back.
+    /// Deletes superseded checkpoints of the access log, archives its leaves that are older than `archive_age`, and
+    /// gives the space of deleted data back.
     ///
     /// # Errors
     /// The first step that failed. The others are done all the same, because each of them can make room on a full disk.

@@ -31,11 +31,15 @@ texts! { struct Words {
     disk_full_soon: "The disk of your ministry’s node is nearly full. Once it is, the node will be out of service.", "Le disque du nœud de votre ministère est presque plein. Une fois qu’il le sera, le nœud sera hors service.";
     backup_old: "Your ministry’s node has no recent backup.", "Le nœud de votre ministère n’a pas de sauvegarde récente.";
     erasures_not_copied: "Your ministry’s node cannot note erasures beside its backups. A restore could undo them.",
-        "Le nœud de votre ministère ne peut pas noter les effacements auprès de ses sauvegardes. Une restauration pourrait les annuler.";
+        "Le nœud de votre ministère ne peut pas noter les effacements auprès de ses sauvegardes. Une restauration \
+        pourrait les annuler.";
     backup_damaged: "The last backup found damage in the data of your ministry’s node. It must be repaired.",
-        "La dernière sauvegarde a révélé des données endommagées sur le nœud de votre ministère. Elles doivent être réparées.";
-    backups_not_deleted: "Backups of your ministry’s node are kept for longer than partners are told, so it confirms no destruction of a recalled record.",
-        "Les sauvegardes du nœud de votre ministère sont conservées plus longtemps que ce qui est indiqué aux partenaires : il ne confirme donc la destruction d’aucun document rappelé.";
+        "La dernière sauvegarde a révélé des données endommagées sur le nœud de votre ministère. Elles doivent être \
+        réparées.";
+    backups_not_deleted: "Backups of your ministry’s node are kept for longer than partners are told, so it confirms \
+        no destruction of a recalled record.",
+        "Les sauvegardes du nœud de votre ministère sont conservées plus longtemps que ce qui est indiqué aux \
+        partenaires : il ne confirme donc la destruction d’aucun document rappelé.";
     renewal_failed: "Your ministry’s node could not renew its certificate. It will try again.", "Le nœud de votre ministère n’a pas pu renouveler son certificat. Il réessaiera.";
     retention_failed: "Your ministry’s node cannot archive old entries of its access log. Nothing is lost.", "Le nœud de votre ministère ne peut pas archiver les anciennes entrées de son journal des accès. Rien n’est perdu.";
     list_stopped: "Your ministry’s node has stopped following the agreed list. For now your ministry cannot take part in decisions, and nothing new reaches partners.",
@@ -44,8 +48,10 @@ texts! { struct Words {
         "Il manque des décisions des États au nœud de votre ministère depuis le {}. Rien de nouveau ne parvient aux partenaires tant qu’il ne les a pas.";
     partner_behind: "{}: its node lacks decisions of the states, and sends nothing new meanwhile.",
         "{} : il manque des décisions des États à son nœud, qui n’envoie rien de nouveau en attendant.";
-    roster_unconfirmed: "The list of members has been unconfirmed at least since {}. Your ministry’s node would not know of a suspension or expulsion, so after a day it releases nothing new.",
-        "La liste des membres n’est plus confirmée au moins depuis le {}. Le nœud de votre ministère ignorerait une suspension ou une exclusion : au bout d’un jour, il ne transmet donc plus rien de nouveau.";
+    roster_unconfirmed: "The list of members has been unconfirmed at least since {}. Your ministry’s node would not \
+        know of a suspension or expulsion, so after a day it releases nothing new.",
+        "La liste des membres n’est plus confirmée au moins depuis le {}. Le nœud de votre ministère ignorerait une \
+        suspension ou une exclusion : au bout d’un jour, il ne transmet donc plus rien de nouveau.";
     records_refused: "Your ministry’s node refuses records of these partners, because their national marking is above its accreditation: {}.",
         "Le nœud de votre ministère refuse des documents de ces partenaires, car leur marquage national dépasse son homologation : {}.";
     address_missing: "A network address of your ministry’s node is missing ({}), so it cannot be reached there.",
@@ -100,13 +106,18 @@ texts! { struct Words {
         "Les navigateurs refusent le certificat de la console.";
     cards_disabled: "Nobody can sign in with a smart card, because a file on the node is missing or wrong.",
         "La connexion par carte à puce est impossible, car un fichier du nœud est absent ou incorrect.";
-    card_list_overdue: "A list of revoked smart cards has been overdue since {}, so the cards that it covers do not sign in.",
-        "Une liste des cartes à puce révoquées est périmée depuis le {}. Les cartes qu’elle couvre ne permettent donc plus de se connecter.";
+    card_list_overdue: "A list of revoked smart cards has been overdue since {}, so the cards that it covers do not \
+        sign in.",
+        "Une liste des cartes à puce révoquées est périmée depuis le {}. Les cartes qu’elle couvre ne permettent donc \
+        plus de se connecter.";
     list_overdue: "Your ministry’s list of revoked certificates has been overdue since {}.",
         "La liste des certificats révoqués de votre ministère est périmée depuis le {}.";
     lists_stale: "The import of these official lists is overdue, so removals and corrections may be missed: {}.",
         "L’importation de ces listes officielles est en retard ; des radiations peuvent passer inaperçues : {}.";
-    policy_undecided: "The following joined the group {} after its policy was applied. Any earlier policy stays in force until two people decide: {}.", "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
+    policy_undecided: "The following joined the group {} after its policy was applied. Any earlier policy stays in \
+        force until two people decide: {}.",
+        "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique. Toute politique \
+        antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
     token_unavailable: "The token with your ministry’s decision key does not answer. Until it is back, your \
         ministry can neither vote nor object.",
         "Le jeton qui contient la clé de décision de votre ministère ne répond pas. D’ici à son retour, votre \

@@ -109,8 +109,10 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::ApprovalUnderway => ["This request was begun, and may have taken effect.", "L’exécution de cette demande a commencé, et elle a pu prendre effet."],
         Reason::SamePerson => ["You cannot decide your own request. A colleague must do so.", "Vous ne pouvez pas statuer sur votre propre demande. Il revient à un collègue de le faire."],
         Reason::PeopleUnconfirmed => [
-            "Your ministry’s node was restored. Nobody reads a record until a policy officer has confirmed the clearances.",
-            "Le nœud de votre ministère a été restauré. Personne ne peut lire de document tant qu’un responsable des politiques n’a pas confirmé les habilitations.",
+            "Your ministry’s node was restored. Nobody reads a record until a policy officer has confirmed the \
+            clearances.",
+            "Le nœud de votre ministère a été restauré. Personne ne peut lire de document tant qu’un responsable des \
+            politiques n’a pas confirmé les habilitations.",
         ],
         Reason::OwnRights => ["This change would extend your own rights, so another approver must approve it.", "Cette modification étendrait vos propres droits : un autre approbateur doit l’approuver."],
         Reason::KeyNotPinned => [

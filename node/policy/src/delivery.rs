@@ -305,7 +305,8 @@ impl Situation {
 }
 
 impl Pauses {
-    /// The cause if the party keeps what it has, and gets no more. Everybody may know of an expulsion, so it comes first.
+    /// The cause if the party keeps what it has, and gets no more. Everybody may know of an expulsion, so it comes
+    /// first.
     pub fn freezing(self) -> Option<NoAccess> {
         let by_expulsion = self.by_expulsion.then_some(NoAccess::BeforeExpulsion);
         by_expulsion.or(self.by_annulment.then_some(NoAccess::Annulled))

@@ -313,7 +313,8 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     require(connection, sealer, &id).await
 }
 
-/// Makes the approval of a dossier done, whose decision a restore has lost. `new` is for one whose request is lost, too.
+/// Makes the approval of a dossier done, whose decision a restore has lost. `new` is for one whose request is lost,
+/// too.
 pub(crate) async fn stand_in(
     connection: &mut Connection,
     sealer: &Sealer,

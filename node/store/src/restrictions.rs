@@ -1,4 +1,5 @@
-//! Stores restrictions together with their lines in the file `erasures`, and stand-ins for those that a restore has lost.
+//! Stores restrictions together with their lines in the file `erasures`, and stand-ins for those that a restore has
+//! lost.
 
 use comity_core::Marking;
 

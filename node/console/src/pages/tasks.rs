@@ -50,7 +50,8 @@ texts! { pub(super) struct Words {
     no_quorum: "Too few nodes are reachable, so the newest ballots and entries may not be known here.",
         "Trop peu de nœuds sont joignables : les derniers scrutins et inscriptions peuvent être inconnus ici.";
     people_unconfirmed: "Tasks about records are missing until a policy officer has confirmed the clearances.",
-        "Les tâches relatives aux documents manquent tant qu’un responsable des politiques n’a pas confirmé les habilitations.";
+        "Les tâches relatives aux documents manquent tant qu’un responsable des politiques n’a pas confirmé les \
+        habilitations.";
     not_serving: "Your ministry’s node is out of service until its access log is confirmed.",
         "Le nœud de votre ministère est hors service tant que son journal des accès n’est pas confirmé.";
     unconfirmed: "Since the node was restored, some partners have not confirmed their questions and requests.",

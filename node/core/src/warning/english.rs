@@ -129,7 +129,8 @@ impl fmt::Display for Warning {
                  with records is good, or until you delete it"
             ),
             Self::RetentionFailed { cause } => format!(
-                "old parts of the access log cannot be archived, or deleted data cannot be removed from the store's files. Nothing is lost, \
+                "old parts of the access log cannot be archived, or deleted data cannot be removed from the store's \
+                files. Nothing is lost, \
                  and the node tries again every hour: {cause}"
             ),
             Self::ListStopped { cause } => format!(
@@ -272,7 +273,8 @@ impl fmt::Display for Warning {
                  last one are still accepted: submit the newest list"
             ),
             Self::PolicyUndecided { group, parties } => format!(
-                "{} joined {group} after its policy was applied: any earlier policy stays in force until two people decide",
+                "{} joined {group} after its policy was applied: any earlier policy stays in force until two people \
+                decide",
                 codes(parties)
             ),
             Self::ListsStale { lists } => format!(

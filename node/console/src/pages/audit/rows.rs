@@ -63,8 +63,10 @@ texts! { struct Words {
     page: "tried to use the console page {}", "tentative d’accès à la page {} de la console";
     loss: "Entries may be missing: a part of the log was declared lost on {}.",
         "Des entrées peuvent manquer : une partie du journal a été déclarée perdue le {}.";
-    archived: "Some entries before number {} are in archives that are not at the node, and are not searched here. Ask your administrator for them.",
-        "Certaines entrées antérieures au numéro {} figurent dans des archives absentes du nœud, et ne sont pas recherchées ici. Demandez-les à votre administrateur.";
+    archived: "Some entries before number {} are in archives that are not at the node, and are not searched here. Ask \
+        your administrator for them.",
+        "Certaines entrées antérieures au numéro {} figurent dans des archives absentes du nœud, et ne sont pas \
+        recherchées ici. Demandez-les à votre administrateur.";
     withheld: "You do not have the right to see titles. A policy officer can request it for you under Staff, and an approver must approve it.", "Vous n’avez pas le droit de voir les titres. Un responsable des politiques de partage peut le demander pour vous dans la rubrique Personnel, sous réserve de l’accord d’un approbateur.";
     more: "{} more", "{} autres";
     approved_by: "approved by {}", "approuvé par {}";

@@ -32,7 +32,8 @@ texts! { struct Words {
     no_policy: "No policy", "Aucune politique";
     to_decide: "Decision needed", "Décision requise";
     suspended: "Suspended", "Suspendu";
-    suspended_note: "It gets nothing until its readmission. A new policy for the group replaces its own.", "Il ne reçoit rien jusqu’à sa réadmission. Une nouvelle politique du groupe remplace la sienne.";
+    suspended_note: "It gets nothing until its readmission. A new policy for the group replaces its own.",
+        "Il ne reçoit rien jusqu’à sa réadmission. Une nouvelle politique du groupe remplace la sienne.";
     outside: "Not in the coalition", "Hors de la coalition";
 } }
 
