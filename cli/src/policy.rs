@@ -226,7 +226,8 @@ async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result
 }
 
 async fn check(session: &mut Session<'_>, named: &[PartyOrGroup], text: String, file: &str) -> Result<(), Failure> {
-    let (parties, party) = (party_groups::expand_for_policy(session, named).await?, several::as_argument(named));
+    let parties = party_groups::expand_for_policy(session, named).await?;
+    let party = several::as_argument(named);
     let node = session.node().await?;
     let asked = Asked::about(format!("policy for {party}"), "comity policy list");
     let mut checked: Option<PolicyCheck> = None;

@@ -251,7 +251,8 @@ impl v1::policy_service_server::PolicyService for Policies {
     ) -> Result<Response<v1::ConfirmPoliciesResponse>, Status> {
         let (_, scope) = context(&request)?;
         let confirm = |node: Arc<Node>, _| async move {
-            let (all, own) = (node.policies.confirm_all().await.map_err(status::of)?, node.members.member());
+            let all = node.policies.confirm_all().await.map_err(status::of)?;
+            let own = node.members.member();
             let partners = all.iter().filter(|party| **party != own).map(ToString::to_string).collect();
             let imports = node.pins.confirm_imports().await.map_err(status::of)?;
             Ok(v1::ConfirmPoliciesResponse { people: all.contains(&own), partners, imports })

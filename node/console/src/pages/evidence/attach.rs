@@ -63,7 +63,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if !is_editable(&record) {
         return task_list::show(visit, &record, &*evidence, Vec::new(), Vec::new());
     }
-    let (about, name) = (visit.asked(ABOUT).parse::<LinkTarget>().ok(), visit.searched());
+    let about = visit.asked(ABOUT).parse::<LinkTarget>().ok();
+    let name = visit.searched();
     let mut links = ticked(visit, ADD);
     links.extend(Box::pin(targets::search(visit, name)).await?);
     links.extend(evidence.links.iter().chain(&about).cloned());
