@@ -66,7 +66,7 @@ type FromWorker =
 /** What wasm-bindgen makes of ../src/worker.rs. */
 declare function wasm_bindgen(options: { module_or_path: ArrayBuffer }): Promise<unknown>;
 declare namespace wasm_bindgen {
-  function mount(file: number, path: string, bytes: bigint): void;
+  function mount(file: number, path: string, bytes: bigint, modifiedMs: bigint): void;
   class Checker {
     constructor(given: string, nowMs: bigint);
     overview(): string;

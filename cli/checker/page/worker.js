@@ -69,7 +69,7 @@ async function answer(request) {
   }
   await wasm_bindgen({ module_or_path: await unpacked(request.module) });
   for (const { path, file } of request.items.flatMap((item) => item.files)) {
-    wasm_bindgen.mount(mounted.length, path, BigInt(file.size));
+    wasm_bindgen.mount(mounted.length, path, BigInt(file.size), BigInt(Math.max(0, Math.round(file.lastModified))));
     mounted.push(file);
   }
   const given = { paths: request.items.map((item) => item.path), compared: request.compared };

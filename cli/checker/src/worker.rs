@@ -3,6 +3,7 @@
 use std::io;
 use std::path::Path;
 use std::rc::Rc;
+use std::time::{Duration, SystemTime};
 
 use comity_core::Timestamp;
 use wasm_bindgen::prelude::{JsError, wasm_bindgen};
@@ -21,10 +22,11 @@ extern "C" {
 
 /// Gives a path to the worker's file with this number.
 #[wasm_bindgen]
-pub fn mount(file: u32, path: &str, bytes: u64) {
+pub fn mount(file: u32, path: &str, bytes: u64, modified_ms: u64) {
     let changed = || io::Error::other("it was changed or moved after you added it: remove it here, and add it again");
     let read = move |start, end| read_piece(file, start, end).ok_or_else(changed);
-    comity_system::dropped::mount(Path::new(path), bytes, Rc::new(read));
+    let modified = SystemTime::UNIX_EPOCH + Duration::from_millis(modified_ms);
+    comity_system::dropped::mount(Path::new(path), bytes, modified, Rc::new(read));
 }
 
 /// One set of files. For another set, the page starts a new worker.

@@ -21,7 +21,7 @@ pub type ReadPiece = Rc<dyn Fn(u64, u64) -> io::Result<Vec<u8>>>;
 
 #[derive(Default)]
 struct Tree {
-    files: BTreeMap<PathBuf, (u64, ReadPiece)>,
+    files: BTreeMap<PathBuf, (u64, SystemTime, ReadPiece)>,
     /// The names in each folder.
     folders: BTreeMap<PathBuf, BTreeSet<OsString>>,
 }
@@ -31,13 +31,13 @@ thread_local! {
 }
 
 /// Adds a file, and the folders in its path.
-pub fn mount(path: &Path, bytes: u64, read: ReadPiece) {
+pub fn mount(path: &Path, bytes: u64, modified: SystemTime, read: ReadPiece) {
     let path = key(path);
     TREE.with_borrow_mut(|tree| {
         for (folder, name) in path.ancestors().filter_map(|path| path.parent().zip(path.file_name())) {
             tree.folders.entry(folder.to_owned()).or_default().insert(name.to_owned());
         }
-        tree.files.insert(path, (bytes, read));
+        tree.files.insert(path, (bytes, modified, read));
     });
 }
 
@@ -49,6 +49,7 @@ fn key(path: &Path) -> PathBuf {
 pub struct Metadata {
     /// `None` for a folder.
     bytes: Option<u64>,
+    modified: Option<SystemTime>,
 }
 
 #[expect(clippy::len_without_is_empty, reason = "as in `std::fs`")]
@@ -66,7 +67,7 @@ impl Metadata {
     }
 
     pub fn modified(&self) -> io::Result<SystemTime> {
-        Err(ErrorKind::Unsupported.into())
+        self.modified.ok_or_else(|| ErrorKind::Unsupported.into())
     }
 
     pub fn created(&self) -> io::Result<SystemTime> {
@@ -77,8 +78,8 @@ impl Metadata {
 pub fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     let path = key(path.as_ref());
     TREE.with_borrow(|tree| match tree.files.get(&path) {
-        Some((bytes, _)) => Ok(Metadata { bytes: Some(*bytes) }),
-        None if tree.folders.contains_key(&path) => Ok(Metadata { bytes: None }),
+        Some((bytes, modified, _)) => Ok(Metadata { bytes: Some(*bytes), modified: Some(*modified) }),
+        None if tree.folders.contains_key(&path) => Ok(Metadata { bytes: None, modified: None }),
         None => Err(ErrorKind::NotFound.into()),
     })
 }
@@ -133,7 +134,7 @@ struct Pieces {
 impl File {
     pub fn open(path: impl AsRef<Path>) -> io::Result<Self> {
         let found = TREE.with_borrow(|tree| tree.files.get(&key(path.as_ref())).cloned());
-        let (bytes, read) = found.ok_or(ErrorKind::NotFound)?;
+        let (bytes, _, read) = found.ok_or(ErrorKind::NotFound)?;
         let pieces = Pieces { bytes, read, position: 0, kept: BTreeMap::new(), has_sought: false };
         Ok(Self(Rc::new(Contents::Dropped(pieces).into())))
     }
@@ -143,7 +144,7 @@ impl File {
             Contents::Dropped(pieces) => pieces.bytes,
             Contents::Temporary(cursor) => cursor.get_ref().len() as u64,
         };
-        Ok(Metadata { bytes: Some(bytes) })
+        Ok(Metadata { bytes: Some(bytes), modified: None })
     }
 
     pub fn try_clone(&self) -> io::Result<Self> {
@@ -246,7 +247,7 @@ mod tests {
 
     #[test]
     fn a_file_is_read_across_pieces_and_beyond_4_gib() {
-        mount(Path::new("a/video"), 5 << 30, Rc::new(pattern));
+        mount(Path::new("a/video"), 5 << 30, SystemTime::UNIX_EPOCH, Rc::new(pattern));
         let mut file = File::open("./a/video").unwrap();
         let start = file.seek(SeekFrom::End(-(PIECE_BYTES as i64) - 7)).unwrap();
         let mut end = Vec::new();
@@ -256,7 +257,7 @@ mod tests {
 
     #[test]
     fn a_file_that_is_read_once_has_one_piece_in_memory() {
-        mount(Path::new("video"), 3 * PIECE_BYTES, Rc::new(pattern));
+        mount(Path::new("video"), 3 * PIECE_BYTES, SystemTime::UNIX_EPOCH, Rc::new(pattern));
         let mut file = File::open("video").unwrap();
         assert_eq!(io::copy(&mut file, &mut io::sink()).unwrap(), 3 * PIECE_BYTES);
         assert!(matches!(&*file.0.borrow(), Contents::Dropped(pieces) if pieces.kept.len() == 1));
@@ -264,14 +265,14 @@ mod tests {
 
     #[test]
     fn a_file_that_has_become_shorter_is_an_error() {
-        mount(Path::new("customers"), 10, Rc::new(|start, _| pattern(start, 9)));
+        mount(Path::new("customers"), 10, SystemTime::UNIX_EPOCH, Rc::new(|start, _| pattern(start, 9)));
         assert!(File::open("customers").unwrap().read_to_end(&mut Vec::new()).is_err());
     }
 
     #[test]
     fn folders_follow_from_the_paths() {
         for path in ["bag/data/a", "bag/data/b", "bag/bagit.txt"] {
-            mount(Path::new(path), 0, Rc::new(pattern));
+            mount(Path::new(path), 0, SystemTime::UNIX_EPOCH, Rc::new(pattern));
         }
         let entries = read_dir(Path::new("bag/")).unwrap().flatten();
         let found = Vec::from_iter(entries.map(|entry| (entry.file_name(), entry.metadata().unwrap().is_dir())));
