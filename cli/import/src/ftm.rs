@@ -35,6 +35,11 @@ pub(crate) const SPEC: Spec = Spec {
     read,
 };
 
+/// The schemata of things that are sanctioned by themselves, and are no subjects. Any other target without a subject,
+/// such as a passport, may have lost its holder.
+const OTHER_KINDS: [&str; 7] =
+    ["CryptoWallet", "Security", "BankAccount", "RealEstate", "Address", "UserAccount", "Position"];
+
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
     let input = source.open_only()?;
     let file = input.path().to_owned();
@@ -43,6 +48,9 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         let problem =
             format!("`{schema}` of nobody in the file: expected a person, an organisation, a ship or an aircraft");
         sink.leave_out(line, Some(&id), problem);
+        if let Some(kind) = OTHER_KINDS.into_iter().find(|kind| *kind == schema) {
+            sink.count_other_kind(kind);
+        }
     }
     let mut published = None;
     for at in index.sanctioned(sink) {

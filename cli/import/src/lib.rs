@@ -68,7 +68,7 @@ pub use self::grid::{Grid, GridRow, is_converted, is_formula_error, looks_like_d
 pub use self::hints::Hints;
 pub use self::input::Progress;
 pub use self::record_id::record_id;
-pub use self::sink::{LeftOut, Stopped, Tally};
+pub use self::sink::{LeftOut, PossibleCut, Stopped, Tally};
 pub use self::workbook::{TakenOut, Unclear, letters};
 
 /// Reads a list, and passes each designation to `take` in the order of the files. `list` is the list that the records' ids belong to:

@@ -17,7 +17,7 @@ pub use self::files::main_name;
 use self::table::Table;
 use crate::error::ImportError;
 use crate::ofac::{self, Listed, Profile};
-use crate::sink::{CUT_REMARKS, Sink};
+use crate::sink::{CUT_REMARKS, PossibleCut, Sink};
 use crate::source::{Source, Spec};
 
 pub(crate) const SPEC: Spec = Spec {
@@ -46,9 +46,16 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     while let Some(record) = set.next_record()? {
         set.count_left_out(sink);
         record.noted.iter().for_each(|place| sink.noted(place));
+        if record.lacks_continuation {
+            sink.may_be_cut(PossibleCut::RemarkWithoutContinuation);
+        }
         sink.put(set.main.rows().file(), record.line, record.designation, Vec::new())?;
     }
     set.count_left_out(sink);
+    // A set in which only some files have their mark was refused above.
+    if !set.main.is_closed() {
+        sink.may_be_cut(PossibleCut::NoClosingMarks);
+    }
     // The files have no date.
     Ok(None)
 }
@@ -71,6 +78,7 @@ struct Record {
     #[cfg(test)]
     remarks: String,
     noted: Vec<&'static str>,
+    lacks_continuation: bool,
 }
 
 impl Set {
@@ -127,11 +135,13 @@ impl Set {
         };
         let mut profile = described(&self.main);
         let mut remarks = self.main.text(11).map_or_else(String::new, |_| self.main.raw(11).into_owned());
+        let mut lacks_continuation = remarks.chars().count() == REMARKS_MAX_CHARS;
         match &mut self.comments {
             // The cut can be inside a word, so join without a separator.
             Some(comments) => {
                 while comments.advance_within(uid)? {
                     remarks.push_str(&comments.raw(1));
+                    lacks_continuation = false;
                 }
             }
             None if remarks.chars().count() >= REMARKS_MAX_CHARS => {
@@ -158,6 +168,7 @@ impl Set {
             #[cfg(test)]
             remarks,
             noted,
+            lacks_continuation,
         }))
     }
 }

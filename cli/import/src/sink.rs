@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::path::Path;
 
@@ -56,6 +56,22 @@ pub struct Tally {
     /// What is hidden or struck out in a workbook. It is among the designations.
     #[serde(skip_serializing_if = "TakenOut::is_empty")]
     pub taken_out: TakenOut,
+    /// Those among the records left out that are no subjects, such as wallets without a holder, counted by their kinds.
+    #[serde(skip)]
+    pub other_kinds: BTreeMap<&'static str, u64>,
+    /// Why the files may have been cut, although all that they have was read.
+    #[serde(skip)]
+    pub possible_cuts: BTreeSet<PossibleCut>,
+}
+
+/// A sign that OFAC's CSV files may lack something. They have no count of their rows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PossibleCut {
+    /// No file ends with the closing mark, so any of them can have been cut between two rows.
+    NoClosingMarks,
+    /// A remark has the greatest length that the main file allows, and no continuation. Remarks have aliases and numbers.
+    RemarkWithoutContinuation,
 }
 
 /// The place under which records are counted whose remarks go on in a file that was not given.
@@ -65,7 +81,12 @@ impl Tally {
     /// What the list can lack although the authority has published it.
     pub fn unread(&self) -> Option<designation::Unread> {
         let details = self.noted.contains_key(CUT_REMARKS).then_some(designation::Unread::Details);
-        (self.left_out > 0).then_some(designation::Unread::Records).or(details)
+        (self.unread_records() > 0).then_some(designation::Unread::Records).or(details)
+    }
+
+    /// How many of the records that were left out may be subjects.
+    pub fn unread_records(&self) -> u64 {
+        self.left_out.saturating_sub(self.other_kinds.values().sum())
     }
 }
 
@@ -183,6 +204,15 @@ impl<'a> Sink<'a> {
             let short = |text: &str| text.chars().take(PROBLEM_MAX_CHARS).collect::<String>();
             self.tally.left_out_first.push(LeftOut { line, record: record.map(short), problem: short(&problem) });
         }
+    }
+
+    /// Says that the record which was left out last is of a kind that is no subject.
+    pub(crate) fn count_other_kind(&mut self, kind: &'static str) {
+        *self.tally.other_kinds.entry(kind).or_default() += 1;
+    }
+
+    pub(crate) fn may_be_cut(&mut self, sign: PossibleCut) {
+        self.tally.possible_cuts.insert(sign);
     }
 
     /// Counts a value that an importer put into the notes itself.

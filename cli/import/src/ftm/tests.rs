@@ -149,6 +149,12 @@ fn wallets_and_securities_are_attached_or_counted_as_left_out() {
     assert_eq!(all[0].subject.programmes[0].code, "EU-CHEM");
     assert_eq!((tally.records, tally.left_out), (1, 1));
     assert!(tally.left_out_first[0].to_string().starts_with("line 4, record w-2: `CryptoWallet`"));
+    assert_eq!(tally.other_kinds, [("CryptoWallet", 1)].into());
+    assert_eq!(tally.unread(), None);
+
+    let passport = json!({"id": "n-1", "schema": "Passport", "target": true, "properties": {"holder": ["lost"]}});
+    let (_, tally) = import_in_part("ftm", format!("{}\n{passport}", person("p-1", "Ali Sample", true))).unwrap();
+    assert_eq!(tally.unread_records(), 1);
 }
 
 #[test]

@@ -286,6 +286,21 @@ fn a_file_truncated_between_rows_is_refused() {
 }
 
 /// A folder with a published list. These are not in the repository.
+#[test]
+fn a_set_that_is_not_shown_to_be_whole_is_read_and_says_why() {
+    let cuts = |dir: &TempDir| read_files("ofac-csv", &[dir.path().to_owned()]).unwrap().1.possible_cuts;
+    let dir = sample();
+    assert_eq!(cuts(&dir), [].into());
+    std::fs::write(dir.path().join("sdn_comments.csv"), "").unwrap();
+    assert_eq!(cuts(&dir), [PossibleCut::RemarkWithoutContinuation].into());
+    std::fs::remove_file(dir.path().join("sdn_comments.csv")).unwrap();
+    assert_eq!(cuts(&dir), [PossibleCut::RemarkWithoutContinuation].into());
+    for (name, bytes) in sample::FILES {
+        std::fs::write(dir.path().join(name), bytes.strip_suffix(b"\x1a").unwrap()).unwrap();
+    }
+    assert_eq!(cuts(&dir), [PossibleCut::NoClosingMarks].into());
+}
+
 fn published(list: &str) -> PathBuf {
     need(Need::Data(&format!("data/lists/{list}"))).into()
 }
