@@ -67,6 +67,7 @@ impl Site {
         let hits = rows(&customer, "hits").iter().map(|hit| BankHit {
             entry: text(hit, "record").to_owned(),
             listed_name: text(hit, "primary_name").to_owned(),
+            is_former: hit.get("former") == Some(&Value::Bool(true)),
             score: hit.get("score").and_then(Value::as_f64).unwrap_or_default(),
         });
         let is_checked = matches!(answer.exit, Exit::Ok | Exit::Hit);

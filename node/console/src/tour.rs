@@ -45,6 +45,7 @@ texts! { struct Words {
     proven: "The list is proven: its votes and the states’ signatures were checked just now.",
         "La liste est authentique : ses votes et les signatures des États viennent d’être vérifiés.";
     found: "A possible match: a person must review it", "Une correspondance possible : à examiner par une personne";
+    former: "a former entry, which has been delisted", "ancienne inscription, radiée de la liste";
     nothing: "Nothing was found for this name.", "Rien n’a été trouvé pour ce nom.";
     not_checked: "This name was not checked. Enter a whole name, and try again.",
         "Ce nom n’a pas été vérifié. Saisissez un nom complet et réessayez.";

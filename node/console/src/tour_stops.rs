@@ -75,6 +75,8 @@ pub enum BankResult {
 pub struct BankHit {
     pub entry: String,
     pub listed_name: String,
+    /// Whether the entry has left the list.
+    pub is_former: bool,
     /// Up to 1.
     pub score: f64,
 }
