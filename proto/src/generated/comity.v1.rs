@@ -15359,6 +15359,10 @@ pub struct ScreenNameResponse {
     /// Listed people with this name who are no hit, because they have another date of birth.
     #[prost(uint64, tag = "6")]
     pub namesakes: u64,
+    /// The lists whose last import left out records or remarks. If there are any, an answer without hits does not clear
+    /// the name.
+    #[prost(string, repeated, tag = "7")]
+    pub incomplete_lists: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ScreeningHit {

@@ -69,5 +69,6 @@ pub(crate) fn screened(screened: Screened, unread: Vec<String>) -> v1::ScreenNam
         unread,
         entries_left_out: screened.left_out as u64,
         namesakes: screened.namesakes as u64,
+        incomplete_lists: screened.incomplete_lists.iter().map(ToString::to_string).collect(),
     }
 }

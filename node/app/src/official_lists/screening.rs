@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_core::list::EntryStatus;
-use comity_core::subject::{SourceRecord, Subject};
+use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Hit, Leads, NotChecked};
 
 use crate::agreed_list::names::AgreedNames;
@@ -13,6 +13,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 use crate::official_lists::kept::ImportedList;
+use crate::official_lists::status::lists_that;
 
 /// The result of a screening.
 #[derive(Debug, Default)]
@@ -25,6 +26,8 @@ pub struct Screened {
     pub not_checked: Option<NotChecked>,
     /// Entries that were not compared, because this node lacks their texts.
     pub left_out: usize,
+    /// The lists that were searched, and whose last import left out records or remarks.
+    pub incomplete_lists: Vec<Slug>,
 }
 
 /// A hit with its record.
@@ -60,6 +63,8 @@ impl OfficialLists {
             for (list, leads) in joined.imported.iter().zip(in_imported) {
                 screened.add(&customer, &self.records_at(list, leads.subjects()).await?, leads);
             }
+            let incomplete = lists_that(&self.statuses().await?, |list| !list.is_retired && list.unread.is_some());
+            screened.incomplete_lists = incomplete.into_iter().collect();
             // INVARIANT: the records that were read are those of the index. Otherwise an import could hide a hit.
             if self.snapshots(None, None).await? == joined.snapshots() {
                 return Ok(screened);

@@ -20,6 +20,8 @@ pub struct Screening {
     pub entries_left_out: u64,
     /// Listed people whom only their date of birth has excluded.
     pub namesakes: u64,
+    /// The lists whose last import left out records or remarks.
+    pub incomplete_lists: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
@@ -47,6 +49,11 @@ states! {
 }
 
 impl Screening {
+    /// Whether the whole name was compared with all that the lists have.
+    pub fn is_complete(&self) -> bool {
+        self.not_checked.is_none() && self.entries_left_out == 0 && self.incomplete_lists.is_empty()
+    }
+
     /// Screens one name, with at most one date of birth.
     pub async fn of(node: &Node, customer: Customer) -> Result<Self, CallError> {
         let request = v1::ScreenNameRequest {
@@ -65,6 +72,7 @@ impl Screening {
             more_hits: found.more_hits,
             entries_left_out: found.entries_left_out,
             namesakes: found.namesakes,
+            incomplete_lists: found.incomplete_lists,
         })
     }
 }

@@ -84,6 +84,24 @@ async fn a_customer_is_read_in_one_way_by_file_option_service_and_console() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_name_is_not_checked_while_the_last_import_has_left_records_out() {
+    let setup = &Setup::start(&["FR"], "unanimity").await;
+    let visitor = &Visitor::at(setup).await;
+    visitor.act_as(&setup.context("FR", Operator));
+    let person = |id: &str, names: &[&str]| {
+        json!({"id": id, "schema": "Person", "target": true, "properties": {"name": names}}).to_string()
+    };
+    let listed = person("a", &["Oskar Dravenne"]);
+    for (lines, expected) in [
+        (format!("{listed}\n{}", person("b", &[])), [">Not checked<", "left out parts of these lists"]),
+        (listed, [">No match<", "FollowTheMoney data"]),
+    ] {
+        setup.run("FR", Operator, &["import", "ftm", &setup.file("list.json", &lines)]).await;
+        assert_screened(visitor, "name=Helga+Brandt", &expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs chromium, axe-core"]
 async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_annulments() {
     let setup = &Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

@@ -35,6 +35,9 @@ texts! { struct Words {
     date_unread: "The date of birth was left out: it is in the future, or often stands for an unknown date.", "La date de naissance a été ignorée : elle est future ou tient souvent lieu de date inconnue.";
     number_unread: "A number was left out: it is too short, or does not identify anybody.", "Un numéro a été ignoré : il est trop court ou n’identifie personne.";
     left_out: "Entries that were not compared, because your node does not have their text: {}. Tell your administrator.", "Inscriptions non comparées, faute de texte sur votre nœud : {}. Prévenez votre administrateur.";
+    incomplete: "The last import left out parts of these lists, so matches may be missing: {}. Import them again.",
+        "La dernière importation a omis des parties de ces listes, et des correspondances peuvent manquer : {}. \
+        Importez-les de nouveau.";
     namesakes: "Listed people with this name but another date of birth: {}. Remove the date to see them.",
         "Personnes inscrites sous ce nom avec une autre date de naissance : {}. Retirez la date pour les afficher.";
     more: "Weaker matches that are not shown: {}. Add a date of birth or a country.", "Correspondances plus faibles non affichées : {}. Ajoutez une date de naissance ou un pays.";
@@ -66,7 +69,7 @@ pub(super) fn verdict(language: Language, found: &Screening) -> Cell {
     let words = Words::of(language);
     match found.hits.iter().min_by_key(|hit| hit.is_former) {
         Some(best) if !best.is_former => tag(words, best),
-        _ if found.not_checked.is_some() || found.entries_left_out > 0 => Cell::tag(words.not_checked, Tone::Alarm),
+        _ if !found.is_complete() => Cell::tag(words.not_checked, Tone::Alarm),
         Some(former) => tag(words, former),
         None => Cell::tag(words.none, Tone::Calm),
     }
@@ -98,7 +101,9 @@ pub(super) fn warnings(language: Language, found: &Screening) -> Vec<String> {
         [(words.left_out, found.entries_left_out), (words.more, found.more_hits), (words.namesakes, found.namesakes)];
     let counted =
         counted.into_iter().filter(|(_, count)| *count > 0).map(|(text, count)| fill(text, &[&count.to_string()]));
-    plain.into_iter().flatten().map(str::to_owned).chain(counted).collect()
+    let lists: Vec<String> = found.incomplete_lists.iter().map(|list| language.term("official_list", list)).collect();
+    let incomplete = (!lists.is_empty()).then(|| fill(words.incomplete, &[&lists.join("; ")]));
+    plain.into_iter().flatten().map(str::to_owned).chain(incomplete).chain(counted).collect()
 }
 
 /// Why somebody who is listed today may be missing from the lists.
