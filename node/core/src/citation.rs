@@ -59,14 +59,23 @@ pub fn official_number(record: &SourceRecord) -> Option<&str> {
 
 /// A record in English words: `United States (OFAC SDN, no. 15488)`.
 pub fn citation(record: &SourceRecord) -> String {
-    let known = KnownList::of(record.list.as_str());
-    let name = match (known, record.list.as_str()) {
+    name_with_number(record.list.as_str(), official_number(record))
+}
+
+/// A list in English words: `United States (OFAC SDN)`.
+pub fn list_name(id: &str) -> String {
+    name_with_number(id, None)
+}
+
+fn name_with_number(id: &str, number: Option<&str>) -> String {
+    let known = KnownList::of(id);
+    let name = match (known, id) {
         (Some(list), _) => list.name.to_owned(),
         (None, "ftm") => "FollowTheMoney data".to_owned(),
         (None, id) => format!("List {id}"),
     };
     let abbreviation = known.map(|list| list.abbreviation.to_owned()).filter(|it| !it.is_empty());
-    let details = Vec::from_iter(abbreviation.into_iter().chain(official_number(record).map(|it| format!("no. {it}"))));
+    let details = Vec::from_iter(abbreviation.into_iter().chain(number.map(|it| format!("no. {it}"))));
     if details.is_empty() { name } else { format!("{name} ({})", details.join(", ")) }
 }
 
