@@ -1,13 +1,11 @@
 //! How one run of the command reaches a node or a person.
 
-use std::io;
 use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use comity_client::{Calling, Context, ContextError, ContextsFile, Freshness, Node};
-use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 pub(crate) use comity_offline::session::GlobalOptions;
 use comity_offline::session::{Session as OfflineSession, TIMEOUT_DEFAULT_MS};
@@ -144,28 +142,6 @@ impl<'a> Session<'a> {
 
     pub(crate) fn timeout(&self) -> Duration {
         Duration::from_millis(self.options.timeout_ms)
-    }
-
-    /// Asks the user to type `word` before an action that cannot be undone. Without a terminal, `--yes` is required.
-    pub(crate) fn confirm(&mut self, what: &str, word: &str, is_yes: bool) -> Result<(), Failure> {
-        if is_yes {
-            return Ok(());
-        }
-        if !self.output.can_ask() {
-            return Err(Failure::usage(format!("{what}: nobody can be asked here; add --yes to confirm")));
-        }
-        if self.ask(&format!("{what}.\nType {word} to confirm: "))?.trim() == word {
-            return Ok(());
-        }
-        Err(Failure::new(Exit::Error, format!("not confirmed: `{word}` was not typed; nothing was changed")))
-    }
-
-    /// Reads a line that the user types.
-    pub(crate) fn ask(&mut self, question: &str) -> Result<String, Failure> {
-        self.output.ask(question);
-        let mut typed = String::new();
-        io::stdin().read_line(&mut typed).map_err(|e| Failure::error(format!("stdin cannot be read: {e}")))?;
-        Ok(typed)
     }
 
     /// Writes a file that the user named. An existing one is replaced only with `force`.

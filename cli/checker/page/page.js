@@ -1,5 +1,5 @@
 // The state of the page, and what each action does.
-/* global droppedItems, chosenItems, withItems, part, element, button, cardOf, notChecked, rowOf, reportOf, save */
+/* global droppedItems, chosenItems, withItems, part, element, button, mapButton, cardOf, notChecked, rowOf, reportOf, save */
 
 const WORKER_URL = URL.createObjectURL(new Blob([part("worker").textContent ?? ""], { type: "text/javascript" }));
 
@@ -103,12 +103,12 @@ function screenCustomers(whom) {
 }
 
 /** @param {Screened} screened */
-function showScreened({ card, html, csv, preview }) {
-  const name = `screening-${new Date().toISOString().slice(0, 10)}`;
+function showScreened({ card, html, csv, proposed_map, file_stem: name, preview }) {
   const result = part("result");
   result.replaceChildren(cardOf(preview ? { ...card, text: "" } : card));
   if (html) result.append(button("Save the report", () => save(`${name}.html`, html)));
   if (csv) result.append(button("Save the CSV", () => save(`${name}.csv`, csv), "plain"));
+  if (proposed_map) result.append(mapButton(proposed_map));
   if (preview) part("report").replaceChildren(...reportOf(preview));
   else if (html) result.append(element("p", ["The report is too long for this page: save it, and read it there."]));
   result.focus();

@@ -36,6 +36,7 @@ interface Recognised {
   words: string;
   is_usable: boolean;
   has_customers: boolean;
+  proposed_map: string | null;
 }
 
 interface Overview {
@@ -51,6 +52,8 @@ interface Screened {
   card: Card;
   html: Blob | null;
   csv: Blob | null;
+  proposed_map: string | null;
+  file_stem: string;
   /** The report, if it is short enough to be shown at once. */
   preview: string | null;
 }

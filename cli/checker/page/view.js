@@ -1,5 +1,5 @@
 // Makes the elements of the page. Texts from files become text nodes, and never markup.
-/* exported part, button, cardOf, notChecked, rowOf, reportOf, save */
+/* exported part, button, mapButton, cardOf, notChecked, rowOf, reportOf, save */
 
 /**
  * @param {string} id
@@ -29,6 +29,14 @@ function element(tag, children, className = "") {
  */
 function button(label, onclick, className) {
   return Object.assign(element("button", [label], className), { type: "button", onclick });
+}
+
+/**
+ * @param {string} map
+ * @returns {HTMLElement}
+ */
+function mapButton(map) {
+  return button("Save a map of its columns", () => save("map.toml", new Blob([map])), "plain");
 }
 
 /**
@@ -97,7 +105,7 @@ function rowOf(item, recognised, remove) {
   return element("tr", [
     element("td", [element("bdi", [item.path])]),
     element("td", [recognised?.words ?? "Not checked"], recognised?.is_usable === false ? "caution" : ""),
-    element("td", [action], "controls"),
+    element("td", recognised?.proposed_map ? [action, mapButton(recognised.proposed_map)] : [action], "controls"),
   ]);
 }
 

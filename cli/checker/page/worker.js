@@ -58,9 +58,11 @@ function unpacked(base64) {
 async function answer(request) {
   const now = BigInt(Date.now());
   if (request.kind === "screen") {
-    const { card, html, csv } = JSON.parse(checker.screen(JSON.stringify(request.whom), now));
+    const { card, html, csv, proposed_map, file_stem } = JSON.parse(checker.screen(JSON.stringify(request.whom), now));
     const screened = {
       card,
+      proposed_map,
+      file_stem,
       html: html && new Blob([html], { type: "text/html" }),
       csv: csv && new Blob([csv], { type: "text/csv" }),
       preview: html?.length <= PREVIEW_MAX_CHARS ? html : null,

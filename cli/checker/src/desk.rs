@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
 use crate::proofs::Trust;
-use crate::role::{Map, Role, read_map};
+use crate::role::{Map, Role, Unusable, read_map};
 use crate::screening::{self, Screened, Whom};
 
 /// Lists grow old and measures begin while the page is open, so the lists are read again after this time.
@@ -42,6 +42,8 @@ pub(crate) struct Recognised {
     pub(crate) words: String,
     is_usable: bool,
     has_customers: bool,
+    /// Only for a file whose names were not found.
+    pub(crate) proposed_map: Option<String>,
 }
 
 pub(crate) struct Desk {
@@ -49,7 +51,11 @@ pub(crate) struct Desk {
     agreed: Option<Proven>,
     official: Vec<ListFile>,
     customers: Vec<PathBuf>,
+    /// Those of the customers' files that have the columns of the map.
+    mapped: Vec<PathBuf>,
     map: Map,
+    /// What the page shows beside the verdict on the agreed list.
+    about_proof: Vec<String>,
     index: Option<(Timestamp, Screening)>,
     progress: Progress,
 }
@@ -84,17 +90,33 @@ impl Desk {
         for path in &given.paths {
             progress(&format!("Reading {}", path.display()), None);
             let role = Role::of(path, &map);
-            let words = role.as_ref().map_or_else(|problem| format!("NOT CHECKED: {problem}"), Role::in_words);
-            let has_customers = role == Ok(Role::Customers);
-            overview.files.push(Recognised { words: one_line(&words), is_usable: role.is_ok(), has_customers });
-            match role {
-                Ok(role) => files.0.push((path, role)),
-                Err(problem) => unusable.push(Card::not_checked(format!("{}: {problem}", path.display()))),
-            }
+            let has_customers = matches!(role, Ok(Role::Customers { .. }));
+            let is_usable = role.is_ok();
+            let (words, proposed_map) = match role {
+                Ok(role) => {
+                    let words = role.in_words();
+                    files.0.push((path, role));
+                    (words, None)
+                }
+                Err(Unusable { problem, proposed_map }) => {
+                    unusable.push(Card::not_checked(format!("{}: {problem}", path.display())));
+                    (format!("NOT CHECKED: {problem}"), proposed_map)
+                }
+            };
+            overview.files.push(Recognised { words: one_line(&words), is_usable, has_customers, proposed_map });
         }
-        let official = files.0.iter().flat_map(|(_, role)| role.official_lists()).collect();
-        let customers = files.all(&[Role::Customers]).into_iter().map(Path::to_owned).collect();
-        let mut desk = Self { overview, agreed: None, official, customers, map, index: None, progress };
+        let [unmapped, mapped] = [false, true].map(|is_mapped| files.all(&[Role::Customers { is_mapped }]));
+        let mut desk = Self {
+            overview,
+            agreed: None,
+            official: files.0.iter().flat_map(|(_, role)| role.official_lists()).collect(),
+            customers: unmapped.iter().chain(&mapped).map(PathBuf::from).collect(),
+            mapped: mapped.iter().map(PathBuf::from).collect(),
+            map,
+            about_proof: Vec::new(),
+            index: None,
+            progress,
+        };
         if let Err(card) = desk.prove(&files, &given.compared, now) {
             desk.overview.verdicts.push(card);
             for dossier in files.all(&[Role::Dossier]) {
@@ -134,6 +156,7 @@ impl Desk {
             (self.progress)("Verifying the list", None);
             let (proven, card) = trust.list(path, now)?;
             self.agreed = Some(proven);
+            self.about_proof.clone_from(&card.warnings);
             self.overview.verdicts.push(card);
             self.overview.memory = Some(trust.memory_file());
         }
@@ -144,7 +167,13 @@ impl Desk {
     }
 
     pub(crate) fn screen(&mut self, whom: &Whom, now: Timestamp) -> Screened {
-        let refused = |problem| Screened { card: Card::not_checked(problem), html: None, csv: None };
+        let refused = |problem| Screened {
+            card: Card::not_checked(problem),
+            html: None,
+            csv: None,
+            proposed_map: None,
+            file_stem: String::new(),
+        };
         self.try_to_screen(whom, now).unwrap_or_else(refused)
     }
 
@@ -157,11 +186,14 @@ impl Desk {
             None => (now, self.read_lists(now)?),
         };
         let (_, screening) = self.index.insert(index);
-        let mut screened = screening::screen(screening, whom, &self.map, now, self.progress)?;
-        // A list in a spreadsheet cannot be told from customers.
-        let others = self.customers.iter().filter(|file| !matches!(whom, Whom::File(screened) if screened == *file));
-        let unused = |file: &PathBuf| one_line(&format!("{} {NO_LIST}", file.display()));
-        screened.card.warnings.extend(others.map(unused));
+        // A list in a spreadsheet cannot be told from customers. Whoever types a name may have meant one as a list.
+        let unused = self.customers.iter().filter(|_| matches!(whom, Whom::One(_)));
+        let unused: Vec<String> = unused.map(|file| one_line(&format!("{} {NO_LIST}", file.display()))).collect();
+        let is_mapped = matches!(whom, Whom::File(file) if self.mapped.contains(file));
+        let map = if is_mapped { &self.map } else { &Map::default() };
+        let warnings = [self.about_proof.as_slice(), &unused].concat();
+        let mut screened = screening::screen(screening, (whom, map), warnings, now, self.progress)?;
+        screened.card.warnings = unused;
         Ok(screened)
     }
 

@@ -12,6 +12,7 @@ use comity_import::{Format, Hints, Progress, ofac_csv};
 use comity_screen::{CustomerFile, CustomersError, ListFile, ListFormat, PartyField, SPREADSHEET_ADVICE};
 use comity_system::fs::{self, File};
 use comity_system::gzip;
+use zip::ZipArchive;
 
 use crate::memory_file;
 
@@ -21,6 +22,15 @@ pub(crate) const FILE_MAX_BYTES: u64 = 300_000_000;
 const CUSTOMERS_MAX_BYTES: u64 = 30_000_000;
 /// comity's files name their format within so many bytes.
 const START_BYTES: u64 = 200;
+/// What `list.xml`, `targets.simple.csv` and `links.csv` have near their start.
+const PUBLISHED_STARTS: [&str; 3] = [
+    "xmlns=\"urn:comity:list:",
+    r#""id","schema","name","aliases","birth_date""#,
+    r#""source_id","source_name","relation""#,
+];
+/// Sheets of `list.xlsx`, and how much of a workbook's main part is searched for them.
+const PUBLISHED_SHEETS: [&str; 4] = ["Entries", "Names", "Identifiers", "Measures"];
+const SHEET_NAMES_BYTES: u64 = 8_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Role {
@@ -35,36 +45,60 @@ pub(crate) enum Role {
     Official(Format, Vec<PathBuf>),
     /// It is read with the main file of its set.
     PartOfSet(&'static str),
-    Customers,
+    /// A map is used only for the files that have its columns.
+    Customers {
+        is_mapped: bool,
+    },
     /// A TOML file that says what each column of the customers' file contains.
     Map,
 }
 
 pub(crate) type Map = ColumnMap<PartyField>;
 
+/// A file that is of no use as it is.
+pub(crate) struct Unusable {
+    /// Why, and what to do.
+    pub(crate) problem: String,
+    /// A map to complete, in case it has customers.
+    pub(crate) proposed_map: Option<String>,
+}
+
+impl From<String> for Unusable {
+    fn from(problem: String) -> Self {
+        Self { problem, proposed_map: None }
+    }
+}
+
 impl Role {
-    /// The error says why it is of no use, and what to do.
-    pub(crate) fn of(path: &Path, map: &Map) -> Result<Self, String> {
+    pub(crate) fn of(path: &Path, map: &Map) -> Result<Self, Unusable> {
+        Self::unless_customers(path)?.map_or_else(|| of_customers(path, map), Ok)
+    }
+
+    /// `None` for a file that can only have customers.
+    fn unless_customers(path: &Path) -> Result<Option<Self>, String> {
         if fs::is_dir(path) {
-            return of_folder(path);
+            return of_folder(path).map(Some);
         }
         if !fs::is_file(path) {
             return Err("the browser has passed on no files in it: add it with “Choose a folder”".to_owned());
         }
         ensure_size(path, FILE_MAX_BYTES)?;
         if let Some(role) = of_own_file(path).map_err(|error| format!("it cannot be read: {error}"))? {
-            return Ok(role);
+            return Ok(Some(role));
+        }
+        if is_published_part(path).map_err(|error| format!("it cannot be read: {error}"))? {
+            return Err(format!("this is part of the published list: remove it, and add {PROOF}"));
         }
         if let Some(read) = read_map(path) {
-            return read.map(|_| Self::Map);
+            return read.map(|_| Some(Self::Map));
         }
         match (ofac_csv::main_name(path), Format::of_file(path).map_err(|error| error.to_string())?) {
             (Some(main), None) if main_files(path).iter().any(|it| it != path && is_named(it, main)) => {
-                Ok(Self::PartOfSet(main))
+                Ok(Some(Self::PartOfSet(main)))
             }
-            (main, Some(format)) if format == Format::OFAC_CSV => of_set(path, main),
-            (_, Some(format)) => Ok(Self::Official(format, vec![path.to_owned()])),
-            (_, None) => of_customers(path, map),
+            (main, Some(format)) if format == Format::OFAC_CSV => of_set(path, main).map(Some),
+            (_, Some(format)) => Ok(Some(Self::Official(format, vec![path.to_owned()]))),
+            (_, None) => Ok(None),
         }
     }
 
@@ -78,8 +112,9 @@ impl Role {
             Self::Dossier => "A dossier".to_owned(),
             Self::Official(format, _) => format!("A list without a proof: {}", format.title()),
             Self::PartOfSet(main) => format!("A part of OFAC's list, which is read with {main}"),
-            Self::Customers => "Customers to screen".to_owned(),
-            Self::Map => "A map. It says what the columns of every file of customers have".to_owned(),
+            Self::Customers { is_mapped: false } => "Customers to screen. It is not used as a list".to_owned(),
+            Self::Customers { is_mapped: true } => "Customers to screen, with the map".to_owned(),
+            Self::Map => "A map. It is used for each file of customers that has its columns".to_owned(),
         }
     }
 
@@ -138,6 +173,28 @@ fn of_own_file(path: &Path) -> io::Result<Option<Role>> {
     Ok(by_format.or(by_name).map(|(.., role)| role.clone()))
 }
 
+/// Whether a file is a table of a published list, or a ZIP file of its folder. A bank's own `list.xlsx` is none, so
+/// the contents decide.
+fn is_published_part(path: &Path) -> io::Result<bool> {
+    let start = start_of(File::open(path)?, START_BYTES)?;
+    if !start.starts_with("PK") {
+        return Ok(PUBLISHED_STARTS.iter().any(|text| start.contains(text)));
+    }
+    let Ok(mut archive) = ZipArchive::new(File::open(path)?) else { return Ok(false) };
+    if archive.file_names().flatten().any(|name| name.ends_with(PROOF)) {
+        return Ok(true);
+    }
+    let Ok(workbook) = archive.by_name("xl/workbook.xml") else { return Ok(false) };
+    let sheets = start_of(workbook, SHEET_NAMES_BYTES).unwrap_or_default();
+    Ok(PUBLISHED_SHEETS.iter().all(|sheet| sheets.contains(&format!("<sheet name=\"{sheet}\""))))
+}
+
+fn start_of(file: impl io::Read, bytes: u64) -> io::Result<String> {
+    let mut start = Vec::new();
+    file.take(bytes).read_to_end(&mut start)?;
+    Ok(String::from_utf8_lossy(&start).into_owned())
+}
+
 /// A file of OFAC's CSV set, whose main file has this name.
 fn of_set(path: &Path, main: Option<&'static str>) -> Result<Role, String> {
     match main {
@@ -165,22 +222,32 @@ pub(crate) fn read_map(path: &Path) -> Option<Result<Map, String>> {
     File::open(path).ok()?.take(MAP_MAX_BYTES + 1).read_to_end(&mut bytes).ok()?;
     let is_named_so = path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("toml"));
     match parse_map::<BTreeMap<String, PartyField>>(&bytes) {
-        Ok(lines) if !lines.is_empty() => Some(Ok(lines.into())),
-        Err(error) if is_named_so => Some(Err(error.to_string())),
+        // A proposed map can have only comments.
+        Ok(lines) if !lines.is_empty() || is_named_so => Some(Ok(lines.into())),
+        Err(error) if is_named_so || parse_map::<BTreeMap<String, String>>(&bytes).is_ok() => {
+            Some(Err(error.to_string()))
+        }
         _ => None,
     }
 }
 
-fn of_customers(path: &Path, map: &Map) -> Result<Role, String> {
+fn of_customers(path: &Path, map: &Map) -> Result<Role, Unusable> {
     ensure_size(path, CUSTOMERS_MAX_BYTES)?;
-    let Err(error) = open_customers(path, map, &Progress::default()).and_then(CustomerFile::ensure_names) else {
-        return Ok(Role::Customers);
+    let has_names = |map: &Map| open_customers(path, map, &Progress::default()).and_then(CustomerFile::ensure_names);
+    let has_map = map.lines().next().is_some();
+    let Err(error) = has_names(map) else { return Ok(Role::Customers { is_mapped: has_map }) };
+    if has_map && has_names(&Map::default()).is_ok() {
+        return Ok(Role::Customers { is_mapped: false });
+    }
+    let advice = match has_map {
+        true => "correct the map, or remove it".to_owned(),
+        false => format!("{SPREADSHEET_ADVICE}, or add a map of its columns"),
     };
-    let advice = match map.lines().next() {
-        Some(_) => "correct the map, or remove it".to_owned(),
-        None => format!("{SPREADSHEET_ADVICE}, or add a map of its columns"),
-    };
-    Err(format!("it is no known list or dossier. If it has customers, {advice} ({error})"))
+    let without_map = open_customers(path, &Map::default(), &Progress::default());
+    Err(Unusable {
+        problem: format!("it is no known list or dossier. If it has customers, {advice} ({error})"),
+        proposed_map: without_map.ok().and_then(|file| file.propose_map().ok()),
+    })
 }
 
 pub(crate) fn open_customers(path: &Path, map: &Map, progress: &Progress) -> Result<CustomerFile, CustomersError> {

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use comity_core::{Timestamp, counted};
-use comity_screen::html::{self, Findings, ReportPage};
-use comity_screen::rows::CsvRows;
 use comity_screen::{
-    Answer, FileSummary, Heading, ListInfo, OutcomeKind, Screening, Tally, TypedCustomer, file_in_words,
+    Documents, FileSummary, Heading, Interface, OutcomeKind, Screening, TypedCustomer, file_in_words, file_sha256,
 };
 use comity_system::fs;
 use serde::{Deserialize, Serialize};
@@ -29,86 +27,63 @@ pub(crate) struct Screened {
     pub(crate) html: Option<String>,
     /// `None` unless the end of the file was reached: a CSV file cannot say that it is incomplete.
     pub(crate) csv: Option<String>,
+    /// A map of the file's columns, to complete.
+    pub(crate) proposed_map: Option<String>,
+    /// The name under which both are saved, without an ending.
+    pub(crate) file_stem: String,
 }
 
-struct Results {
-    tally: Tally,
-    findings: Findings,
-    rows: CsvRows,
-    csv: String,
-}
-
-impl Results {
-    fn new(screening: &Screening) -> Self {
-        let rows = CsvRows::new(screening, None);
-        Self { tally: Tally::default(), findings: Findings::default(), csv: rows.header(), rows }
-    }
-
-    fn add(&mut self, answers: &[Answer<'_>]) -> Result<(), String> {
-        for answer in answers {
-            self.tally.add(answer);
-            self.csv.extend(self.rows.of(answer));
-            self.findings.add(answer).map_err(|error| error.to_string())?;
-        }
-        Ok(())
-    }
-}
-
-/// The error says why nobody was screened.
+/// `warnings` are those that the page shows beside the lists. The error says why nobody was screened.
 pub(crate) fn screen(
     screening: &Screening,
-    whom: &Whom,
-    map: &Map,
+    (whom, map): (&Whom, &Map),
+    warnings: Vec<String>,
     now: Timestamp,
     progress: Progress,
 ) -> Result<Screened, String> {
-    let mut results = Results::new(screening);
-    let (screened, ended) = match whom {
+    let begin = |screened, file_sha256| {
+        let mut heading =
+            Heading { file_sha256, ..Heading::new(now, Interface::Page, screened, screening.lists(), &[]) };
+        heading.warnings.splice(..0, warnings);
+        Documents::new(screening, heading, None)
+    };
+    let finished = match whom {
         Whom::One(form) => {
             let customer = TypedCustomer::of_form(form)?;
-            results.add(&[screening.answer(customer.row())])?;
-            (customer.in_words(), Ok(FileSummary::default()))
+            let mut documents = begin(customer.in_words(), None);
+            documents.add(&[screening.answer(customer.row())]).map_err(|error| error.to_string())?;
+            documents.finish(Ok((FileSummary::default(), None)))
         }
         Whom::File(path) => {
             let read = comity_import::Progress::default();
             let file = open_customers(path, map, &read).map_err(|error| error.to_string())?;
             let all_bytes = fs::metadata(path).map_or(0, |file| file.len()).max(1) as f64;
             progress("Screening", Some(0.0));
+            let mut documents = begin(file_in_words(path), file_sha256(path));
             let ended = screening.of_file(file, |answers| {
-                let added = results.add(answers);
-                let work = format!("Screening: {} so far", counted(results.tally.counts.customers, "customer"));
+                let added = documents.add(answers);
+                let work = format!("Screening: {} so far", counted(documents.tally.counts.customers, "customer"));
                 progress(&work, Some(read.bytes() as f64 / all_bytes));
                 added
             });
-            (file_in_words(path), ended)
+            documents.finish(ended.map(|file| (file, None)).map_err(|unfinished| unfinished.to_string()))
         }
     };
-    let lists = screening.lists();
-    let heading = Heading {
-        at: now,
-        screened,
-        warnings: lists.iter().flat_map(ListInfo::warnings).collect(),
-        too_old: lists.iter().filter_map(|list| list.overage(&[], now)).collect(),
-    };
-    let Results { tally, findings, csv, .. } = &mut results;
-    let (tone, outcome) = match &ended {
-        Ok(file) => {
-            let outcome = tally.outcome(file, lists, &heading.too_old, None);
-            (tone_of(outcome.kind), outcome.words)
-        }
-        Err(unfinished) => (Tone::Bad, unfinished.to_string()),
-    };
-    let csv = ended.is_ok().then(|| std::mem::take(csv));
-    let file = &ended.unwrap_or_default();
-    let page = ReportPage { heading: &heading, screening, outcome: &outcome, tally, file, receipt: None, findings };
-    let html = html::render(&page).map_err(|error| error.to_string())?;
-    Ok(Screened { card: Card::new(tone, &outcome, &tally.summary(file, None).join(" ")), html: Some(html), csv })
+    // Without a CSV file the end was not reached, and the rows that were read may have had a hit.
+    let tone = if finished.csv.is_some() { tone_of(&finished.outcome.kind) } else { Tone::Bad };
+    Ok(Screened {
+        card: Card::new(tone, &finished.outcome.words, &finished.summary().join(" ")),
+        html: Some(finished.html(None).map_err(|error| error.to_string())?),
+        proposed_map: finished.proposed_map().map(str::to_owned),
+        file_stem: finished.file_stem(),
+        csv: finished.csv,
+    })
 }
 
-fn tone_of(outcome: OutcomeKind) -> Tone {
+fn tone_of(outcome: &OutcomeKind) -> Tone {
     match outcome {
         OutcomeKind::Clear => Tone::Good,
-        OutcomeKind::Incomplete { .. } | OutcomeKind::NobodyChecked => Tone::Caution,
+        OutcomeKind::Incomplete(_) | OutcomeKind::Failed => Tone::Caution,
         OutcomeKind::Hit => Tone::Bad,
     }
 }

@@ -7,7 +7,7 @@ use comity_core::export::{ListDigest, StartingPoint};
 use comity_core::genesis::Genesis;
 use comity_core::testing::{Depth, Federation, History, member};
 use comity_core::{Timestamp, canonical};
-use comity_publish::Proven;
+use comity_publish::{How, Pages, Proven, publish};
 use tempfile::TempDir;
 
 use crate::card::{Card, Tone};
@@ -141,8 +141,26 @@ fn a_file_that_was_not_used_is_named_with_the_result() {
     write(&home, "customers.csv", "name\nAda Tern\n");
     let customers = Whom::File(home.path().join("customers.csv"));
     let card = desk(&home, &[OFAC, "own-list.csv", "customers.csv"]).screen(&customers, Timestamp::MAX).card;
-    let unused = Vec::from_iter(card.warnings.iter().filter(|warning| warning.ends_with(NO_LIST)));
-    assert!(matches!(unused[..], [only] if only.contains("own-list.csv")), "{unused:?}");
+    assert_eq!(card.warnings, [""; 0]);
+    let one = Whom::One([("name".to_owned(), "Ada Tern".to_owned())].into());
+    let screened = desk(&home, &[OFAC, "own-list.csv"]).screen(&one, Timestamp::MAX);
+    assert!(screened.card.warnings[0].ends_with(&format!("own-list.csv {NO_LIST}")));
+    assert!(screened.html.unwrap().contains(NO_LIST));
+}
+
+#[test]
+fn a_part_of_the_published_list_is_not_taken_for_customers() {
+    let home = files();
+    let mut folder = zip::ZipWriter::new(fs::File::create(home.path().join("site.zip")).unwrap());
+    folder.start_file("site/proof.json", zip::write::SimpleFileOptions::default()).unwrap();
+    folder.finish().unwrap();
+    let genesis = Genesis::from_bytes(&fs::read(home.path().join("genesis")).unwrap()).unwrap();
+    let proven = Proven::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis.into()).unwrap();
+    publish(&home.path().join("site"), &proven, How { pages: Pages::Without, replaces_edited: false }).unwrap();
+    for name in ["site/list.xlsx", "site/list.xml", "site/targets.simple.csv", "site/links.csv", "site.zip"] {
+        let words = &desk(&home, &[name]).overview.files[0].words;
+        assert!(words.contains("part of the published list"), "{name}: {words}");
+    }
 }
 
 #[test]
@@ -155,7 +173,18 @@ fn one_map_says_what_the_columns_of_the_customers_have() {
     let customers = Whom::File(home.path().join("customers.csv"));
     let csv = desk(&home, &[OFAC, "customers.csv", "map.txt"]).screen(&customers, Timestamp::MAX).csv;
     assert!(csv.unwrap().contains("\"Ada Tern\",\"nothing found\""));
-    assert!(desk(&home, &["wrong.toml"]).overview.files[0].words.contains("not a map of columns: line 1"));
+    copy(&home, "wrong.toml", "wrong.txt");
+    for wrong in ["wrong.toml", "wrong.txt"] {
+        assert!(desk(&home, &[wrong]).overview.files[0].words.contains("line 1: unknown field: expected one of id"));
+    }
+    let proposed = desk(&home, &["customers.csv"]).overview.files[0].proposed_map.clone();
+    assert!(proposed.unwrap().contains("# \"Wer\" = "));
+
+    write(&home, "usual.csv", "name\nAda Tern\n");
+    let mut both = desk(&home, &[OFAC, "customers.csv", "usual.csv", "map.txt"]);
+    for file in ["customers.csv", "usual.csv"] {
+        assert!(both.screen(&Whom::File(home.path().join(file)), Timestamp::MAX).csv.is_some(), "{file}");
+    }
     assert!(!screens(desk(&home, &[OFAC, "customers.csv"])));
     assert!(!screens(desk(&home, &[OFAC, "customers.csv", "map.txt", "other.toml"])));
 }

@@ -28,7 +28,7 @@ pub enum Exit {
     Different = 9,
     /// A customer may be on a list.
     Hit = 10,
-    /// A screening with `--strict` has no hit, but something was not screened.
+    /// A screening has no new hit, but not everybody was checked against current lists, or a hit is still undecided.
     Incomplete = 11,
 }
 

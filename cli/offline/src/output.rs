@@ -57,6 +57,8 @@ pub struct Output {
     misses_damaged: Box<dyn Fn() -> bool + Send>,
     /// The heading and the detail of each warning about an action that was printed.
     pub warned_of: BTreeSet<(&'static str, String)>,
+    /// The notes since [`Self::record_notes`] was called.
+    recorded: Option<Vec<String>>,
 }
 
 /// A line on the terminal that shows that long work continues. Dropping it clears the line.
@@ -111,6 +113,7 @@ impl Output {
             working: None,
             misses_damaged: Box::new(|| false),
             warned_of: BTreeSet::new(),
+            recorded: None,
         }
     }
 
@@ -260,8 +263,22 @@ impl Output {
         }
     }
 
+    /// Keeps a copy of each note from now on, for a report that must say all that the screen has said.
+    pub(crate) fn record_notes(&mut self) {
+        self.recorded = Some(Vec::new());
+    }
+
+    /// Ends the recording, and returns the notes without the word that marks a warning.
+    pub(crate) fn recorded_notes(&mut self) -> Vec<String> {
+        let notes = self.recorded.take().unwrap_or_default();
+        notes.iter().map(|note| note.strip_prefix("warning: ").unwrap_or(note).to_owned()).collect()
+    }
+
     fn write_note(&mut self, text: &str) {
         self.working = None;
+        if let Some(recorded) = &mut self.recorded {
+            recorded.push(text.to_owned());
+        }
         let _ = writeln!(self.err, "{}", self.repeated.in_note(text));
         let _ = self.err.flush();
     }

@@ -2,10 +2,12 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::hints::RepeatedOptions;
 use crate::output::{Format, Output, in_shell};
@@ -152,6 +154,28 @@ impl<'a> Session<'a> {
         output.set(options.output, !no_color);
         output.repeat_options(options.typed());
         Ok(Self { output, options })
+    }
+
+    /// Asks the user to type `word` before an action that cannot be undone. Without a terminal, `--yes` is required.
+    pub fn confirm(&mut self, what: &str, word: &str, is_yes: bool) -> Result<(), Failure> {
+        if is_yes {
+            return Ok(());
+        }
+        if !self.output.can_ask() {
+            return Err(Failure::usage(format!("{what}: nobody can be asked here; add --yes to confirm")));
+        }
+        if self.ask(&format!("{what}.\nType {word} to confirm: "))?.trim() == word {
+            return Ok(());
+        }
+        Err(Failure::new(Exit::Error, format!("not confirmed: `{word}` was not typed; nothing was changed")))
+    }
+
+    /// Reads a line that the user types.
+    pub fn ask(&mut self, question: &str) -> Result<String, Failure> {
+        self.output.ask(question);
+        let mut typed = String::new();
+        io::stdin().read_line(&mut typed).map_err(|e| Failure::error(format!("stdin cannot be read: {e}")))?;
+        Ok(typed)
     }
 
     /// The folder for data that is kept between runs.

@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_core::Timestamp;
@@ -11,9 +12,9 @@ use comity_names::{NotChecked, Reason, Verdict};
 use serde::{Serialize, Serializer};
 
 use crate::alert::Alert;
-use crate::cell::{ColumnName, FurtherCell, RowKind};
+use crate::cell::{ColumnName, FurtherCell, RowCell, RowKind};
 use crate::customer_field::CustomerField;
-use crate::decisions::Decision;
+use crate::decision::Decision;
 use crate::lists::Entry;
 use crate::party::{Party, Role};
 
@@ -40,6 +41,9 @@ pub struct Answer<'a> {
     pub not_checked_alert: Option<Alert>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked_dismissal: Option<Decision>,
+    /// A dismissal that has lapsed or is not sealed. It clears nobody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_checked_earlier_decision: Option<Decision>,
     /// The fields with a value that was left out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unread: Vec<CustomerField>,
@@ -50,24 +54,25 @@ pub struct Answer<'a> {
     pub dismissed: Vec<ListHit<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub namesakes: Vec<ListNamesake<'a>>,
-    /// The bank's own number. `id` is that, unless it is a free reference or the number of the row.
+    /// The bank's own number, from a declared column. `id` is that, unless it is a reference or the number of the row.
     #[serde(skip)]
     pub own_id: Option<String>,
-    /// Whether `id` is a free reference.
+    /// Whether `id` is from an undeclared column.
     #[serde(skip)]
     pub(crate) has_reference: bool,
-    /// Whether `own_id` is the number of the first party, in a row that may be one of its payments.
     #[serde(skip)]
-    pub(crate) may_be_payment: bool,
+    pub(crate) first_unread: BTreeMap<CustomerField, String>,
+    /// Whether it would have fewer hits if a map declared the name, the date of birth or the kind in its row.
+    #[serde(skip)]
+    pub(crate) map_may_spare_hits: bool,
+    #[serde(skip)]
+    pub(crate) rest: Vec<RowCell>,
     #[serde(skip)]
     pub(crate) parties: Vec<Party>,
     #[serde(skip)]
     pub(crate) cells: Vec<FurtherCell>,
     #[serde(skip)]
     pub(crate) kind: RowKind,
-    /// The answer for the row as an earlier matcher read it, if that differs and there is something to decide.
-    #[serde(skip)]
-    pub(crate) earlier: Option<Box<Answer<'a>>>,
 }
 
 impl Answer<'_> {
@@ -77,9 +82,9 @@ impl Answer<'_> {
     }
 
     /// Whether a hit can be recognised in a later screening, so that it can be dismissed. For that, the customer's row
-    /// needs an id, or the party of the hit needs an account.
+    /// needs a declared id, or the party of the hit a declared account.
     pub(crate) fn identifies(&self, hit: &ListHit<'_>) -> bool {
-        (self.is_identified() && !self.may_be_of_one_payment(hit)) || self.party_with_account(hit).is_some()
+        self.is_identified() || self.party_with_account(hit).is_some()
     }
 
     /// Whether the row itself can be recognised in a later screening.
@@ -87,20 +92,9 @@ impl Answer<'_> {
         self.own_id.is_some() || self.kind != RowKind::Customer
     }
 
-    /// Whether a hit may be on somebody else in each row that has this id, as a payee is under the payer's number.
-    pub(crate) fn may_be_of_one_payment(&self, hit: &ListHit<'_>) -> bool {
-        self.may_be_payment && !self.parties.get(hit.party.position).is_some_and(|party| party.belongs_to_customer)
-    }
-
     /// The party of a hit, if it has an account.
     pub(crate) fn party_with_account(&self, hit: &ListHit<'_>) -> Option<&Party> {
         self.parties.get(hit.party.position).filter(|party| !party.accounts.is_empty())
-    }
-
-    /// All of the name or the cell in which a hit was found.
-    pub(crate) fn text_of(&self, hit: &ListHit<'_>) -> Option<&str> {
-        let name = self.parties.get(hit.party.position).map(|party| &party.customer.name);
-        name.or_else(|| Some(&self.cell_of(hit)?.text)).map(String::as_str)
     }
 
     /// The further cell in which a hit was found.
@@ -154,6 +148,9 @@ pub struct ListHit<'a> {
     pub dismissal: Option<Decision>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confirmation: Option<Decision>,
+    /// A decision of an earlier version, or another one without a seal. It clears nobody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_decision: Option<Decision>,
     /// Only in a screening that is compared with an earlier one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<AlertStatus>,

@@ -12,6 +12,17 @@ pub struct FurtherCell {
     pub(crate) text: String,
     pub(crate) column: Arc<ColumnName>,
     pub(crate) reading: Reading,
+    /// The position of the party whose name or number it has.
+    pub(crate) party: Option<usize>,
+    /// Whether a map says that it varies, so that the dismissal of no other hit covers it.
+    pub(crate) varies: bool,
+}
+
+/// A cell as the file has it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RowCell {
+    pub(crate) column: Arc<ColumnName>,
+    pub(crate) text: String,
 }
 
 /// Where a hit was found.
@@ -31,8 +42,8 @@ pub(crate) enum Reading {
     Name,
     /// Its header says that it is a name, and its letters are unknown or lost.
     UnreadableName,
-    /// It is a party already, but only its header says that this is a company.
-    Company,
+    /// It is screened as a party's name already, but only a guess says so, or that the party is a company.
+    OfParty,
     /// Its header says that it names a ship or an aircraft.
     Craft,
     /// Its header says that it may have a ship's name, perhaps with more. The cell has another reading, too.
@@ -43,7 +54,18 @@ pub(crate) enum Reading {
     Neighbours,
 }
 
+impl FurtherCell {
+    pub(crate) fn new(text: String, column: Arc<ColumnName>, reading: Reading) -> Self {
+        Self { text, column, reading, party: None, varies: false }
+    }
+}
+
 impl ColumnName {
+    /// Its header, or else its letter.
+    pub(crate) fn title(&self) -> &str {
+        if self.header.is_empty() { &self.column } else { &self.header }
+    }
+
     pub(crate) fn joined<'a>(columns: impl Iterator<Item = &'a Self>) -> Self {
         let (letters, headers): (Vec<_>, Vec<_>) = columns.map(|it| (it.column.as_str(), it.header.as_str())).unzip();
         let headers = Vec::from_iter(headers.into_iter().filter(|header| !header.is_empty()));

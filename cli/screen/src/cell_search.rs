@@ -27,22 +27,17 @@ const SHIPS_MAX: usize = 20;
 /// What the parties of a row have found.
 #[derive(Default)]
 pub(crate) struct PartyFindings {
-    /// The subjects of hits and namesakes.
-    subjects: BTreeSet<usize>,
-    /// The subjects of namesakes, each with its year of birth.
-    namesakes: Vec<(usize, String)>,
+    hits: Vec<PartyHit>,
     /// Each subject that a cell or text is like, even if that has added no hit, with that text without its spaces.
     in_texts: Vec<(usize, String)>,
-    /// The subjects and reasons of equal identifiers.
-    numbers: Vec<(usize, Reason)>,
 }
 
-/// What the further cells of a row have found.
-pub(crate) struct CellHits {
-    /// Each new hit, with the position of its cell.
-    pub(crate) found: Vec<(usize, Hit)>,
-    /// The subjects for which a cell has added no hit, because it repeats another part of the row.
-    pub(crate) repeated: BTreeSet<usize>,
+struct PartyHit {
+    /// Its position among the parties.
+    party: usize,
+    subject: usize,
+    /// The reasons that are equal identifiers.
+    numbers: Vec<Reason>,
 }
 
 /// Remembers the texts that have found nothing, because most columns have few different values.
@@ -52,61 +47,54 @@ pub(crate) struct CellSearch {
 }
 
 impl PartyFindings {
-    pub(crate) fn add(&mut self, customer: &Customer, finding: &Finding) {
-        self.subjects.extend(finding.namesakes.iter().map(|namesake| namesake.subject));
-        self.namesakes.extend(finding.namesakes.iter().map(|it| (it.subject, it.born.from.year().to_string())));
+    pub(crate) fn add(&mut self, party: usize, customer: &Customer, finding: &Finding) {
         for hit in &finding.hits {
-            self.subjects.insert(hit.subject);
+            self.hits.push(PartyHit { party, subject: hit.subject, numbers: numbers(hit).cloned().collect() });
             self.in_texts.extend(customer.is_text.then(|| (hit.subject, without_spaces(&customer.name))));
-            self.numbers.extend(numbers(hit).map(|reason| (hit.subject, reason.clone())));
         }
     }
 
-    /// INVARIANT: a cell that repeats a party's name adds no hit, so that party's date of birth still excludes it. Only
-    /// if the row has the listed year of birth, too, the cell may mean a relative with that name.
-    fn is_new(&self, hit: &Hit, cell: &FurtherCell, (parties, cells): (&[Party], &[FurtherCell])) -> bool {
-        let has_year =
-            |year: &str| cells.iter().any(|it| it.text.split(|c: char| !c.is_numeric()).any(|it| it == year));
-        let may_be_relative = self.namesakes.iter().any(|(subject, year)| *subject == hit.subject && has_year(year));
-        let mut names = parties.iter().filter(|party| party.role != Role::Text).flat_map(Party::names);
-        // Glued letters can have a party's name within somebody else's.
-        let may_repeat = !may_be_relative && (!hit.is_glued || self.subjects.contains(&hit.subject));
-        let has_new_name = hit.name.is_some() && !(may_repeat && names.any(|name| hit.repeats(&cell.text, name)));
-        let is_known = |number: &Reason| self.numbers.iter().any(|it| it.0 == hit.subject && it.1 == *number);
+    /// INVARIANT: a cell's hit is dropped only for a party's hit on the same subject, whose dismissal covers that cell.
+    /// So neither a party's date of birth nor its account clears a cell, which may mean a relative or the payer.
+    fn is_new(&self, hit: &Hit, cell: &FurtherCell, parties: &[Party]) -> bool {
+        let covers_cell = |known: &&PartyHit| {
+            let has_account = parties.get(known.party).is_some_and(|party| !party.accounts.is_empty());
+            known.subject == hit.subject && !cell.varies && (cell.party == Some(known.party) || !has_account)
+        };
+        let covering = || self.hits.iter().filter(covers_cell);
+        let named = covering().filter_map(|known| parties.get(known.party)).filter(|party| party.role != Role::Text);
+        let has_new_name =
+            hit.name.is_some() && !named.flat_map(Party::names).any(|name| hit.repeats(&cell.text, name));
+        let is_known = |number: &Reason| covering().any(|known| known.numbers.contains(number));
         let says_more = has_new_name || !numbers(hit).all(is_known);
+        let text = without_spaces(&cell.text);
         match cell.reading {
-            Reading::Ship => {
-                let text = without_spaces(&cell.text);
-                !self.subjects.contains(&hit.subject) && !self.in_texts.contains(&(hit.subject, text))
-            }
-            Reading::Company => !self.subjects.contains(&hit.subject),
+            Reading::OfParty => covering().next().is_none(),
+            Reading::Ship => covering().next().is_none() && !self.in_texts.contains(&(hit.subject, text)),
             Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Craft => says_more,
             Reading::Lines | Reading::Neighbours => {
-                let joined = without_spaces(&cell.text);
-                says_more
-                    && !self.in_texts.iter().any(|(subject, part)| *subject == hit.subject && joined.contains(part))
+                says_more && !self.in_texts.iter().any(|(subject, part)| *subject == hit.subject && text.contains(part))
             }
         }
     }
 }
 
 impl CellSearch {
-    /// Searches the cells of one row. The same text gives the same hit only once in it.
+    /// Searches the cells of one row, and returns each new hit with the position of its cell. The same text gives the
+    /// same hit only once in a row.
     pub(crate) fn hits(
         &self,
         screener: &Screener,
         (parties, cells): (&[Party], &[FurtherCell]),
         mut known: PartyFindings,
         min_score: u8,
-    ) -> CellHits {
+    ) -> Vec<(usize, Hit)> {
         let mut found: Vec<(usize, Hit)> = Vec::new();
-        let mut repeated = BTreeSet::new();
         for (position, cell) in cells.iter().enumerate() {
             let hits = self.search(screener, cell, min_score);
             let subjects = Vec::from_iter(hits.iter().map(|hit| (hit.subject, without_spaces(&cell.text))));
             for hit in hits {
-                if !known.is_new(&hit, cell, (parties, cells)) {
-                    repeated.insert(hit.subject);
+                if !known.is_new(&hit, cell, parties) {
                     continue;
                 }
                 let is_same = |(at, other): &(usize, Hit)| {
@@ -119,7 +107,7 @@ impl CellSearch {
             }
             known.in_texts.extend(subjects);
         }
-        CellHits { found, repeated }
+        found
     }
 
     fn search(&self, screener: &Screener, cell: &FurtherCell, min_score: u8) -> Vec<Hit> {
@@ -145,7 +133,7 @@ impl CellSearch {
                 hits.extend(screener.screen(&name, min_score.max(EQUAL_MIN_SCORE)).hits);
                 hits
             }
-            Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Company | Reading::Lines => as_texts(),
+            Reading::Text | Reading::Name | Reading::UnreadableName | Reading::OfParty | Reading::Lines => as_texts(),
         };
         if hits.is_empty() && cell.text.len() <= CLEAR_TEXT_MAX_BYTES {
             let mut clear = self.clear.write().unwrap_or_else(PoisonError::into_inner);

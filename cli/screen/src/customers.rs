@@ -1,31 +1,37 @@
 //! Reads every row in all sheets and tables of CSV or a workbook, and notes what it leaves out.
 
-mod banks;
 mod doubts;
 mod further;
+mod guesses;
 mod headers;
-mod ids;
+mod layout;
 mod looks;
+mod name_cells;
 mod parties;
+mod proposal;
+mod resolve;
+mod row;
 mod table;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_import::spreadsheet::{Column, ColumnMap, SpreadsheetError};
+use comity_core::counted;
+use comity_import::spreadsheet::{ColumnMap, SpreadsheetError};
 use comity_import::{
     Grid, GridRow, Headers as _, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables, letters,
 };
-use comity_names::{Customer, MATCHER_VERSION};
 
-use self::headers::CustomerHeaders;
+use self::headers::{CustomerHeaders, HeaderColumn};
+use self::layout::Layout;
+use self::proposal::ProposedMap;
+pub use self::row::{CustomerRow, FileRow};
 use self::table::Table;
-use crate::answer::Unchecked;
-use crate::cell::{FurtherCell, Reading, RowKind};
+use crate::cell::RowKind;
 use crate::customer_field::CustomerField as Field;
 use crate::left_out::{FilePart, LeftOut};
-use crate::party::{Party, PartyField};
+use crate::party::PartyField;
 
 /// The most notes about one file.
 const NOTES_MAX: usize = 100;
@@ -42,147 +48,12 @@ pub enum CustomersError {
     /// The columns or the rows are missing.
     #[error(transparent)]
     Table(#[from] SpreadsheetError),
-    /// The column of the names has numbers, dates, e-mail addresses or nothing.
+    /// The column of the names has numbers, dates or e-mail addresses.
     #[error("{0} holds no names")]
-    NotNames(Column<PartyField>),
-    /// Nothing shows that the file is the export, and not the message with which that has failed.
-    #[error("it has no header, and its rows could be the lines of an error message: if they are not, add a header row")]
-    MayBeMessage,
-}
-
-/// A customer, and where it came from.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct CustomerRow {
-    /// The bank's own number.
-    pub id: Option<String>,
-    /// Whether `id` is the number of the first party, in a row that may be one of its payments.
-    pub may_be_payment: bool,
-    /// A free reference, which the answer has as its `id`. It identifies nobody.
-    pub reference: Option<String>,
-    /// Its sheet, and whether that is not the first one with customers.
-    pub sheet: Option<(Arc<str>, bool)>,
-    /// As a spreadsheet shows it.
-    pub row: Option<u64>,
-    /// The first one gives the row its name.
-    pub parties: Vec<Party>,
-    /// The other cells.
-    pub cells: Vec<FurtherCell>,
-    /// Whether it is a customer at all.
-    pub kind: RowKind,
-    /// The fields with a value that was left out.
-    pub unread: Vec<Field>,
-    /// Why its cells may be in the wrong columns.
-    pub doubt: Option<Unchecked>,
-}
-
-impl From<Customer> for CustomerRow {
-    fn from(customer: Customer) -> Self {
-        Self { parties: vec![Party { customer, ..Party::default() }], ..Self::default() }
-    }
-}
-
-impl CustomerRow {
-    /// Whether a row that is no customer looks like one, and not like a title.
-    pub(crate) fn may_name_somebody(&self) -> bool {
-        match self.cells.as_slice() {
-            _ if self.kind != RowKind::Other => false,
-            [first, ..] if looks::is_remark(&first.text) => false,
-            [heading] if self.row == Some(1) => looks::is_full_name(&heading.text),
-            cells => cells.iter().any(|cell| looks::may_be_name(&cell.text)),
-        }
-    }
-}
-
-/// A row of a file. Reading it takes time, so any thread can.
-#[derive(Debug)]
-pub struct FileRow {
-    table: Arc<Table>,
-    sheet: Option<(Arc<str>, bool)>,
-    row: GridRow,
-    kind: RowKind,
-    shape: Shape,
-    short_rows: usize,
-    is_doubtful: bool,
-    earlier: Option<EarlierReading>,
-}
-
-/// How the last matcher without accounts read a table's rows, if that differs.
-#[derive(Debug, Clone)]
-struct EarlierReading {
-    table: Arc<Table>,
-    kind: RowKind,
-}
-
-impl FileRow {
-    /// The row as the last matcher without accounts read it, if that differs.
-    pub(crate) fn as_read_earlier(&self) -> Option<CustomerRow> {
-        let EarlierReading { table, kind } = self.earlier.as_ref()?;
-        Some(self.read(table, *kind))
-    }
-
-    /// Reads its parties and its further cells.
-    pub fn customer(&self) -> CustomerRow {
-        self.read(&self.table, self.kind)
-    }
-
-    fn read(&self, table: &Table, kind: RowKind) -> CustomerRow {
-        let row = &self.row;
-        let place = CustomerRow { sheet: self.sheet.clone(), row: Some(row.number), kind, ..Default::default() };
-        match kind {
-            RowKind::SheetName => {
-                let cell =
-                    |name: &String| FurtherCell { text: name.clone(), column: Arc::default(), reading: Reading::Text };
-                CustomerRow {
-                    id: Some("sheet".to_owned()),
-                    row: None,
-                    cells: row.cells.iter().map(cell).collect(),
-                    ..place
-                }
-            }
-            RowKind::Header => {
-                CustomerRow { id: Some("header".to_owned()), row: None, cells: table.further.headers(), ..place }
-            }
-            RowKind::Other => CustomerRow {
-                id: table.id(row),
-                reference: table.reference(row),
-                cells: table.further_cells(row, &[]),
-                ..place
-            },
-            RowKind::Customer if self.shape == Shape::Lost => {
-                let parties = table.parties(&GridRow::default(), &mut Vec::new());
-                let cells = Table::default().further_cells(row, &[]);
-                CustomerRow { parties, cells, doubt: Some(Unchecked::BrokenRow), ..place }
-            }
-            RowKind::Customer => {
-                let mut unread = Vec::new();
-                let mut parties = table.parties(row, &mut unread);
-                let doubt = self.doubt(table);
-                if doubt.is_some() {
-                    // The account's column may have something else in this row.
-                    parties.iter_mut().for_each(|party| party.accounts.clear());
-                }
-                let cells = table.further_cells(row, &parties);
-                CustomerRow {
-                    id: table.id(row),
-                    may_be_payment: table.has_party_number(row),
-                    reference: table.reference(row),
-                    parties,
-                    cells,
-                    unread,
-                    doubt,
-                    ..place
-                }
-            }
-        }
-    }
-
-    fn doubt(&self, table: &Table) -> Option<Unchecked> {
-        if self.shape == Shape::Broken {
-            return Some(Unchecked::BrokenRow);
-        }
-        let is_doubtful = self.is_doubtful || doubts::is_doubtful(table, &self.row, self.shape, self.short_rows);
-        is_doubtful.then_some(Unchecked::DoubtfulRow)
-    }
+    NotNames(String),
+    /// The column of the names has no filled cell in its first rows.
+    #[error("{0} is empty")]
+    EmptyNames(String),
 }
 
 /// What is known of a file once all its rows are read.
@@ -194,12 +65,25 @@ pub struct FileSummary {
     pub notes: Vec<String>,
     /// The headers that say nothing of their columns.
     pub(crate) unknown_headers: BTreeSet<String>,
-    /// The map that reads all tables as they were read, but takes their references for ids.
-    pub(crate) map_with_ids: BTreeMap<String, PartyField>,
     /// Set if no table has a column of names. Then finding nothing clears nobody.
     pub no_names: Option<CustomersError>,
-    /// Whether neither a header nor its rows show that the file is an export. Then finding nothing clears nobody.
-    pub(crate) may_be_message: bool,
+    /// The text of a map for a person to complete. Empty if no file was read.
+    pub proposed_map: String,
+    /// How many rows of customers the file has, and how many it should have.
+    rows: u64,
+    stated_rows: Option<u64>,
+    has_no_header: bool,
+}
+
+impl FileSummary {
+    /// Why the file is not shown to be the whole export. Without a header it could be the log of one that has failed.
+    pub(crate) fn doubt(&self) -> Option<String> {
+        let rows = counted(self.rows, "row");
+        match self.stated_rows {
+            Some(stated) => (stated != self.rows).then(|| format!("the file has {rows}, and should have {stated}")),
+            None => self.has_no_header.then(|| format!("the file has no header to show that its {rows} are customers")),
+        }
+    }
 }
 
 /// The rows of a file, in their order.
@@ -216,8 +100,9 @@ pub struct CustomerFile {
     present: Option<Present>,
     /// How the rows are read that are below no header with names.
     without_names: Arc<Table>,
-    /// How an earlier matcher read the last table, if that differs.
-    earlier: Option<EarlierReading>,
+    proposed_map: ProposedMap,
+    /// The first of the widest rows that are below no header. It may be a header of which no word is known.
+    widest_row: GridRow,
     has_customers: bool,
     /// The error of the first table in which no column of names was found.
     refused: Option<CustomersError>,
@@ -245,22 +130,7 @@ impl CustomerFile {
         hints: &Hints,
         progress: &Progress,
     ) -> Result<Self, CustomersError> {
-        Self::open_for_matcher(MATCHER_VERSION, path, sheets, map, hints, progress)
-    }
-
-    /// Opens the file with the headers that an earlier version of the matcher knew, to verify that version's receipts.
-    ///
-    /// # Errors
-    /// As [`Self::open`].
-    pub fn open_for_matcher(
-        matcher: u32,
-        path: &Path,
-        sheets: &[String],
-        map: &ColumnMap<PartyField>,
-        hints: &Hints,
-        progress: &Progress,
-    ) -> Result<Self, CustomersError> {
-        let headers = CustomerHeaders::new(map, matcher);
+        let headers = CustomerHeaders::new(map);
         let open = |progress: &Progress| Tables::open(path, sheets, hints, headers.clone(), progress);
         let tables = open(progress)?;
         let mut failure = None;
@@ -270,6 +140,7 @@ impl CustomerFile {
         let checked = map.check(samples);
         failure.map_or(Ok(()), Err)?;
         checked?;
+        let summary = FileSummary { has_no_header: headers.are_absent(), ..FileSummary::default() };
         Ok(Self {
             tables,
             headers,
@@ -280,11 +151,26 @@ impl CustomerFile {
             first_sheet: None,
             present: None,
             without_names: Arc::default(),
-            earlier: None,
+            proposed_map: ProposedMap::default(),
+            widest_row: GridRow::default(),
             has_customers: false,
             refused: None,
-            summary: FileSummary::default(),
+            summary,
         })
+    }
+
+    /// Says how many rows of customers the export has written.
+    pub fn expect_rows(&mut self, rows: u64) {
+        self.summary.stated_rows = Some(rows);
+    }
+
+    /// Reads all rows without screening them, and proposes a map.
+    ///
+    /// # Errors
+    /// The file is damaged.
+    pub fn propose_map(mut self) -> Result<String, ImportError> {
+        self.by_ref().try_for_each(|row| row.map(drop))?;
+        Ok(self.finish().proposed_map)
     }
 
     /// Reads no further than to the first table with names.
@@ -300,7 +186,10 @@ impl CustomerFile {
     pub fn finish(mut self) -> FileSummary {
         self.end_sheet();
         let no_names = (!self.has_customers).then(|| self.refused.unwrap_or(SpreadsheetError::NoNames.into()));
-        FileSummary { no_names, ..self.summary }
+        if !self.has_customers {
+            self.proposed_map.add_first_row(&self.widest_row);
+        }
+        FileSummary { no_names, proposed_map: self.proposed_map.finish(self.has_customers), ..self.summary }
     }
 
     fn follow(&mut self, next: Streamed) -> Option<FileRow> {
@@ -327,31 +216,21 @@ impl CustomerFile {
 
     fn begin_table(&mut self, sample: Grid, short_rows: usize) -> Arc<Table> {
         let columns = self.headers.columns(&sample);
-        self.earlier = self.earlier_reading(&sample, &columns);
-        let mut table = Table::new(sample, &columns, &self.hints);
-        let mapped = columns.iter().filter(|column| self.headers.is_mapped(&column.header));
-        let accounts = mapped.filter(|column| column.field.is_some_and(|it| it.field == Field::Account));
-        table.banks.mapped_accounts = accounts.map(|column| column.at).collect();
-        for column in columns.iter().filter(|column| further::is_ignored(column)) {
+        for column in columns.iter().filter(|column| column.field.is_some_and(|it| it.field == Field::Ignore)) {
             self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);
         }
+        let table = Table { layout: resolve::layout(&sample, &columns, &self.hints), sample };
+        self.proposed_map.add_table(&table.sample, &columns, &table.layout);
         if !table.has_names() {
-            let names = columns.iter().find(|column| column.field.is_some_and(|it| it.field.is_name()));
-            self.refused = self.refused.take().or(names.cloned().map(CustomersError::NotNames));
-            // INVARIANT: below customers, every row is one. A row that was taken for a header would hide the rest.
-            self.present.iter_mut().for_each(|present| present.is_outdated = true);
-            self.without_names = Arc::new(table.without_parties(columns, &self.hints));
-            return Arc::clone(&self.without_names);
+            return self.begin_table_without_names(table, columns);
         }
         let unknown = Vec::from_iter(columns.into_iter().filter(|it| it.field.is_none()).map(|it| it.header));
         if !unknown.is_empty() {
-            self.note(format!("columns that are searched as texts (see --map): {}", unknown.join(", ")));
+            self.note(format!("columns that are searched as texts: {}", unknown.join(", ")));
         }
         self.summary.unknown_headers.extend(unknown);
         table.sample.taken_out.notes("screened, too", "screened, too").into_iter().for_each(|note| self.note(note));
         self.first_sheet = self.first_sheet.take().or(self.sheet.clone());
-        let is_undecided = !self.has_customers || self.summary.may_be_message;
-        self.summary.may_be_message = is_undecided && self.headers.are_absent() && doubts::may_be_message(&table);
         self.has_customers = true;
         let table = Arc::new(table);
         let above = GridRow::default();
@@ -359,58 +238,59 @@ impl CustomerFile {
         table
     }
 
-    /// How an earlier matcher read this table. Also notes the map that reads it as when its references counted as ids.
-    fn earlier_reading(&mut self, sample: &Grid, columns_now: &[Column<PartyField>]) -> Option<EarlierReading> {
-        let headers = self.headers.earlier()?;
-        let columns = headers.columns(sample);
-        let mapped = columns.iter().filter_map(|it| Some((it.header.clone(), it.field?.with_reference_as_id())));
-        self.summary.map_with_ids.extend(mapped);
-        if self.present.is_none() && !headers.is_header(&sample.header, None) {
-            return Some(EarlierReading { table: Arc::default(), kind: RowKind::Other });
+    /// Its rows are no customers, so only its id and what a map says of whole columns count.
+    fn begin_table_without_names(&mut self, table: Table, mut columns: Vec<HeaderColumn>) -> Arc<Table> {
+        let Table { sample, layout } = table;
+        let names = layout.names().next().map(|at| {
+            let is_empty = sample.rows.iter().all(|row| row.cells.get(at).is_none_or(String::is_empty));
+            let column = layout.column_name(at).to_string();
+            if is_empty { CustomersError::EmptyNames(column) } else { CustomersError::NotNames(column) }
+        });
+        self.refused = self.refused.take().or(names);
+        // INVARIANT: below customers, every row is one. A row that was taken for a header would hide the rest.
+        self.present.iter_mut().for_each(|present| present.is_outdated = true);
+        for column in &mut columns {
+            column.field = column.field.filter(|it| it.field.is_id() || it.field.is_only_for_maps());
         }
-        if columns == columns_now {
-            return None;
-        }
-        let table = Table::new(sample.clone(), &columns, &self.hints);
-        Some(match table.has_names() {
-            true => EarlierReading { table: Arc::new(table), kind: RowKind::Customer },
-            false => {
-                EarlierReading { table: Arc::new(table.without_parties(columns, &self.hints)), kind: RowKind::Other }
-            }
-        })
+        self.without_names = Arc::new(Table { layout: resolve::layout(&sample, &columns, &self.hints), sample });
+        Arc::clone(&self.without_names)
     }
 
     fn row(&mut self, StreamedRow { mut row, shape, is_above_header }: StreamedRow) -> FileRow {
         let Some(Present { table, short_rows, above, is_outdated }) = &mut self.present else {
             if row.cells.len() > 1 && !is_above_header {
-                self.note("rows that are below no column of names are searched only as texts (see --map)".to_owned());
+                self.note("rows that are below no column of names are searched only as texts".to_owned());
+            }
+            if self.without_names.layout.columns.is_empty() && row.cells.len() > self.widest_row.cells.len() {
+                self.widest_row.clone_from(&row);
             }
             return self.file_row(Arc::clone(&self.without_names), row, RowKind::Other);
         };
         if shape == Shape::Lost {
             *above = GridRow::default();
             let table = Arc::clone(table);
+            self.summary.rows += 1;
             return FileRow { shape, ..self.file_row(table, row, RowKind::Customer) };
         }
         // The title of the next table stands alone, outside the column of names.
         let is_title = matches!(row.cells.as_slice(), [title] if !looks::is_full_name(title));
-        if is_above_header && is_title && table.names().all(|it| it.at > 0) {
+        if is_above_header && is_title && table.layout.names().all(|at| at > 0) {
             return self.file_row(Arc::default(), row, RowKind::Other);
         }
         // A map of places also fits a file whose first row is a header.
         let may_be_own_header = self.headers.are_absent() && above.cells.is_empty();
         *is_outdated |= !may_be_own_header && headers::may_be_header(&row.cells, &above.cells);
-        let is_doubtful = fill_dittos(table, &mut row, above) || *is_outdated;
+        let is_doubtful = fill_dittos(&table.layout, &mut row, above) || *is_outdated;
         above.clone_from(&row);
         let short_rows = *short_rows;
         let table = Arc::clone(table);
+        self.summary.rows += 1;
         FileRow { shape, short_rows, is_doubtful, ..self.file_row(table, row, RowKind::Customer) }
     }
 
     fn file_row(&self, table: Arc<Table>, row: GridRow, kind: RowKind) -> FileRow {
         let sheet = self.sheet.clone().map(|sheet| (sheet, self.sheet != self.first_sheet));
-        let earlier = self.earlier.clone().filter(|_| matches!(kind, RowKind::Customer | RowKind::Other));
-        FileRow { table, sheet, row, kind, shape: Shape::Whole, short_rows: 0, is_doubtful: false, earlier }
+        FileRow { table, sheet, row, kind, shape: Shape::Whole, short_rows: 0, is_doubtful: false }
     }
 
     fn end_sheet(&mut self) {
@@ -419,7 +299,6 @@ impl CustomerFile {
         }
         self.present = None;
         self.without_names = Arc::default();
-        self.earlier = None;
         self.is_sheet_read = false;
     }
 
@@ -436,12 +315,12 @@ impl CustomerFile {
 
 /// Replaces ditto marks under names. Returns whether the customer's own name had one: the file may have been sorted
 /// since, so the row above is only a guess. Under another party, `as above` often means the customer.
-fn fill_dittos(table: &Table, row: &mut GridRow, above: &GridRow) -> bool {
+fn fill_dittos(layout: &Layout, row: &mut GridRow, above: &GridRow) -> bool {
     let mut has_ditto = false;
-    for at in table.names().map(|column| column.at) {
+    for at in layout.names() {
         if let Some(cell) = row.cells.get_mut(at).filter(|cell| looks::is_ditto(cell)) {
             *cell = above.cells.get(at).cloned().unwrap_or_default();
-            has_ditto |= table.parties.first().is_some_and(|first| first.names.iter().any(|it| it.at == at));
+            has_ditto |= layout.parties.first().is_some_and(|first| first.names.iter().any(|it| it.at == at));
         }
     }
     has_ditto

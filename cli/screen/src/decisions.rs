@@ -1,169 +1,200 @@
 //! What people have decided about alerts: `dismissals.jsonl` has the false positives, and `confirmations.jsonl` the
 //! true hits. Lines are only added, and the last one about an alert counts.
+//!
+//! INVARIANT: only a sealed line counts. Its seal is a keyed hash of it and of all lines before it, and receipts name
+//! the last seal. So without the key, nobody can add, change or remove a decision unnoticed.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use comity_core::canonical::{self, Hex32};
 use comity_core::unicode::in_utf_8;
-use comity_core::{Timestamp, canonical};
 use comity_system::file::{self, ORDINARY};
-use serde::{Deserialize, Serialize};
 
 use crate::alert::Alert;
+use crate::decision::{Decision, DecisionKind, LastSeals};
+use crate::key::ReceiptKey;
 
 const LOCK: &str = ".dismissals.lock";
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum DecisionKind {
-    Dismissal,
-    Confirmation,
-}
-
-/// One line of a file. It has either `dismissed` or `confirmed`, which is false if it takes a decision back.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Decision {
-    pub alert: Alert,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub dismissed: Option<bool>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub confirmed: Option<bool>,
-    pub reason: String,
-    pub by: String,
-    pub at: Timestamp,
-}
-
-/// The decisions that count.
+/// The decisions in a folder of receipts.
 #[derive(Debug, Default)]
 pub struct Decisions {
     in_force: BTreeMap<(DecisionKind, Alert), Decision>,
+    /// Those without a seal that were neither taken back nor made again.
+    unsealed: BTreeMap<(DecisionKind, Alert), Decision>,
     /// How often a dismissal of each alert was taken back.
     undone: BTreeMap<Alert, u32>,
+    seals: BTreeSet<Hex32>,
+    last_seals: LastSeals,
+}
+
+/// A file of decisions as it was read.
+struct DecisionFile {
+    text: Vec<u8>,
+    /// The hash of all its lines. Their spaces and ends do not count, so that saving it in an editor breaks no seal.
+    chain: Hex32,
 }
 
 #[derive(Debug, thiserror::Error)]
 pub enum DecisionsError {
     #[error("{}: {source}", path.display())]
     Io { path: PathBuf, source: io::Error },
-    #[error("{}: line {line}: {problem}. Correct the line, or delete it", path.display())]
+    #[error("{}: line {line}: {problem}", path.display())]
     Line { path: PathBuf, line: usize, problem: canonical::InvalidJson },
-    #[error("{}: line {line} has no reason. Add one, or delete the line", path.display())]
-    NoReason { path: PathBuf, line: usize },
-    #[error("{}: line {line}: expected `{}` as its decision. Correct it", path.display(), kind.state())]
-    OtherKind { path: PathBuf, line: usize, kind: DecisionKind },
+    #[error("{}: line {line}: expected a reason, and `{}` as its decision", path.display(), kind.state())]
+    Incomplete { path: PathBuf, line: usize, kind: DecisionKind },
+    #[error("{}: line {line} or one before it was edited, or was sealed with another key", path.display())]
+    Edited { path: PathBuf, line: usize },
+    #[error("{} is missing or was shortened: it lacks a decision that {} names", path.display(), receipt.display())]
+    Shortened { path: PathBuf, receipt: PathBuf },
     #[error("{alert} is {}; nothing was changed", earlier.state())]
     Contradicts { alert: Alert, earlier: DecisionKind },
 }
 
-impl DecisionKind {
-    /// What it makes an alert, and the name of its field.
-    pub const fn state(self) -> &'static str {
-        match self {
-            Self::Dismissal => "dismissed",
-            Self::Confirmation => "confirmed",
-        }
-    }
-
-    const fn file(self) -> &'static str {
-        match self {
-            Self::Dismissal => "dismissals.jsonl",
-            Self::Confirmation => "confirmations.jsonl",
-        }
-    }
-
-    const fn other(self) -> Self {
-        match self {
-            Self::Dismissal => Self::Confirmation,
-            Self::Confirmation => Self::Dismissal,
-        }
-    }
-}
-
-impl Decision {
-    /// Its reason, author and day.
-    pub fn in_words(&self) -> String {
-        format!("{} ({}, {})", self.reason, self.by, self.at.to_jiff().strftime("%F"))
-    }
-
-    const fn says(&self, kind: DecisionKind) -> Option<bool> {
-        match kind {
-            DecisionKind::Dismissal => self.dismissed,
-            DecisionKind::Confirmation => self.confirmed,
-        }
-    }
-}
-
 impl Decisions {
-    /// Those in a folder of receipts.
-    pub fn read(folder: &Path) -> Result<Self, DecisionsError> {
+    /// Reads both files. `named` has receipts with the seals that the files must still have.
+    pub(crate) fn read(
+        folder: &Path,
+        key: &ReceiptKey,
+        named: &[(PathBuf, LastSeals)],
+    ) -> Result<Self, DecisionsError> {
         let mut all = Self::default();
-        all.read_file(folder, DecisionKind::Dismissal)?;
-        all.read_file(folder, DecisionKind::Confirmation)?;
+        for kind in DecisionKind::ALL {
+            all.read_file(folder, key, kind, named)?;
+        }
         Ok(all)
     }
 
-    /// Adds the lines of one kind that change something, all or none, and returns them.
-    pub fn add(folder: &Path, kind: DecisionKind, mut lines: Vec<Decision>) -> Result<Vec<Decision>, DecisionsError> {
+    /// Seals and adds those lines of one kind that change something, all or none, and returns them. A decision on an
+    /// alert in `repeatable` is added even if that alert is decided.
+    pub(crate) fn add(
+        (folder, key, named): (&Path, &ReceiptKey, &[(PathBuf, LastSeals)]),
+        kind: DecisionKind,
+        lines: Vec<Decision>,
+        repeatable: &BTreeSet<Alert>,
+    ) -> Result<Vec<Decision>, DecisionsError> {
         let path = folder.join(kind.file());
         let failed = |source| DecisionsError::Io { path: path.clone(), source };
         // Another person's lock file may be only readable.
         let lock = File::create(folder.join(LOCK)).or_else(|error| File::open(folder.join(LOCK)).map_err(|_| error));
         let lock = lock.map_err(failed)?;
         lock.lock().map_err(failed)?;
-        let (mut known, earlier) = (Self::default(), kind.other());
-        known.read_file(folder, earlier)?;
+        let mut known = Self::default();
+        let earlier = kind.other();
+        known.read_file(folder, key, earlier, named)?;
         let contradicts = |it: &&Decision| it.says(kind) == Some(true) && known.get(earlier, it.alert).is_some();
         if let Some(line) = lines.iter().find(contradicts) {
             return Err(DecisionsError::Contradicts { alert: line.alert, earlier });
         }
-        let mut text = known.read_file(folder, kind)?;
-        lines.retain(|line| known.apply(kind, line.clone()));
+        let DecisionFile { mut text, mut chain } = known.read_file(folder, key, kind, named)?;
         text.extend(text.last().is_some_and(|last| *last != b'\n').then_some(b'\n'));
-        text.extend(lines.iter().flat_map(|line| canonical::to_vec(line).into_iter().chain(*b"\n")));
-        file::write(&path, &text, ORDINARY).map_err(failed)?;
-        Ok(lines)
+        let mut added = Vec::new();
+        for mut line in lines {
+            if known.is_changed_by(kind, &line) || (line.says(kind) == Some(true) && repeatable.contains(&line.alert)) {
+                line.seal = Some(seal(key, chain, &line));
+                chain = chained(chain, &line);
+                text.extend(canonical::to_vec(&line).into_iter().chain(*b"\n"));
+                known.apply(kind, line.clone());
+                added.push(line);
+            }
+        }
+        if !added.is_empty() {
+            file::write(&path, &text, ORDINARY).map_err(failed)?;
+        }
+        Ok(added)
     }
 
     pub(crate) fn get(&self, kind: DecisionKind, alert: Alert) -> Option<&Decision> {
         self.in_force.get(&(kind, alert))
     }
 
+    /// The decisions without a seal, which clear nobody.
+    pub(crate) fn unsealed(&self) -> &BTreeMap<(DecisionKind, Alert), Decision> {
+        &self.unsealed
+    }
+
     pub(crate) fn undone_dismissals(&self, alert: Alert) -> Option<u32> {
         self.undone.get(&alert).copied()
     }
 
-    /// Applies the lines of a file, and returns its text.
-    fn read_file(&mut self, folder: &Path, kind: DecisionKind) -> Result<Vec<u8>, DecisionsError> {
+    pub(crate) fn last_seals(&self) -> LastSeals {
+        self.last_seals
+    }
+
+    /// Applies the lines of a file.
+    fn read_file(
+        &mut self,
+        folder: &Path,
+        key: &ReceiptKey,
+        kind: DecisionKind,
+        named: &[(PathBuf, LastSeals)],
+    ) -> Result<DecisionFile, DecisionsError> {
         let path = folder.join(kind.file());
         let text = match fs::read(&path) {
             Ok(bytes) => in_utf_8(bytes),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             Err(source) => return Err(DecisionsError::Io { path, source }),
         };
+        let mut chain = Hex32([0; 32]);
         for (bytes, line) in text.split(|byte| *byte == b'\n').zip(1..).filter(|it| !it.0.trim_ascii().is_empty()) {
-            match canonical::from_slice::<Decision>(bytes) {
-                Ok(read) if read.reason.trim().is_empty() => return Err(DecisionsError::NoReason { path, line }),
-                Ok(read) if read.says(kind).is_some() && read.says(kind.other()).is_none() => self.apply(kind, read),
-                Ok(_) => return Err(DecisionsError::OtherKind { path, line, kind }),
+            let read = match canonical::from_slice::<Decision>(bytes) {
+                Ok(read) => read,
                 Err(problem) => return Err(DecisionsError::Line { path, line, problem }),
             };
+            if read.reason.trim().is_empty() || read.says(kind).is_none() || read.says(kind.other()).is_some() {
+                return Err(DecisionsError::Incomplete { path, line, kind });
+            }
+            if read.seal.is_some_and(|found| found != seal(key, chain, &read)) {
+                return Err(DecisionsError::Edited { path, line });
+            }
+            chain = chained(chain, &read);
+            self.apply(kind, read);
         }
-        Ok(text)
+        match named.iter().find(|(_, seals)| seals.of(kind).is_some_and(|seal| !self.seals.contains(&seal))) {
+            Some((receipt, _)) => Err(DecisionsError::Shortened { path, receipt: receipt.clone() }),
+            None => Ok(DecisionFile { text, chain }),
+        }
     }
 
-    /// Returns whether that changes the state of the alert.
-    fn apply(&mut self, kind: DecisionKind, line: Decision) -> bool {
-        if line.says(kind) == Some(true) {
-            return self.in_force.insert((kind, line.alert), line).is_none();
+    fn is_changed_by(&self, kind: DecisionKind, line: &Decision) -> bool {
+        let alert = (kind, line.alert);
+        let is_in_force = self.in_force.contains_key(&alert);
+        match line.says(kind) {
+            Some(true) => !is_in_force,
+            _ => is_in_force || self.unsealed.contains_key(&alert),
         }
-        let was_in_force = self.in_force.remove(&(kind, line.alert)).is_some();
-        if was_in_force && kind == DecisionKind::Dismissal {
+    }
+
+    fn apply(&mut self, kind: DecisionKind, line: Decision) {
+        let alert = (kind, line.alert);
+        let is_decided = line.says(kind) == Some(true);
+        self.unsealed.remove(&alert);
+        let Some(seal) = line.seal else {
+            self.unsealed.extend(is_decided.then_some((alert, line)));
+            return;
+        };
+        self.seals.insert(seal);
+        self.last_seals.set(kind, seal);
+        if let Some(renewal) = &line.renews {
+            self.unsealed.remove(&(kind, renewal.alert));
+        }
+        if is_decided {
+            self.in_force.insert(alert, line);
+        } else if self.in_force.remove(&alert).is_some() && kind == DecisionKind::Dismissal {
             *self.undone.entry(line.alert).or_default() += 1;
         }
-        was_in_force
     }
+}
+
+fn seal(key: &ReceiptKey, before: Hex32, line: &Decision) -> Hex32 {
+    key.hash("decision", &(before, Decision { seal: None, ..line.clone() }))
+}
+
+fn chained(before: Hex32, line: &Decision) -> Hex32 {
+    Hex32(comity_core::sha256(&canonical::to_vec(&(before, line))))
 }

@@ -7,17 +7,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use askama::Template;
 use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
-use comity_core::subject::{CountryCode, Identifier, Programme, SubjectKind, state_name};
+use comity_core::subject::{Identifier, Programme, SubjectKind};
 use comity_names::ANY_KIND;
 
 use crate::answer::{AlertStatus, Answer, ListHit};
 use crate::customers::FileSummary;
 use crate::lists::{Entry, ListInfo};
+use crate::outcome::{Heading, Outcome, OutcomeKind};
 use crate::party::Party;
 use crate::receipt::WrittenReceipt;
 use crate::screening::Screening;
-use crate::tally::{Heading, Tally};
-use crate::words::spaced;
+use crate::tally::Tally;
+use crate::words::{country_name, record_in_words, spaced};
 
 /// The most values of one field that are shown.
 const VALUES_MAX: usize = 12;
@@ -40,11 +41,20 @@ pub struct Findings {
 pub struct ReportPage<'a> {
     pub heading: &'a Heading,
     pub screening: &'a Screening,
-    pub outcome: &'a str,
+    pub outcome: &'a Outcome,
     pub tally: &'a Tally,
     pub file: &'a FileSummary,
     pub receipt: Option<&'a WrittenReceipt>,
     pub findings: &'a Findings,
+    /// Only for the page that a service shows. A saved report has no links.
+    pub links: Option<&'a ReportLinks>,
+}
+
+/// The addresses from which a shown report can be saved.
+pub struct ReportLinks {
+    pub html: String,
+    /// `None` unless the end of the file was reached.
+    pub csv: Option<String>,
 }
 
 #[derive(Template)]
@@ -53,11 +63,18 @@ pub struct FormPage<'a> {
     /// Why the last form was refused, and what it had.
     pub problem: Option<&'a str>,
     pub typed: &'a BTreeMap<String, String>,
+    /// A map that is proposed for the refused file.
+    pub map: Option<&'a str>,
     pub warnings: &'a [String],
     pub lists: &'a [ListInfo],
     pub file_max_mb: usize,
     pub has_receipts: bool,
 }
+
+/// What a service shows in place of a report that it no longer has.
+#[derive(Template)]
+#[template(path = "forgotten.html")]
+pub struct ForgottenPage;
 
 #[derive(Template)]
 #[template(path = "hit.html")]
@@ -89,7 +106,8 @@ impl Findings {
             let Entry { list, record, primary_name, .. } = hit.entry;
             let listed = hit.matched_name.as_ref().unwrap_or(primary_name);
             let party = hit.party.in_words();
-            let said = format!("Alert {}, {party} and {list}:{record} “{listed}”: {}", why.alert, why.in_words());
+            let entry = record_in_words(list, record);
+            let said = format!("Alert {}, {party} and “{listed}” ({entry}): {}", why.alert, why.in_words());
             self.dismissed.push((customer(), said));
         }
         Ok(())
@@ -98,11 +116,20 @@ impl Findings {
 
 impl ReportPage<'_> {
     fn summary(&self) -> Vec<String> {
-        [self.tally.summary(self.file, self.receipt), self.file.notes.clone()].concat()
+        [self.tally.summary(self.heading, self.file, self.receipt), self.file.notes.clone()].concat()
     }
 
     fn warnings(&self) -> Vec<String> {
-        [self.heading.warnings.clone(), self.tally.warnings(self.receipt)].concat()
+        [self.heading.warnings.clone(), self.tally.warnings(self.heading, self.file, self.receipt)].concat()
+    }
+
+    /// The class that gives the outcome its colour.
+    fn tone(&self) -> &'static str {
+        match self.outcome.kind {
+            OutcomeKind::Clear => "clear",
+            OutcomeKind::Hit => "hit",
+            OutcomeKind::Incomplete(_) | OutcomeKind::Failed => "incomplete",
+        }
     }
 }
 
@@ -112,7 +139,17 @@ impl FormPage<'_> {
     }
 }
 
+/// An address that has the text of a map in itself, so that nothing must be kept for saving it.
+fn map_address(map: &str) -> String {
+    let encoded: String = form_urlencoded::byte_serialize(map.as_bytes()).collect();
+    format!("data:text/plain;charset=utf-8,{}", encoded.replace('+', "%20"))
+}
+
 impl HitSection<'_> {
+    fn entry(&self) -> String {
+        record_in_words(&self.hit.entry.list, &self.hit.entry.record)
+    }
+
     fn comparisons(&self) -> Vec<Comparison> {
         let cell = self.answer.cell_of(self.hit).map(|cell| Party::text(cell.text.clone()));
         let Some(party) = self.answer.parties.get(self.hit.party.position).or(cell.as_ref()) else { return Vec::new() };
@@ -122,9 +159,8 @@ impl HitSection<'_> {
         let kind = |kind: Option<SubjectKind>| Vec::from_iter(kind.map(|it| it.as_str().replace('_', " ")));
         let is_kind_said = !listed.notes.iter().any(|it| it == Designation::KIND_NOT_SAID || it == ANY_KIND);
         let dates = |dates: &[DateRange]| dates.iter().map(DateRange::in_words).collect();
-        let country = |code: &CountryCode| state_name(code.as_str()).unwrap_or(code.as_str()).to_owned();
         let countries = listed.nationalities.iter().chain(listed.addresses.iter().flat_map(|it| &it.country));
-        let countries = BTreeSet::from_iter(countries.map(country)).into_iter().collect();
+        let countries = BTreeSet::from_iter(countries.map(country_name)).into_iter().collect();
         let number = |it: &Identifier| format!("{} {}", spaced(&it.kind), it.value);
         let programme = |it: &Programme| format!("{} {}", it.authority, it.code);
         let mut all = vec![
@@ -133,7 +169,7 @@ impl HitSection<'_> {
             ("Kind", [kind(customer.kind), kind(is_kind_said.then_some(listed.kind))]),
             ("Date of birth", [dates(&customer.birth_dates), dates(&listed.birth_dates)]),
             ("Place of birth", [Vec::new(), listed.birth_places.clone()]),
-            ("Country", [customer.countries.iter().map(country).collect(), countries]),
+            ("Country", [customer.countries.iter().map(country_name).collect(), countries]),
             ("Numbers", [customer.identifiers.clone(), listed.identifiers.iter().map(number).collect()]),
             ("Programme", [Vec::new(), listed.programmes.iter().map(programme).collect()]),
             ("Position", [Vec::new(), listed.positions.clone()]),

@@ -45,7 +45,17 @@ impl ReceiptKey {
         self.hash("key", &())
     }
 
-    /// The id and the parties, without their further names. The number of the row is left out, because files get sorted.
+    /// All that a row says, except for the cells that a map lets vary. Columns may be moved, and rows sorted.
+    ///
+    /// INVARIANT: a row that has nothing beside its id and its parties has the hash of those.
+    pub(crate) fn row(&self, answer: &Answer<'_>) -> Hex32 {
+        let customer = self.customer(answer.own_id.as_deref(), answer);
+        let mut rest: Vec<(&str, &str)> = answer.rest.iter().map(|it| (it.column.title(), it.text.as_str())).collect();
+        rest.sort_unstable();
+        if rest.is_empty() { customer } else { self.hash("whole row", &(customer, rest)) }
+    }
+
+    /// The id and the parties, without their further names. Up to matcher 5, the codes of a row rested on this alone.
     pub(crate) fn customer(&self, id: Option<&str>, answer: &Answer<'_>) -> Hex32 {
         if answer.kind != RowKind::Customer {
             // Without an id, only all its cells tell a row from another one with the same name.
@@ -68,9 +78,9 @@ impl ReceiptKey {
 
     /// The code of each hit.
     ///
-    /// INVARIANT: it changes with the customer, the party, the entry's text and the verdict, so a dismissal covers only
-    /// what a person has seen. Measures are left out: they do not say who the subject is. A further cell changes the
-    /// codes of its own hits, and no others. A party with an account is the same in every row, so its hits rest on
+    /// INVARIANT: it changes with the row, the party, the entry's text and the verdict, so a dismissal covers only
+    /// what a person has seen. Measures are left out: they do not say who the subject is. A cell that varies changes
+    /// the codes of its own hits, and no others. A party with an account is the same in every row, so its hits rest on
     /// nothing else of the row.
     pub(crate) fn alerts<'a>(&'a self, customer: Hex32, answer: &'a Answer<'_>) -> impl Iterator<Item = Alert> {
         answer.hits.iter().map(move |hit| {
@@ -117,7 +127,7 @@ impl ReceiptKey {
     }
 }
 
-/// The cells on which codes rest. The reading as a ship is left out, because released versions lack it.
+/// The cells on which codes rest. The readings that only repeat a cell are left out, because released versions lack them.
 fn cells<'a>(answer: &'a Answer<'_>) -> impl Iterator<Item = &'a FurtherCell> {
-    answer.cells.iter().filter(|cell| cell.reading != Reading::Ship)
+    answer.cells.iter().filter(|cell| !matches!(cell.reading, Reading::Ship | Reading::OfParty))
 }

@@ -50,9 +50,9 @@ impl LeftOut {
 impl fmt::Display for LeftOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let cause = match (&self.part, self.chosen) {
-            (FilePart::Column { .. }, true) => "as --map says",
+            (FilePart::Column { .. }, true) => "as the map says",
             (_, true) => "as --sheet says",
-            (FilePart::Sheet, false) => "where no column of names was found: use --map, or --sheet for the others",
+            (FilePart::Sheet, false) => "where no column of names was found: give it the header “Name”",
             (FilePart::Column { .. } | FilePart::Rows { .. }, false) => "which that version did not read",
         };
         write!(f, "{}, {cause}", self.place())

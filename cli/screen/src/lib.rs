@@ -9,13 +9,16 @@ mod cell;
 mod cell_search;
 mod customer_field;
 mod customers;
+mod decision;
 mod decisions;
+mod documents;
 pub mod html;
 mod key;
 mod left_out;
+mod list_faults;
 mod list_version;
 mod lists;
-mod max_age;
+mod outcome;
 mod own_list;
 mod party;
 mod receipt;
@@ -31,20 +34,23 @@ pub mod yente;
 
 pub use self::alert::{Alert, InvalidAlert};
 pub use self::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
-pub use self::cell::{ColumnName, FurtherCell, RowKind};
+pub use self::cell::{ColumnName, FurtherCell, RowCell, RowKind};
 pub use self::customer_field::CustomerField;
 pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary, SPREADSHEET_ADVICE};
-pub use self::decisions::{Decision, DecisionKind, Decisions, DecisionsError};
+pub use self::decision::{Decision, DecisionKind, NOT_CHECKED_DISMISSAL_DAYS, Renewed};
+pub use self::decisions::{Decisions, DecisionsError};
+pub use self::documents::{Documents, FinishedDocuments};
 pub use self::key::{InvalidKey, ReceiptKey};
 pub use self::left_out::{FilePart, LeftOut};
+pub use self::list_faults::{InvalidMaxAge, ListFault, ListFaultCause, MaxAge};
 pub use self::list_version::{Content, FileTimes, ListVersion};
 pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListFormat, ListInfo, Proof, StateMeasure};
-pub use self::max_age::{InvalidMaxAge, MaxAge};
+pub use self::outcome::{Gap, Heading, Interface, Outcome, OutcomeKind};
 pub use self::party::{InvalidField, Party, PartyField, Role};
 pub use self::receipt::{
-    Baseline, Changes, Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, WrittenReceipt,
-    has_dwindled, has_receipts, unknown_alerts,
+    AlertKind, Baseline, Changes, Difference, EarlierDecisions, EarlierResult, FileSettings, InvalidReceipt,
+    NotRenewed, Receipt, ReceiptFolder, ReceiptWriter, Renewable, Renewal, Renewals, Run, WrittenReceipt, has_dwindled,
 };
 pub use self::screening::{LOWEST_MIN_SCORE, Screening, Unfinished};
-pub use self::tally::{Counts, Heading, Outcome, OutcomeKind, Tally};
-pub use self::typed_customer::{TypedCustomer, file_in_words};
+pub use self::tally::{Counts, Tally};
+pub use self::typed_customer::{TypedCustomer, file_in_words, file_sha256};

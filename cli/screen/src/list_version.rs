@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use std::time::SystemTime;
 use std::{fmt, io};
 
+use comity_core::Timestamp;
+use comity_core::calendar::days_after;
 use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
@@ -72,5 +74,13 @@ impl FileTimes {
     pub fn of(files: &[PathBuf]) -> Self {
         let found = files.iter().filter_map(|file| fs::metadata(file).ok()).filter(|file| file.is_file());
         Self(found.map(|file| (file.len(), file.modified().ok(), file.created().ok())).collect())
+    }
+
+    /// When the oldest of the files was changed. `None` for a pipe, and for a time that is more than a day ahead, with
+    /// which a list would not age.
+    pub(crate) fn oldest_change(&self, now: Timestamp) -> Option<Timestamp> {
+        let oldest = self.0.iter().map(|(_, modified, _)| *modified).min()??;
+        let micros = oldest.duration_since(SystemTime::UNIX_EPOCH).ok()?.as_micros();
+        Timestamp::from_micros(micros.try_into().ok()?).filter(|time| *time <= days_after(now, 1))
     }
 }

@@ -14,7 +14,7 @@ use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::whole_text::WholeText;
 use comity_core::{MemberId, Timestamp};
-use comity_import::{Format, Hints, ImportError, Progress, TakenOut, Tally, UnknownFormat};
+use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};
 use comity_publish::Proven;
 use serde::Serialize;
 
@@ -32,13 +32,24 @@ pub struct ListInfo {
     pub list: String,
     /// When it was published, or last cosigned. `None` if its file does not say.
     pub date: Option<PartialDate>,
+    /// For an official list without a date: when the oldest of its files was changed. No receipt has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file_time: Option<Timestamp>,
     /// For the agreed list, by [`Proof::fresh_as_of`].
     pub is_old: bool,
     #[serde(flatten)]
     pub proof: Option<Proof>,
     pub entries: usize,
+    /// Those of the entries that have left the list.
+    #[serde(skip)]
+    pub(crate) former_entries: usize,
     /// Records that could not be read.
     pub left_out: u64,
+    /// Records of kinds that are not screened, such as wallets without a holder. They are no gap.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub other_kinds: BTreeMap<&'static str, u64>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub possible_cuts: BTreeSet<PossibleCut>,
     #[serde(skip_serializing_if = "TakenOut::is_empty")]
     pub taken_out: TakenOut,
     /// If its authority closed it: when, and which list replaces it.
@@ -56,6 +67,10 @@ pub struct ListInfo {
 /// What the reader knows of the agreed list.
 #[derive(Debug, Clone, Serialize)]
 pub struct Proof {
+    /// The name in its genesis.
+    pub coalition: String,
+    #[serde(skip)]
+    pub(crate) cosigned: Timestamp,
     /// Until when enough known voters say that it was current. `None` if their times are in the future.
     pub fresh_as_of: Option<Timestamp>,
     #[serde(flatten)]
@@ -140,23 +155,24 @@ impl ListInfo {
     /// The name of a firm's own list.
     pub(crate) const OWN: &str = "own";
 
-    pub(crate) fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
-        let (list, taken_out, sources) = (list.to_owned(), TakenOut::default(), BTreeMap::new());
-        let mut info = Self {
-            list,
+    pub(crate) fn new(list: &str, date: Option<PartialDate>, entries: &[(Entry, Subject)], content: Content) -> Self {
+        Self {
+            list: list.to_owned(),
             date,
+            file_time: None,
             is_old: false,
             proof: None,
-            entries,
+            entries: entries.len(),
+            former_entries: entries.iter().filter(|(entry, _)| entry.former).count(),
             left_out: 0,
-            taken_out,
+            other_kinds: BTreeMap::new(),
+            possible_cuts: BTreeSet::new(),
+            taken_out: TakenOut::default(),
             ended: None,
             content,
             notes: Vec::new(),
-            sources,
-        };
-        info.update_age(now);
-        info
+            sources: BTreeMap::new(),
+        }
     }
 
     pub fn update_age(&mut self, now: Timestamp) {
@@ -165,7 +181,10 @@ impl ListInfo {
 
     /// The day by which its age is judged.
     pub(crate) fn fresh_on(&self) -> Option<PartialDate> {
-        self.proof.as_ref().map_or(self.date, |proof| day_of(proof.fresh_as_of?))
+        match &self.proof {
+            Some(proof) => day_of(proof.fresh_as_of?),
+            None => self.date.or_else(|| day_of(self.file_time?)),
+        }
     }
 
     pub fn version(&self) -> ListVersion {
@@ -187,13 +206,18 @@ impl List {
         }
         let (federation, withheld) = (proven.genesis().federation(), list.withheld().cloned().collect());
         let content = Content::Agreed { federation, size: *size, root: *root, withheld };
-        let (known_as, older) = (verified.known_signers.known_as, verified.older.clone());
-        let mut info = ListInfo {
-            proof: Some(Proof { fresh_as_of: verified.fresh_as_of(now), known_as, older }),
-            ..ListInfo::new(SourceRecord::AGREED, day_of(proven.cosigned()), entries.len(), content, now)
+        let proof = Proof {
+            coalition: proven.genesis().document().name.clone(),
+            cosigned: proven.cosigned(),
+            fresh_as_of: verified.fresh_as_of(now),
+            known_as: verified.known_signers.known_as,
+            older: verified.older.clone(),
         };
+        let entries: Vec<(Entry, Subject)> = entries.into_values().collect();
+        let mut info = ListInfo::new(SourceRecord::AGREED, day_of(proof.cosigned), &entries, content);
+        info.proof = Some(proof);
         info.update_age(now);
-        Self { info, entries: entries.into_values().collect() }
+        Self { info, entries }
     }
 
     /// Reads an official list.
@@ -218,9 +242,20 @@ impl List {
             Ok(())
         })?;
         let content = Content::of_files(format, &all_files, &before)?;
-        let info = ListInfo::new(name, tally.published, entries.len(), content, now);
-        let Tally { left_out, taken_out, sources, .. } = tally;
-        Ok(Self { info: ListInfo { left_out, taken_out, ended: format.ended(), sources, ..info }, entries })
+        let left_out = tally.unread_records();
+        let Tally { published, other_kinds, possible_cuts, taken_out, sources, .. } = tally;
+        let mut info = ListInfo {
+            file_time: before.oldest_change(now).filter(|_| published.is_none()),
+            left_out,
+            other_kinds,
+            possible_cuts,
+            taken_out,
+            ended: format.ended(),
+            sources,
+            ..ListInfo::new(name, published, &entries, content)
+        };
+        info.update_age(now);
+        Ok(Self { info, entries })
     }
 
     /// A source of an older file that this one has lost.

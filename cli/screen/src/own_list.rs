@@ -7,13 +7,12 @@ use comity_core::subject::{Address, Identifier, Name, NameKind, NameQuality, Slu
 use comity_core::{Timestamp, counted};
 use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, SpreadsheetError};
 use comity_import::{Hints, ImportError, Progress};
-use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, Screener, joint_parties};
+use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, Screener, UNDECLARED_DATES, joint_parties};
 
 use crate::answer::Unchecked;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError};
 use crate::list_version::{Content, FileTimes};
 use crate::lists::{Entry, List, ListFile, ListFormat, ListInfo, StateMeasure, digest};
-use crate::party::FIRST_WITH_ACCOUNTS;
 
 impl List {
     /// Reads an official list, or a firm's own.
@@ -30,11 +29,7 @@ impl List {
 
 fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let before = FileTimes::of(&file.files());
-    // A list has no payments. With their headers, a column `Creditor` would list people whom nobody meant to list.
-    let matcher = FIRST_WITH_ACCOUNTS - 1;
-    let map = ColumnMap::default();
-    let mut rows =
-        CustomerFile::open_for_matcher(matcher, &file.path, &[], &map, &Hints::default(), &Progress::default())?;
+    let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &Hints::default(), &Progress::default())?;
     let (mut subjects, mut problems, mut left_out) = (Vec::new(), BTreeMap::new(), 0);
     let without_lists = Screener::new(Vec::new());
     for row in rows.by_ref() {
@@ -44,7 +39,7 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
         let id = reference.or(id);
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
         let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
-        unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.as_str())));
+        unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.in_words())));
         if is_missed {
             note("not read, because names need a header such as `name`".to_owned());
             left_out += 1;
@@ -66,7 +61,7 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
             }
             let mut joint = joint_parties(&listed);
             // INVARIANT: a date that may be somebody else's excludes no customer.
-            listed.birth_dates.retain(|_| doubt.is_none() && !listed.shares_dates && joint.is_empty());
+            listed.birth_dates.retain(|_| doubt.is_none() && joint.is_empty());
             joint.retain(|party| !listed.aliases.contains(party));
             listed.aliases.extend(joint);
             let is_empty = listed.name.is_empty() && listed.aliases.is_empty() && listed.identifiers.is_empty();
@@ -81,14 +76,14 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     }
     let entries = entries(subjects)?;
     let content = Content::of_files(ListFile::SPREADSHEET, &file.files(), &before)?;
-    let mut info = ListInfo::new(ListInfo::OWN, None, entries.len(), content, now);
+    let mut info = ListInfo::new(ListInfo::OWN, None, &entries, content);
     info.left_out = left_out + summary.left_out.len() as u64;
     let problems = problems.into_iter().map(|(problem, (count, row, sheet))| {
         format!("{}, first row {}{sheet}: {problem}", counted(count, "row"), row.unwrap_or_default())
     });
     let unread =
         summary.left_out.iter().map(|it| format!("not read: {}. Names need a header such as `name`", it.place()));
-    // A list's other columns say why somebody is on it. They are no dead end for `--strict`, but may hold names.
+    // A list's other columns say why somebody is on it. They are no gap, but may hold names.
     let unknown = Vec::from_iter(summary.unknown_headers.into_iter().filter(|it| Field::of_header(it).is_none()));
     let unknown = (!unknown.is_empty()).then(|| format!("columns that are not read: {}", unknown.join(", ")));
     info.notes = problems.chain(unread).chain(unknown).collect();
@@ -122,7 +117,7 @@ fn likely_kind(listed: &Customer) -> Option<SubjectKind> {
 
 fn subject(listed: Customer) -> Result<Subject, ImportError> {
     let (likely, number) = (likely_kind(&listed), slug("identifier")?);
-    let Customer { name, aliases, kind, mut birth_dates, countries, identifiers, .. } = listed;
+    let Customer { name, aliases, kind, mut birth_dates, shares_dates, countries, identifiers, .. } = listed;
     // The two readings of 04/03/1961 must not make a hit certain.
     if birth_dates.len() > 1 {
         for date in birth_dates.iter_mut().filter(|it| it.span().0 == it.span().1) {
@@ -133,12 +128,13 @@ fn subject(listed: Customer) -> Result<Subject, ImportError> {
     let named = |full, kind| Name { full, kind, quality: NameQuality::Strong, script: None, language: None };
     let aliases = aliases.into_iter().map(|alias| named(alias, NameKind::Alias));
     let identifier = |value| Identifier { kind: number.clone(), value, country: None, scheme: None };
+    let notes = [kind.is_none().then_some(ANY_KIND), shares_dates.then_some(UNDECLARED_DATES)];
     Ok(Subject {
         names: [named(name, NameKind::Primary)].into_iter().chain(aliases).collect(),
         birth_dates,
         identifiers: identifiers.into_iter().map(identifier).collect(),
         addresses: countries.into_iter().map(|it| Address { country: Some(it), ..Address::default() }).collect(),
-        notes: Vec::from_iter(kind.is_none().then(|| ANY_KIND.to_owned())),
+        notes: notes.into_iter().flatten().map(str::to_owned).collect(),
         ..Subject::new(likely.unwrap_or(SubjectKind::Organization))
     })
 }

@@ -4,16 +4,17 @@
 //! INVARIANT: a receipt names neither a customer nor an entry. The entry of a hit would tell the customer's name.
 
 mod baseline;
-mod earlier;
 mod folder;
 mod lines;
 mod losses;
 mod reader;
+mod renewal;
 mod writer;
 
 pub use self::baseline::{Baseline, Changes};
-pub use self::folder::{has_receipts, unknown_alerts};
+pub use self::folder::{AlertKind, ReceiptFolder};
 pub use self::lines::{FileSettings, Run};
 pub use self::losses::has_dwindled;
 pub use self::reader::{Difference, InvalidReceipt, Receipt};
-pub use self::writer::{ReceiptWriter, WrittenReceipt};
+pub use self::renewal::{EarlierResult, NotRenewed, Renewable, Renewal, Renewals};
+pub use self::writer::{EarlierDecisions, ReceiptWriter, WrittenReceipt};

@@ -6,7 +6,8 @@ use comity_core::csv;
 use comity_core::shown_text::one_line;
 
 use crate::answer::{Answer, ListHit};
-use crate::decisions::Decision;
+use crate::decision::Decision;
+use crate::outcome::Heading;
 use crate::receipt::ReceiptWriter;
 use crate::screening::Screening;
 
@@ -17,7 +18,7 @@ const CSV_REVIEW: [&str; 4] = ["alert", "dismissal", "confirmation", "status"];
 
 /// Writes a row for every hit, and for every customer without one.
 pub struct CsvRows {
-    /// The lists with their dates.
+    /// The lists with their dates, and with what keeps them from clearing anybody.
     lists: String,
     /// How many of [`CSV_REVIEW`] are written.
     review_columns: usize,
@@ -25,9 +26,10 @@ pub struct CsvRows {
 
 impl CsvRows {
     /// A receipt adds columns.
-    pub fn new(screening: &Screening, receipt: Option<&ReceiptWriter>) -> Self {
+    pub fn new(screening: &Screening, heading: &Heading, receipt: Option<&ReceiptWriter>) -> Self {
         let review_columns = receipt.map_or(0, |it| if it.has_baseline() { CSV_REVIEW.len() } else { 2 });
-        Self { lists: screening.lists_in_words(), review_columns }
+        let faults: String = heading.list_faults.iter().map(|fault| format!(", but {}", fault.words)).collect();
+        Self { lists: screening.lists_in_words() + &faults, review_columns }
     }
 
     /// With a byte order mark, without which Excel does not read UTF-8.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
 use comity_import::ImportError;
-use comity_names::{Hit, Namesake, NotChecked, Screener, Verdict};
+use comity_names::{Customer, Hit, Namesake, NotChecked, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
@@ -51,7 +51,9 @@ pub struct Screening {
 impl Screening {
     /// Indexes the lists. `min_score` is the lowest score of a hit, up to 100.
     pub fn new(read: Vec<List>, min_score: u8, now: Timestamp) -> Self {
-        let (mut lists, mut entries, mut subjects) = (Vec::new(), Vec::new(), Vec::new());
+        let mut lists = Vec::new();
+        let mut entries = Vec::new();
+        let mut subjects = Vec::new();
         for list in read {
             lists.push(list.info);
             for (entry, subject) in list.entries {
@@ -89,26 +91,33 @@ impl Screening {
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
         let CustomerRow {
             id: own_id,
-            may_be_payment,
             reference,
             sheet,
             row,
             mut parties,
             cells,
+            rest,
             kind,
             mut unread,
+            first_unread,
             doubt,
         } = row;
+        let mut map_may_spare_hits = false;
         let mut hits = Vec::new();
         let mut unchecked = Vec::new();
         let mut namesakes = Vec::new();
         let mut findings = PartyFindings::default();
-        for (position, Party { role, customer, .. }) in parties.iter_mut().enumerate() {
+        for (position, Party { role, customer, guessed_kind, .. }) in parties.iter_mut().enumerate() {
             if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
                 unread.push(CustomerField::BirthDate);
             }
             let finding = cell_search::screen(&self.screener, customer, min_score);
-            findings.add(customer, &finding);
+            findings.add(position, customer, &finding);
+            if !finding.hits.is_empty() && (customer.shares_dates || guessed_kind.is_some()) {
+                let declared =
+                    Customer { shares_dates: false, kind: customer.kind.or(*guessed_kind), ..customer.clone() };
+                map_may_spare_hits |= self.screener.screen(&declared, min_score).hits.len() < finding.hits.len();
+            }
             let party = |name: Option<&str>| PartyName {
                 role: *role,
                 name: name.unwrap_or(&customer.name).into(),
@@ -122,22 +131,18 @@ impl Screening {
             }));
             hits.extend(finding.hits.into_iter().map(|hit| (party(hit.holder()), hit)));
         }
-        drop_repeated_glued(&mut hits);
+        drop_repeated_glued(&mut hits, &parties);
         let in_cells = self.cells.hits(&self.screener, (&parties, &cells), findings, min_score);
-        // INVARIANT: an account does not identify a hit that also stands for another cell, which may name the payer.
-        for (party, _) in hits.iter().filter(|(_, hit)| in_cells.repeated.contains(&hit.subject)) {
-            if let Some(party) = parties.get_mut(party.position) {
-                party.accounts.clear();
-            }
-        }
         let in_cell = |at: usize, cell: &FurtherCell, name: Option<&str>| PartyName {
             role: Role::Text,
             name: name.unwrap_or(&cell.text).to_owned(),
             column: Some(Arc::clone(&cell.column)),
             position: parties.len() + at,
         };
-        for (at, hit) in in_cells.found {
+        for (at, hit) in in_cells {
             let Some(cell) = cells.get(at) else { continue };
+            // A declared given name is no longer searched alone, as a text.
+            map_may_spare_hits |= cell.reading == Reading::OfParty;
             hits.push((in_cell(at, cell, hit.holder()), hit));
         }
         let mut hits = Vec::from_iter(hits.into_iter().filter_map(|(party, hit)| self.list_hit(party, hit)));
@@ -171,26 +176,20 @@ impl Screening {
             also_not_checked,
             not_checked_alert: None,
             not_checked_dismissal: None,
+            not_checked_earlier_decision: None,
             unread,
             hits,
             dismissed,
             namesakes,
             own_id,
             has_reference,
-            may_be_payment,
+            first_unread,
+            map_may_spare_hits,
+            rest,
             parties,
             cells,
             kind,
-            earlier: None,
         }
-    }
-
-    fn answer_of_row(&self, row: &FileRow) -> Answer<'_> {
-        let mut answer = self.answer(row.customer());
-        if !answer.hits.is_empty() || answer.not_checked.is_some() {
-            answer.earlier = row.as_read_earlier().map(|earlier| Box::new(self.answer(earlier)));
-        }
-        answer
     }
 
     fn list_hit(&self, party: PartyName, hit: Hit) -> Option<ListHit<'_>> {
@@ -206,6 +205,7 @@ impl Screening {
             alert: None,
             dismissal: None,
             confirmation: None,
+            earlier_decision: None,
             status: None,
             open_since: None,
             subject,
@@ -235,9 +235,6 @@ impl Screening {
         if let Some(error) = summary.no_names.take_if(|_| !has_hits) {
             return Err(Unfinished::NoNames(error));
         }
-        if summary.may_be_message && !has_hits {
-            return Err(Unfinished::NoNames(CustomersError::MayBeMessage));
-        }
         if let Some(error) = &summary.no_names {
             summary.notes.push(format!("warning: {error}, so all cells were searched only as texts"));
         }
@@ -246,15 +243,21 @@ impl Screening {
 
     /// Screens rows of a file on all processors, and keeps their order. A row that is no customer needs a hit.
     pub fn answers(&self, rows: &[FileRow]) -> Vec<Answer<'_>> {
-        let Ok(mut answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer_of_row(row)));
+        let Ok(mut answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(row.customer())));
         answers.retain(|answer| answer.kind == RowKind::Customer || !answer.hits.is_empty());
         answers
     }
 }
 
-/// INVARIANT: a party's glued name is a hit only if no party has another on its entry, whose code it would change. A
-/// further cell keeps its hit, so that no dismissal of another one covers it.
-fn drop_repeated_glued(hits: &mut Vec<(PartyName, Hit)>) {
-    let mut known = BTreeSet::from_iter(hits.iter().filter(|(_, hit)| !hit.is_glued).map(|(_, hit)| hit.subject));
-    hits.retain(|(_, hit)| !hit.is_glued || known.insert(hit.subject));
+/// A party's glued name is a hit only if no party has another on its entry, whose dismissal covers the whole row. That
+/// of a party with an account covers nothing else.
+fn drop_repeated_glued(hits: &mut Vec<(PartyName, Hit)>, parties: &[Party]) {
+    let covers_row = |party: &PartyName| parties.get(party.position).is_some_and(|party| party.accounts.is_empty());
+    let whole = hits.iter().filter(|(party, hit)| !hit.is_glued && covers_row(party));
+    let mut known: BTreeSet<usize> = whole.map(|(_, hit)| hit.subject).collect();
+    hits.retain(|(party, hit)| match (hit.is_glued, covers_row(party)) {
+        (false, _) => true,
+        (true, true) => known.insert(hit.subject),
+        (true, false) => !known.contains(&hit.subject),
+    });
 }

@@ -4,55 +4,33 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::counted;
 use comity_core::shown_text::one_line;
-use comity_core::{Timestamp, counted};
 use comity_names::Verdict;
 use serde::Serialize;
-use serde_json::Value;
 
 use crate::alert::Alert;
 use crate::answer::{AlertStatus, Answer};
 use crate::customer_field::CustomerField;
 use crate::customers::FileSummary;
-use crate::lists::ListInfo;
-use crate::receipt::{Changes, WrittenReceipt};
+use crate::decision::NOT_CHECKED_DISMISSAL_DAYS;
+use crate::outcome::{Gap, Heading, Interface, Outcome, OutcomeKind};
+use crate::receipt::{Changes, EarlierDecisions, WrittenReceipt};
+use crate::words::former_entries;
 
-/// What is known of a screening before it begins.
-pub struct Heading {
-    pub at: Timestamp,
-    /// The name of the file, or of the one customer.
-    pub screened: String,
-    /// About the lists.
-    pub warnings: Vec<String>,
-    /// The lists that are older than they may be, in words.
-    pub too_old: Vec<String>,
-}
-
-/// The result of a screening that has reached the end of its file.
-pub struct Outcome {
-    pub kind: OutcomeKind,
-    pub words: String,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum OutcomeKind {
-    Hit,
-    Clear,
-    /// There is no hit, but that does not clear everybody.
-    Incomplete {
-        is_too_old: bool,
-        has_losses: bool,
-        has_gaps: bool,
-    },
-    NobodyChecked,
-}
+/// A longer value is cut in a warning.
+const SHOWN_VALUE_MAX_CHARS: usize = 60;
 
 #[derive(Default)]
 pub struct Tally {
     pub counts: Counts,
     /// The customers with a hit that an earlier screening has not reported.
     to_review: u64,
+    /// The hits that an earlier screening has reported, and that nobody has decided.
+    undecided: u64,
     confirmed: u64,
+    /// The customers who would have fewer hits with a map.
+    spared_by_map: u64,
     /// The customers who were not checked, and for whom that is dismissed.
     dismissed_unchecked: u64,
     /// Whether a party was not checked, also of a customer with a hit.
@@ -62,7 +40,7 @@ pub struct Tally {
     has_hits_without_id: bool,
     /// How many customers have a listed namesake, and what is said of the first.
     namesakes: Option<(u64, String)>,
-    /// How many customers had a value that was left out, and the id of the first.
+    /// How many customers had a value that was left out, and where the first is.
     unread: BTreeMap<CustomerField, (u64, String)>,
 }
 
@@ -72,6 +50,8 @@ pub struct Counts {
     pub customers: u64,
     certain: u64,
     possible: u64,
+    /// Those among `possible` whose hits are all on former entries.
+    former: u64,
     not_checked: u64,
     dismissed: u64,
     nothing_found: u64,
@@ -88,6 +68,10 @@ impl Tally {
             (Verdict::None, false) if has_dismissal => &mut self.counts.dismissed,
             (Verdict::None, false) => &mut self.counts.nothing_found,
         } += 1;
+        self.counts.former += u64::from(!answer.hits.is_empty() && answer.hits.iter().all(|hit| hit.entry.former));
+        self.spared_by_map += u64::from(answer.map_may_spare_hits && !answer.hits.is_empty());
+        let old_hits = answer.hits.iter().filter(|hit| hit.status == Some(AlertStatus::StillOpen));
+        self.undecided += old_hits.filter(|hit| hit.confirmation.is_none()).count() as u64;
         self.dismissed_unchecked += u64::from(answer.not_checked_dismissal.is_some());
         self.has_unchecked |= answer.is_unchecked();
         self.to_review += u64::from(answer.hits.iter().any(|hit| hit.status != Some(AlertStatus::StillOpen)));
@@ -95,36 +79,24 @@ impl Tally {
         for dismissal in
             answer.dismissed.iter().filter(|hit| hit.verdict == Verdict::Certain).flat_map(|hit| &hit.dismissal)
         {
-            self.dismissed_certain.insert(dismissal.alert, format!("id {}: {}", answer.id, dismissal.in_words()));
+            self.dismissed_certain.insert(dismissal.alert, format!("{}: {}", customer(answer), dismissal.in_words()));
         }
         self.has_hits_without_id |= answer.hits.iter().any(|hit| hit.alert.is_none());
         if let Some(words) = answer.namesakes_in_words() {
-            self.namesakes.get_or_insert_with(|| (0, one_line(&format!("id {}, {words}", answer.id)))).0 += 1;
+            self.namesakes.get_or_insert_with(|| (0, one_line(&format!("{}, {words}", customer(answer))))).0 += 1;
         }
         for field in &answer.unread {
-            self.unread.entry(*field).or_insert_with(|| (0, one_line(&answer.id))).0 += 1;
+            self.unread.entry(*field).or_insert_with(|| (0, first_unread(answer, *field))).0 += 1;
         }
     }
 
     /// The counts, and what a reader must know about them.
-    pub fn summary(&self, file: &FileSummary, receipt: Option<&WrittenReceipt>) -> Vec<String> {
-        let Counts { customers, certain, possible, not_checked, dismissed, nothing_found } = self.counts;
-        let counts = [
-            (certain, "certain"),
-            (possible, "possible"),
-            (not_checked, "NOT CHECKED"),
-            (dismissed, "dismissed"),
-            (nothing_found, "with nothing found"),
-        ];
-        let counts: String =
-            counts.iter().filter(|it| it.0 > 0).map(|(count, what)| format!(", {count} {what}")).collect();
-        // Without a column of names, only the rows with a hit have an answer.
-        let rows = counted(customers, if file.no_names.is_some() { "row" } else { "customer" });
-        let mut lines = vec![format!("{rows}{}.", counts.replacen(',', ":", 1))];
+    pub fn summary(&self, heading: &Heading, file: &FileSummary, receipt: Option<&WrittenReceipt>) -> Vec<String> {
+        let mut lines = vec![self.counts_in_words(file)];
         lines.extend((self.confirmed > 0).then(|| format!("Confirmed as true: {}.", counted(self.confirmed, "hit"))));
         if self.dismissed_unchecked > 0 {
             let who = counted(self.dismissed_unchecked, "customer");
-            lines.push(format!("NOT CHECKED BUT DISMISSED: {who}. Compare them with each new listing yourself."));
+            lines.push(format!("NOT CHECKED BUT DISMISSED: {who}, for {NOT_CHECKED_DISMISSAL_DAYS} days each."));
         }
         lines.extend(
             self.dismissed_certain.iter().map(|(alert, said)| format!("CERTAIN BUT DISMISSED: {alert}, {said}.")),
@@ -135,71 +107,121 @@ impl Tally {
         lines.extend(self.namesakes.iter().map(|(count, first)| {
             format!("Namesakes: {} with a listed name. For {first}.", counted(count, "customer"))
         }));
-        lines.extend(receipt.filter(|it| it.lapsed > 0).map(|it| lapsed(it.lapsed, file)).unwrap_or_default());
+        if self.spared_by_map > 0 {
+            lines.push(format!(
+                "A map may spare hits of {}, if it declares the columns of names, dates of birth and kinds. {}.",
+                counted(self.spared_by_map, "customer"),
+                where_to_get_a_map(heading.interface)
+            ));
+        }
+        lines.extend(receipt.and_then(|it| earlier_decisions(it.earlier_decisions)));
         let since = receipt.and_then(|it| it.changes.as_ref()).map(Changes::in_words).unwrap_or_default();
         lines.iter().map(|line| one_line(line)).chain(since).collect()
     }
 
-    pub fn warnings(&self, receipt: Option<&WrittenReceipt>) -> Vec<String> {
+    fn counts_in_words(&self, file: &FileSummary) -> String {
+        let Counts { customers, certain, possible, former, not_checked, dismissed, nothing_found } = self.counts;
+        let counts = [
+            (certain, format!("{certain} certain")),
+            (possible - former, format!("{} possible", possible - former)),
+            (former, former_entries(former)),
+            (not_checked, format!("{not_checked} NOT CHECKED")),
+            (dismissed, format!("{dismissed} dismissed")),
+            (nothing_found, format!("{nothing_found} with nothing found")),
+        ];
+        let counts: Vec<String> = counts.into_iter().filter(|(count, _)| *count > 0).map(|(_, words)| words).collect();
+        // Without a column of names, only the rows with a hit have an answer.
+        let rows = counted(customers, if file.no_names.is_some() { "row" } else { "customer" });
+        if counts.is_empty() { format!("{rows}.") } else { format!("{rows}: {}.", counts.join(", ")) }
+    }
+
+    pub fn warnings(&self, heading: &Heading, file: &FileSummary, receipt: Option<&WrittenReceipt>) -> Vec<String> {
         let unread = self.unread.iter().map(|(field, (count, first))| {
-            let (field, customers) = (field.as_str(), counted(count, "customer"));
-            format!("{field}: a value of {customers} is not usable and was left out, first at id {first}")
+            let customers = counted(count, "customer");
+            format!("the {} of {customers} is not usable and was left out{first}", field.in_words())
         });
-        let no_id = "hits of customers without an id cannot be dismissed, and always count as new: give each an id, \
-            or a party to a payment its account, under a header such as `Beneficiary IBAN`. Any other number \
-            needs its bank, as under `Beneficiary Bank`. An account does not count if another column repeats the name: a \
-            map can `ignore` that one";
-        let no_id = (receipt.is_some() && self.has_hits_without_id).then(|| no_id.to_owned());
-        let since = receipt.and_then(|it| it.changes.as_ref()).map(|it| it.warnings.clone()).unwrap_or_default();
-        unread.chain(no_id).chain(since).collect()
-    }
-
-    pub fn outcome(
-        &self,
-        file: &FileSummary,
-        lists: &[ListInfo],
-        too_old: &[String],
-        since: Option<&Changes>,
-    ) -> Outcome {
-        let Counts { customers, not_checked, .. } = self.counts;
-        let is_whole = !self.has_unchecked
-            && lists.iter().all(|list| list.left_out == 0)
-            && file.left_out.iter().all(|part| part.chosen);
-        let no_hit = since.and_then(still_open).unwrap_or_else(|| "no hit".to_owned());
-        let losses = since.map(|it| it.losses.as_slice()).unwrap_or_default();
-        let gaps = (!is_whole).then(|| "not all was checked".to_owned());
-        let faults = Vec::from_iter(too_old.iter().chain(losses).cloned().chain(gaps));
-        let incomplete = OutcomeKind::Incomplete {
-            is_too_old: !too_old.is_empty(),
-            has_losses: !losses.is_empty(),
-            has_gaps: !is_whole,
-        };
-        let (kind, words) = match self.to_review {
-            0 if customers == 0 => (OutcomeKind::NobodyChecked, "the file has no rows below its header".to_owned()),
-            0 if not_checked == customers || file.no_names.is_some() => {
-                (OutcomeKind::NobodyChecked, "no customer could be checked".to_owned())
+        let advice = match (file.proposed_map.is_empty(), heading.interface) {
+            (true, Interface::Page) => "Enter your number for the customer".to_owned(),
+            (true, Interface::Command) => "Give your number for the customer with --id".to_owned(),
+            (false, interface) => {
+                format!("A map can declare the column of ids, or of accounts. {}", where_to_get_a_map(interface))
             }
-            0 if faults.is_empty() => (OutcomeKind::Clear, no_hit),
-            0 => (incomplete, format!("{no_hit}, but {}", faults.join("; "))),
-            hits => (OutcomeKind::Hit, format!("{} to review", counted(hits, "customer"))),
         };
-        Outcome { kind, words }
+        let no_id = format!("a hit without an id cannot be dismissed, and always counts as new. {advice}");
+        let no_id = (receipt.is_some() && self.has_hits_without_id).then_some(no_id);
+        let since = receipt.and_then(|it| it.changes.as_ref()).map(|it| it.warnings.clone()).unwrap_or_default();
+        // The outcome names these only if there is no hit.
+        let faults = heading.list_faults.iter().filter(|_| self.to_review > 0).map(|fault| fault.words.clone());
+        let doubt = file.doubt().filter(|_| self.to_review > 0);
+        faults.chain(doubt).chain(unread).chain(no_id).chain(since).collect()
+    }
+
+    pub fn outcome(&self, heading: &Heading, file: &FileSummary, since: Option<&Changes>) -> Outcome {
+        let Counts { customers, not_checked, .. } = self.counts;
+        if self.to_review > 0 {
+            return Outcome {
+                kind: OutcomeKind::Hit,
+                words: format!("{} to review", counted(self.to_review, "customer")),
+            };
+        }
+        if customers == 0 {
+            return Outcome::failed("the file has no rows below its header");
+        }
+        if not_checked == customers || file.no_names.is_some() {
+            return Outcome::failed("no customer could be checked");
+        }
+        let mut gaps = Vec::from_iter(heading.list_faults.iter().map(|it| (Gap::List(it.clone()), it.words.clone())));
+        gaps.extend(since.iter().flat_map(|it| &it.losses).map(|loss| (Gap::Losses, loss.clone())));
+        gaps.extend(file.doubt().map(|doubt| (Gap::Rows, doubt)));
+        if self.has_unchecked || file.left_out.iter().any(|part| !part.chosen) {
+            gaps.push((Gap::Unchecked, "not all was checked".to_owned()));
+        }
+        if self.undecided > 0 {
+            gaps.push((Gap::Undecided, format!("nobody has decided {}", counted(self.undecided, "hit"))));
+        }
+        let no_hit = since.and_then(still_open).unwrap_or_else(|| "no hit".to_owned());
+        let (gaps, words): (Vec<Gap>, Vec<String>) = gaps.into_iter().unzip();
+        match gaps.is_empty() {
+            true => Outcome { kind: OutcomeKind::Clear, words: no_hit },
+            false => {
+                Outcome { kind: OutcomeKind::Incomplete(gaps), words: format!("{no_hit}, but {}", words.join("; ")) }
+            }
+        }
     }
 }
 
-/// Says that decisions have lapsed, and gives the lines of the map that keeps them.
-fn lapsed(decisions: u64, file: &FileSummary) -> Vec<String> {
-    let said = format!(
-        "LAPSED: {}, because a reference identifies no customer, and a customer's number no payment. If it is your \
-         own number for each row, --map FILE with these lines keeps them, but never for payments:",
-        counted(decisions, "earlier decision")
-    );
-    // A string of JSON is one of TOML, too.
-    let lines = file.map_with_ids.iter().map(|(header, field)| format!("{} = \"{field}\"", Value::from(&**header)));
-    [said].into_iter().chain(lines).collect()
+/// By its number, or else by its place.
+fn customer(answer: &Answer<'_>) -> String {
+    match answer.own_id.is_some() || answer.has_reference {
+        true => format!("id {}", answer.id),
+        false => answer.place_in_words().unwrap_or_else(|| answer.name.clone()),
+    }
 }
 
-/// A headline must not hide alerts that nobody has decided.
+fn first_unread(answer: &Answer<'_>, field: CustomerField) -> String {
+    let place = answer.place_in_words().map(|place| format!(", first in {place}"));
+    let shown = |value: &String| value.chars().take(SHOWN_VALUE_MAX_CHARS).collect::<String>();
+    let value = answer.first_unread.get(&field).map(|value| format!(": “{}”", shown(value)));
+    one_line(&String::from_iter(place.into_iter().chain(value)))
+}
+
+const fn where_to_get_a_map(interface: Interface) -> &'static str {
+    match interface {
+        Interface::Command => "--print-map proposes one",
+        Interface::Page => "The page offers one to save",
+    }
+}
+
+fn earlier_decisions(EarlierDecisions { shown, others }: EarlierDecisions) -> Option<String> {
+    (shown + others > 0).then(|| {
+        format!(
+            "Earlier decisions without a seal clear nobody: {shown} shown beside their alerts, {others} with no alert \
+             of this run. `comity screen renew` can seal them."
+        )
+    })
+}
+
+/// A headline must not hide alerts that are still open.
 fn still_open(since: &Changes) -> Option<String> {
     let oldest = since.oldest_open?.to_jiff().strftime("%F").to_string();
     Some(format!("no new hit ({} still open, the oldest at least since {oldest})", counted(since.still_open, "alert")))

@@ -5,10 +5,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use comity_core::canonical::Hex32;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, SubjectKind};
 use comity_import::{Grid, spreadsheet};
 use comity_names::{Customer, Screener};
+use comity_system::fs::{self, File};
 
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
@@ -85,4 +87,10 @@ impl TypedCustomer {
 /// A file of customers, for the top of a report.
 pub fn file_in_words(path: &Path) -> String {
     format!("{LEFT_TO_RIGHT}{}", path.file_name().unwrap_or_default().display())
+}
+
+/// The hash that ties a report to its file of customers. `None` for a pipe, which can be read only once.
+pub fn file_sha256(path: &Path) -> Option<Hex32> {
+    let file = fs::is_file(path).then(|| File::open(path))?;
+    file.and_then(comity_core::sha256_of_reader).ok().map(Hex32)
 }

@@ -2,50 +2,111 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::citation::{citation, list_name, official_number};
+use comity_core::counted;
 use comity_core::export::KnownAs;
-use comity_core::subject::{Name, Slug};
+use comity_core::subject::{CountryCode, Name, Slug, SourceRecord, state_name};
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
 
 use crate::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
+use crate::decision::Decision;
+use crate::list_version::Content;
 use crate::lists::{Entry, ListInfo};
 
 impl ListInfo {
-    /// Its name and date.
-    pub fn in_words(&self) -> String {
-        match self.fresh_on() {
-            Some(date) => format!("{} of {date}", self.list),
-            None => format!("{} without a date", self.list),
+    /// Its name in a sentence.
+    pub(crate) fn title(&self) -> String {
+        match self.list.as_str() {
+            SourceRecord::AGREED => "the agreed list".to_owned(),
+            Self::OWN => "your own list".to_owned(),
+            official => format!("the list “{}”", list_name(official)),
         }
     }
 
-    /// What weakens the proof of the agreed list, for a report that is filed.
-    pub fn reservations(&self) -> Vec<String> {
-        let Some(proof) = &self.proof else { return Vec::new() };
+    /// Its name and date.
+    pub fn in_words(&self) -> String {
+        match self.fresh_on() {
+            Some(day) if self.file_time.is_some() => format!("{} in a file of {day}", self.title()),
+            Some(day) => format!("{} of {day}", self.title()),
+            None if self.list == Self::OWN => self.title(),
+            None => format!("{} without a date", self.title()),
+        }
+    }
+
+    /// How many names it has, counted as on the public site.
+    pub(crate) fn size_in_words(&self) -> String {
+        let names = counted(self.entries - self.former_entries, "name");
+        match self.former_entries {
+            0 => names,
+            former => format!("{names}, and {}", former_entries(former as u64)),
+        }
+    }
+
+    /// Which agreed list it is, and what weakens its proof, for a report that is filed.
+    pub fn provenance(&self) -> Vec<String> {
+        let (Some(proof), Content::Agreed { size, root, .. }) = (&self.proof, &self.content) else { return Vec::new() };
+        let time = proof.cosigned.to_jiff().strftime("%F at %R UTC");
+        let coalition = &proof.coalition;
+        let proven = format!(
+            "It is proven as the list of “{coalition}” at position {size}, signed on {time}, with the fingerprint {size}:{root}"
+        );
         let older = proof.older.as_ref().map(|older| format!("It is older, and was taken with --allow-older: {older}"));
         let founders = "Its proof rests on the founders alone, without a starting point or an earlier verified list";
-        older.into_iter().chain((proof.known_as == KnownAs::Founders).then(|| founders.to_owned())).collect()
+        let founders = (proof.known_as == KnownAs::Founders).then(|| founders.to_owned());
+        [proven].into_iter().chain(older).chain(founders).collect()
     }
 
     /// Why somebody who is listed today may be missing from it.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        let (list, is_official) = (&self.list, self.list != ListInfo::OWN);
+        let title = self.title();
+        let is_official = self.list != ListInfo::OWN;
+        let other_kinds: Vec<String> = self.other_kinds.iter().map(|(kind, count)| format!("{count} {kind}")).collect();
         let warnings = [
             self.is_old.then(|| match self.fresh_on() {
                 Some(_) => format!("{} is more than {FRESH_DAYS} days old: fetch it again", self.in_words()),
-                None => format!("{list} was cosigned in the future, so its age is unknown: check this machine's clock"),
+                None => {
+                    format!("{title} was cosigned in the future, so its age is unknown: check this machine's clock")
+                }
             }),
-            (is_official && self.date.is_none())
-                .then(|| format!("{list} has no date in its file: make sure that it is the newest")),
-            self.ended.map(|ended| format!("{list}: {ended}")),
+            self.file_time.map(|_| {
+                format!("{title} has no date. Its age is that of its file, which copying renews: fetch it every day")
+            }),
+            self.ended.map(|ended| format!("{title}: {ended}")),
             (is_official && self.left_out > 0).then(|| {
-                let records = comity_core::counted(self.left_out, "record");
-                format!("{list}: {records} could not be read, and nobody was compared with these: download it again")
+                let records = counted(self.left_out, "record");
+                format!("{title}: {records} could not be read, and nobody was compared with these: download it again")
             }),
+            (!other_kinds.is_empty())
+                .then(|| format!("{title} has kinds of things that are not screened: {}", other_kinds.join(", "))),
         ];
         let notes = self.taken_out.notes("read, too", "read, too").into_iter().chain(self.notes.clone());
-        warnings.into_iter().flatten().chain(notes.map(move |note| format!("{list}: {note}")))
+        warnings.into_iter().flatten().chain(notes.map(move |note| format!("{title}: {note}")))
     }
+}
+
+pub(crate) fn former_entries(count: u64) -> String {
+    format!("{count} former {}", if count == 1 { "entry" } else { "entries" })
+}
+
+/// A record as the public site cites it. One that has no official number is given with its id in the file.
+pub(crate) fn record_in_words(list: &Slug, id: &str) -> String {
+    let record = SourceRecord { list: list.clone(), id: id.to_owned() };
+    match list.as_str() {
+        SourceRecord::AGREED => format!("{id} of the agreed list"),
+        ListInfo::OWN => format!("{id} of your own list"),
+        _ if official_number(&record).is_some() => citation(&record),
+        official => format!("{}, record {id}", list_name(official)),
+    }
+}
+
+pub(crate) fn country_name(code: &CountryCode) -> String {
+    state_name(code.as_str()).unwrap_or(code.as_str()).to_owned()
+}
+
+fn earlier_decision(decision: &Decision) -> String {
+    let state = if decision.confirmed.is_some() { "confirmed" } else { "dismissed" };
+    format!("{state} earlier, which no longer counts: {}", decision.in_words())
 }
 
 impl Unchecked {
@@ -99,7 +160,7 @@ impl ListHit<'_> {
         Vec::from_iter(status.into_iter().chain(confirmed).chain([self.verdict_in_words()])).join(", ")
     }
 
-    /// Which party it is about, and what speaks for and against it.
+    /// Which party it is about, what speaks for and against it, and what was decided earlier.
     pub fn reasons_in_words(&self) -> String {
         let party = self.party.is_further().then(|| self.party.in_words());
         let is_said = |reason: &&Reason| party.is_some() && matches!(reason, Reason::PartOfName { .. });
@@ -107,6 +168,7 @@ impl ListHit<'_> {
             .iter()
             .cloned()
             .chain(self.reasons.iter().filter(|it| !is_said(it)).map(reason))
+            .chain(self.earlier_decision.as_ref().map(earlier_decision))
             .collect::<Vec<_>>()
             .join("; ")
     }
@@ -117,16 +179,23 @@ impl Answer<'_> {
     pub fn not_checked_in_words(&self) -> Option<String> {
         let party = self.not_checked_party.as_ref().map(|party| party.in_words() + ": ").unwrap_or_default();
         let others = self.also_not_checked.iter().map(|party| format!("; not checked either: {}", party.in_words()));
-        self.not_checked.map(|cause| party + &cause.in_words() + &String::from_iter(others))
+        let earlier = self.not_checked_earlier_decision.iter().map(|it| format!("; {}", earlier_decision(it)));
+        self.not_checked.map(|cause| party + &cause.in_words() + &String::from_iter(others.chain(earlier)))
     }
 
     /// The listed people whom its date of birth has excluded.
     pub fn namesakes_in_words(&self) -> Option<String> {
         let namesakes = self.namesakes.iter().map(|ListNamesake { list, record, primary_name, born }| {
-            format!("{list}:{record} ({primary_name}, born {})", born.in_words())
+            format!("{primary_name}, born {} ({})", born.in_words(), record_in_words(list, record))
         });
         let namesakes: Vec<String> = namesakes.collect();
-        (!namesakes.is_empty()).then(|| format!("only the date of birth excludes {}", namesakes.join(", ")))
+        (!namesakes.is_empty()).then(|| format!("only the date of birth excludes {}", namesakes.join("; ")))
+    }
+
+    /// Where a reader finds it in the file.
+    pub(crate) fn place_in_words(&self) -> Option<String> {
+        let sheet = self.sheet.as_ref().map(|sheet| format!(" of sheet {sheet}")).unwrap_or_default();
+        self.row.map(|row| format!("row {row}{sheet}"))
     }
 }
 
@@ -187,14 +256,11 @@ fn reason(reason: &Reason) -> String {
         Reason::NearBirthDate { listed } => format!("date of birth is close to {}", listed.in_words()),
         Reason::OtherBirthDate { listed } => format!("listed with another date of birth: {}", listed.in_words()),
         Reason::SharedBirthDate { listed } => {
-            format!("listed as born {}, and the customer's date may be another party's", listed.in_words())
+            format!("listed as born {}, but one of the two dates may be somebody else's", listed.in_words())
         }
-        Reason::SameCountry { country } => format!("same country {country}"),
+        Reason::SameCountry { country } => format!("same country: {}", country_name(country)),
         Reason::OtherCountry { listed } => {
-            format!(
-                "listed with another country: {}",
-                listed.iter().map(|it| it.as_str()).collect::<Vec<_>>().join(", ")
-            )
+            format!("listed with another country: {}", Vec::from_iter(listed.iter().map(country_name)).join(", "))
         }
         Reason::SameIdentifier { kind, listed } => format!("same number as {} {listed}", spaced(kind)),
         Reason::ForgedIdentifier { kind, listed } => {

@@ -15,6 +15,7 @@ use self::example::{Example, Request, Weight};
 use self::request::{ALL_LISTS, Parameters};
 pub use self::request::{BODY_MAX_BYTES, Refusal};
 use crate::answer::{Answer, ListHit, Unchecked};
+use crate::list_faults::ListFault;
 use crate::screening::Screening;
 
 /// The name of the only way of scoring.
@@ -49,9 +50,15 @@ impl Service {
     }
 
     /// The answer of the health routes. `outdated` are the lists that stay in use although their files have changed.
-    pub fn status(&self, warnings: &[String], outdated: &[String]) -> Value {
-        let lists = self.screening.lists();
-        json!({"status": "ok", "matcher": MATCHER_VERSION, "lists": lists, "outdated": outdated, "warnings": warnings})
+    pub fn status(&self, warnings: &[String], outdated: &[String], faults: &[ListFault]) -> Value {
+        json!({
+            "status": if faults.is_empty() { "ok" } else { "not_ready" },
+            "matcher": MATCHER_VERSION,
+            "lists": self.screening.lists(),
+            "outdated": outdated,
+            "warnings": warnings,
+            "faults": Vec::from_iter(faults.iter().map(|fault| &fault.words)),
+        })
     }
 
     /// `GET /catalog`.
@@ -88,8 +95,8 @@ impl Service {
         })
     }
 
-    /// `POST /match/{dataset}?{query}`.
-    pub fn matches(&self, dataset: &str, query: &str, body: &[u8]) -> Result<Value, Refusal> {
+    /// `POST /match/{dataset}?{query}`. While the lists have `faults`, only queries with a match are answered.
+    pub fn matches(&self, dataset: &str, query: &str, body: &[u8], faults: &[ListFault]) -> Result<Value, Refusal> {
         let (parameters, request) = (Parameters::of(query), Request::read(body)?);
         let lists = parameters.lists(dataset, self.screening.lists())?;
         let threshold = parameters.score("threshold")?.unwrap_or(self.screening.min_score);
@@ -101,17 +108,24 @@ impl Service {
                 && !parameters.has("exclude_schema", ftm::schema_of(hit.subject.kind))
                 && !parameters.has("exclude_entity_ids", &entities::id(hit.entry))
         };
-        let (mut responses, mut not_checked) = (Map::new(), BTreeMap::new());
+        let mut responses = Map::new();
+        let mut not_checked = BTreeMap::new();
+        let mut not_cleared = Vec::new();
         for (key, example) in request.queries {
             let Some((mut answer, is_checked)) = self.answer(&key, &example, cutoff)? else { continue };
             // One result for each entry.
             let mut seen = BTreeSet::new();
             answer.hits.retain(|hit| is_wanted(hit) && seen.insert(entities::id(hit.entry)));
-            match answer.not_checked.filter(|_| !is_checked && !answer.hits.iter().any(|hit| is_match(hit, threshold)))
-            {
+            let has_match = answer.hits.iter().any(|hit| is_match(hit, threshold));
+            match answer.not_checked.filter(|_| !is_checked && !has_match) {
+                _ if !has_match && !faults.is_empty() => not_cleared.push(key),
                 Some(cause) => not_checked.extend([(key, cause)]),
                 None => responses.extend([(key, response(example, answer, threshold, limit))]),
             }
+        }
+        if !not_cleared.is_empty() {
+            let faults = faults.iter().map(|fault| fault.words.clone()).collect();
+            return Err(Refusal::NotReady { faults, queries: not_cleared, responses });
         }
         // INVARIANT: no results always means that a name was checked. Clients do not read the status of one query.
         if !not_checked.is_empty() {

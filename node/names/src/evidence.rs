@@ -13,6 +13,9 @@ use crate::holders;
 use crate::name::Class;
 use crate::verdict::{Hit, Namesake, Reason, Verdict};
 
+/// The note of a subject whose dates of birth can confirm a hit, but exclude nobody.
+pub const UNDECLARED_DATES: &str = "Its dates of birth may be somebody else's.";
+
 /// The lowest score of a name that the day of birth makes certain.
 const CERTAIN_MIN_SCORE: u8 = 90;
 /// A name with this score has no room for a second party.
@@ -145,7 +148,8 @@ impl Pair<'_> {
             Whose::Holder(holder) => (Some(holder), false),
             Whose::Run(run, has_other_party) | Whose::Glued(run, has_other_party) => (Some(run), !has_other_party),
         };
-        let has_own_dates = is_alone && !customer.shares_dates;
+        let has_own_dates =
+            is_alone && !customer.shares_dates && !subject.notes.iter().any(|note| note == UNDECLARED_DATES);
         if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
             return None;
         }

@@ -48,6 +48,7 @@ mod word_counts;
 mod word_set;
 
 pub use self::customer::Customer;
+pub use self::evidence::UNDECLARED_DATES;
 pub use self::garbled::is_unreadable;
 pub use self::kept_pairs::{IndexedList, KeptPairs};
 pub use self::letters::without_accents;
@@ -61,4 +62,4 @@ pub use self::word_counts::WordCounts;
 
 /// Raise it with every change of a released matcher that can change a score, also of the files in `counts`
 /// and `words`.
-pub const MATCHER_VERSION: u32 = 5;
+pub const MATCHER_VERSION: u32 = 6;

@@ -107,6 +107,10 @@ fn command() -> Result<Command, Problem> {
     let lists = test_data("data/lists")?;
     let options = LISTS.map(|(format, path)| format!("--list={format}:{}", lists.join(path).display()));
     command.args([COMMAND, "screen"]).args(options);
+    // The lists are years old, and a service would then clear nobody.
+    for (format, _) in LISTS {
+        command.arg(format!("--max-age={}={}", format.parse::<Format>()?.list(), u16::MAX));
+    }
     Ok(command)
 }
 
@@ -130,7 +134,7 @@ fn screen(case: &str, customers: &Path, operations: u64, more: &[String]) -> Res
         std::thread::sleep(Duration::from_millis(10));
     }
     let (time, ended) = (begin.elapsed(), child.wait_with_output()?);
-    if !matches!(ended.status.code(), Some(0 | 10)) {
+    if !matches!(ended.status.code(), Some(0 | 10 | 11)) {
         return Err(String::from_utf8_lossy(&ended.stderr).into_owned().into());
     }
     Ok(Row {

@@ -91,11 +91,12 @@ fn an_officer_signs_in_uploads_a_workbook_and_prints_the_report() {
     browser.click("#screen-name").unwrap();
     assert!(text(browser).contains("1 with nothing found"));
 
-    browser.open(&address).unwrap();
+    browser.click("nav a[href='/']").unwrap();
     browser.choose_file("[name='customers']", &customers).unwrap();
     browser.click("#screen-file").unwrap();
     let report = text(browser);
-    for words in ["2 customers to review", "عملاء.xlsx", "باهور القصرلي", "own:F1", "<b>K2", "K3: Trading Company"]
+    for words in
+        ["2 customers to review", "عملاء.xlsx", "باهور القصرلي", "F1 of your own list", "<b>K2", "K3: Trading Company"]
     {
         assert!(report.contains(words), "{words}: {report}");
     }

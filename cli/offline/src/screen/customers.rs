@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
+use comity_core::canonical::Hex32;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, SubjectKind};
 use comity_import::text::CodePage;
 use comity_import::{DayOrder, Hints, Progress, spreadsheet};
 use comity_screen::{
-    Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, Screening, TypedCustomer, Unfinished,
-    file_in_words,
+    Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, ReceiptWriter, Screening,
+    TypedCustomer, Unfinished, WrittenReceipt, file_in_words, file_sha256,
 };
 use indicatif::ProgressBar;
 
@@ -74,9 +75,12 @@ fn country(text: &str) -> Result<Country, &'static str> {
 #[command(next_help_heading = "With --customers")]
 #[group(conflicts_with_all = ["name", "text"], multiple = true)]
 pub(super) struct FileOptions {
-    /// A file that says which column has which field, in lines such as "Kunde" = "name" [default: the usual headers]
+    /// A file that says which column has which field, in lines such as "Kunde" = "name"
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
+    /// How many rows of customers the export has. A file without a header clears nobody without this
+    #[arg(long, value_name = "N")]
+    pub(super) rows: Option<u64>,
     /// Screen only this sheet of a workbook; may be repeated [default: all]
     #[arg(long, value_name = "NAME")]
     sheet: Vec<String>,
@@ -101,7 +105,7 @@ impl FileOptions {
 }
 
 pub(super) enum Customers {
-    One(CustomerRow),
+    One(Box<CustomerRow>),
     File { path: PathBuf, file: Box<CustomerFile>, progress: Progress, bytes: u64 },
 }
 
@@ -124,16 +128,16 @@ impl CustomerOptions {
         self.customers.as_deref().map_or_else(|| self.typed().in_words(), file_in_words)
     }
 
-    /// A file is read with the headers that this version of the matcher knows.
+    /// `rows` is the number that a file must have.
     pub(super) fn open(
         &self,
         settings: &FileSettings,
-        matcher: u32,
+        rows: Option<u64>,
         output: &mut Output,
     ) -> Result<Customers, Failure> {
         match &self.customers {
-            Some(path) => open_file(path, settings, matcher, output),
-            None => Ok(Customers::One(self.typed().row())),
+            Some(path) => open_file(path, settings, rows, output),
+            None => Ok(Customers::One(Box::new(self.typed().row()))),
         }
     }
 }
@@ -141,7 +145,7 @@ impl CustomerOptions {
 pub(super) fn open_file(
     path: &Path,
     settings: &FileSettings,
-    matcher: u32,
+    rows: Option<u64>,
     output: &mut Output,
 ) -> Result<Customers, Failure> {
     let FileSettings { map, sheet, further_sheets, dates, encoding } = settings;
@@ -151,25 +155,43 @@ pub(super) fn open_file(
     let day_order = dates.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
     let (hints, progress) = (Hints { code_page, day_order, ..Hints::default() }, Progress::default());
     output.working("reading the customers");
-    let file = CustomerFile::open_for_matcher(matcher, path, &sheets, &map, &hints, &progress);
-    let file = file.map_err(|error| refusal(path, error))?;
+    let mut file = CustomerFile::open(path, &sheets, &map, &hints, &progress).map_err(|error| refusal(path, error))?;
+    if let Some(rows) = rows {
+        file.expect_rows(rows);
+    }
     let bytes = std::fs::metadata(path).map_or(0, |file| file.len());
     Ok(Customers::File { path: path.to_owned(), file: Box::new(file), progress, bytes })
 }
 
 fn refusal(path: &Path, error: CustomersError) -> Failure {
-    const NEXT: &str = "give the column of names the header `name`, or repeat this with a --map FILE that has the line \
-        \"YOUR HEADER\" = \"name\"";
-    match error {
-        CustomersError::Read(error) => unreadable(error),
-        CustomersError::MayBeMessage => Failure::error(format!("{}: {error}", path.display())),
+    let next = match error {
+        CustomersError::Read(error) => return unreadable(error),
+        CustomersError::EmptyNames(_) => "export the file again, with the names in that column",
         CustomersError::Table(_) | CustomersError::NotNames(_) => {
-            Failure::error(format!("{}: {error}", path.display())).next(NEXT)
+            "give the column of names the header `name`, or say which it is in a map: --print-map proposes one for --map"
         }
-    }
+    };
+    Failure::error(format!("{}: {error}", path.display())).next(next)
 }
 
+/// What a screening leaves that has reached the end of its file.
+pub(super) type Ended = (FileSummary, Option<WrittenReceipt>);
+
 impl Customers {
+    pub(super) fn propose_map(self) -> Result<String, Failure> {
+        match self {
+            Self::One(_) => Err(Failure::usage("only a file has columns").next("repeat this with --customers FILE")),
+            Self::File { file, .. } => file.propose_map().map_err(unreadable),
+        }
+    }
+
+    pub(super) fn sha256(&self) -> Option<Hex32> {
+        match self {
+            Self::One(_) => None,
+            Self::File { path, .. } => file_sha256(path),
+        }
+    }
+
     /// Refuses a file without a column of names at once, and not only after its cells were searched.
     pub(super) fn ensure_names(self) -> Result<(), Failure> {
         let Self::File { path, file, .. } = self else { return Ok(()) };
@@ -183,6 +205,27 @@ impl Customers {
         }
     }
 
+    /// Like [`Self::screen`], with the decisions of the receipt's folder in the answers.
+    ///
+    /// INVARIANT: only a screening that reached the end of its file has a receipt.
+    pub(super) fn screen_with_receipt(
+        self,
+        screening: &Screening,
+        bar: &ProgressBar,
+        mut receipt: Option<ReceiptWriter>,
+        mut take: impl FnMut(&[Answer<'_>]) -> Result<(), Failure>,
+    ) -> Result<Ended, Failure> {
+        let folder = receipt.as_ref().map(|it| it.folder().to_owned()).unwrap_or_default();
+        let file = self.screen(screening, bar, |answers| {
+            if let Some(receipt) = &mut receipt {
+                answers.iter_mut().try_for_each(|answer| receipt.add(answer)).map_err(Failure::unwritable(&folder))?;
+            }
+            take(answers)
+        })?;
+        let receipt = receipt.map(|receipt| receipt.finish(&file.left_out)).transpose();
+        Ok((file, receipt.map_err(Failure::unwritable(&folder))?))
+    }
+
     /// Gives all answers to `take`, some at a time and in their order.
     pub(super) fn screen(
         self,
@@ -191,7 +234,7 @@ impl Customers {
         mut take: impl FnMut(&mut [Answer<'_>]) -> Result<(), Failure>,
     ) -> Result<FileSummary, Failure> {
         let (path, file, progress) = match self {
-            Self::One(row) => return take(&mut [screening.answer(row)]).map(|()| FileSummary::default()),
+            Self::One(row) => return take(&mut [screening.answer(*row)]).map(|()| FileSummary::default()),
             Self::File { path, file, progress, .. } => (path, file, progress),
         };
         let screened = screening.of_file(*file, |answers| {

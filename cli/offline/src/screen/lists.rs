@@ -8,7 +8,7 @@ use comity_core::Timestamp;
 use comity_core::export::Known;
 use comity_core::genesis::Genesis;
 use comity_import::ImportError;
-use comity_screen::{CustomersError, List, ListFile, ListFormat, SPREADSHEET_ADVICE};
+use comity_screen::{CustomersError, List, ListFile, ListFormat, ListInfo, MaxAge, SPREADSHEET_ADVICE};
 use comity_system::parallel::map_in_parallel;
 use comity_system::roster_files::read_genesis;
 
@@ -98,4 +98,16 @@ pub(super) fn read(file: &ListFile, now: Timestamp) -> Result<List, Failure> {
         };
         Failure::error(error).next(next)
     })
+}
+
+/// A limit with a mistyped name would leave its list at the default unnoticed.
+pub(super) fn ensure_known(limits: &[MaxAge], lists: &[ListInfo]) -> Result<(), Failure> {
+    let names = Vec::from_iter(lists.iter().map(|list| list.list.as_str()));
+    match limits.iter().find(|limit| !names.contains(&limit.list.as_str())) {
+        Some(MaxAge { list, .. }) => {
+            Err(Failure::usage(format!("--max-age: no list is called {list}; there are {}", names.join(", ")))
+                .next("name one of these, or add that list"))
+        }
+        None => Ok(()),
+    }
 }

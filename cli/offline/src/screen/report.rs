@@ -6,11 +6,12 @@ use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, Findings, ReportPage};
 use comity_screen::rows::{CsvRows, results};
 use comity_screen::{
-    Alert, Answer, Changes, Counts, FileSummary, Heading, LeftOut, ListHit, ListInfo, Outcome, OutcomeKind,
-    ReceiptWriter, Screening, Tally, WrittenReceipt,
+    Alert, Answer, Changes, Counts, EarlierDecisions, Gap, Heading, LeftOut, ListFault, ListFaultCause, ListHit,
+    ListInfo, Outcome, OutcomeKind, ReceiptWriter, Screening, Tally,
 };
 use serde::Serialize;
 
+use super::customers::Ended;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::{Format, Output, json_line, yaml};
@@ -53,6 +54,8 @@ struct Ending<'a> {
     since: Option<&'a Changes>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     dismissed_certain: Vec<Alert>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    earlier_decisions: Option<EarlierDecisions>,
 }
 
 impl<'a> Report<'a> {
@@ -62,9 +65,8 @@ impl<'a> Report<'a> {
         heading: Heading,
         receipt: Option<&ReceiptWriter>,
     ) -> Result<Self, Failure> {
-        heading.warnings.iter().for_each(|warning| output.note(&format!("warning: {}", one_line(warning))));
         let (lists, min_score) = (screening.lists(), f64::from(screening.min_score()) / 100.0);
-        let csv = CsvRows::new(screening, receipt);
+        let csv = CsvRows::new(screening, &heading, receipt);
         let settings = Settings { lists, matcher: MATCHER_VERSION, min_score, owners_checked: false };
         let start = match output.format() {
             Format::Table | Format::Html | Format::Jsonl => String::new(),
@@ -133,32 +135,32 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// `ended` is the receipt, or why the screening is not complete. A hit is returned as a failure, for its exit code.
-    pub(super) fn finish(
-        mut self,
-        file: &FileSummary,
-        ended: Result<Option<WrittenReceipt>, Failure>,
-        is_strict: bool,
-    ) -> Result<(), Failure> {
-        let (receipt, outcome) = match ended {
-            Ok(receipt) => {
-                let since = receipt.as_ref().and_then(|it| it.changes.as_ref());
-                let outcome = self.tally.outcome(file, self.screening.lists(), &self.heading.too_old, since);
-                (receipt, with_exit_code(outcome, is_strict))
-            }
-            Err(failure) => (None, Err(failure)),
+    /// The error in `ended` says why the screening is not complete. A hit is returned as a failure, for its exit code.
+    pub(super) fn finish(mut self, ended: Result<Ended, Failure>) -> Result<(), Failure> {
+        let ((file, receipt), failure) = match ended {
+            Ok(ended) => (ended, None),
+            Err(failure) => (Ended::default(), Some(failure)),
         };
-        let (since, path) = (
-            receipt.as_ref().and_then(|it| it.changes.as_ref()),
-            receipt.as_ref().map(|it| it.path.display().to_string()),
-        );
-        let lines = self.tally.summary(file, receipt.as_ref());
-        let warnings = self.tally.warnings(receipt.as_ref());
+        let file = &file;
+        let since = receipt.as_ref().and_then(|it| it.changes.as_ref());
+        let outcome = match &failure {
+            Some(failure) => Outcome::failed(failure.message()),
+            None => self.tally.outcome(&self.heading, file, since),
+        };
+        let path = receipt.as_ref().map(|it| it.path.display().to_string());
+        let lines = self.tally.summary(&self.heading, file, receipt.as_ref());
+        let warnings = self.tally.warnings(&self.heading, file, receipt.as_ref());
         let last = path.as_ref().map(|path| format!("\nReceipt: {path}")).unwrap_or_default();
         let summary = format!("{}\nLists: {}.\n{OWNERS}{last}", lines.join("\n"), self.screening.lists_in_words());
         let dismissed_certain = self.tally.dismissed_certain.keys().copied().collect();
-        let ending =
-            Ending { counts: self.tally.counts, left_out: &file.left_out, receipt: path, since, dismissed_certain };
+        let ending = Ending {
+            counts: self.tally.counts,
+            left_out: &file.left_out,
+            receipt: path,
+            since,
+            dismissed_certain,
+            earlier_decisions: receipt.as_ref().map(|it| it.earlier_decisions).filter(|it| it.shown + it.others > 0),
+        };
         let end = match self.output.format() {
             Format::Table => {
                 let duties: String = self.duties.iter().map(|duty| format!("{duty}\n\n")).collect();
@@ -170,11 +172,12 @@ impl<'a> Report<'a> {
             Format::Html => html::render(&ReportPage {
                 heading: &self.heading,
                 screening: self.screening,
-                outcome: outcome.as_deref().unwrap_or_else(Failure::message),
+                outcome: &outcome,
                 tally: &self.tally,
                 file,
                 receipt: receipt.as_ref(),
                 findings: &self.findings,
+                links: None,
             })
             .map_err(Failure::error)?,
         };
@@ -185,24 +188,42 @@ impl<'a> Report<'a> {
         }
         file.notes.iter().for_each(|note| self.output.note(&one_line(note)));
         warnings.iter().for_each(|warning| self.output.note(&format!("warning: {warning}")));
-        outcome.map(drop)
+        failure.map_or_else(|| with_exit_code(outcome), Err)
     }
 }
 
 /// A hit is a failure, for its exit code.
-fn with_exit_code(Outcome { kind, words }: Outcome, is_strict: bool) -> Result<String, Failure> {
+fn with_exit_code(Outcome { kind, words }: Outcome) -> Result<(), Failure> {
     match kind {
+        OutcomeKind::Clear => Ok(()),
         OutcomeKind::Hit => Err(Failure::new(Exit::Hit, words)),
-        OutcomeKind::NobodyChecked => Err(Failure::error(words)),
-        OutcomeKind::Incomplete { is_too_old, has_losses, has_gaps } if is_strict => {
-            let next = [
-                (is_too_old, "fetch that list again, or give --max-age LIST=DAYS if it is the newest"),
-                (has_losses, "bring back what is missing, or add --accept-losses once if it is right"),
-                (has_gaps, "correct what is named above, and repeat this"),
-            ];
-            let next = Vec::from_iter(next.into_iter().filter(|(applies, _)| *applies).map(|(_, next)| next));
+        OutcomeKind::Failed => Err(Failure::error(words)),
+        OutcomeKind::Incomplete(gaps) => {
+            let mut next: Vec<String> = gaps.iter().map(advice).collect();
+            next.dedup();
             Err(Failure::new(Exit::Incomplete, words).next(next.join("; ")))
         }
-        OutcomeKind::Incomplete { .. } | OutcomeKind::Clear => Ok(words),
+    }
+}
+
+fn advice(gap: &Gap) -> String {
+    let advice = match gap {
+        Gap::List(fault) => return list_advice(fault),
+        Gap::Losses => "bring back what is missing, or add --accept-losses once if it is right",
+        Gap::Unchecked => "correct what is named above, and repeat this",
+        Gap::Rows => "check that the export has succeeded, and give --rows the number of rows that it reports",
+        Gap::Undecided => "decide each open alert with `comity screen dismiss` or `comity screen confirm`",
+    };
+    advice.to_owned()
+}
+
+pub(super) fn list_advice(ListFault { list, cause, .. }: &ListFault) -> String {
+    match cause {
+        ListFaultCause::TooOld => format!("fetch that list again, or give --max-age {list}=DAYS if it is the newest"),
+        ListFaultCause::UnknownAge => "check this machine's clock, and give the list as a file".to_owned(),
+        ListFaultCause::UnreadRecords => "fetch that list again, or correct the records that are named".to_owned(),
+        ListFaultCause::NotShownWhole => {
+            "use OFAC's XML file, which shows where it ends: --list ofac-xml:sdn.xml".to_owned()
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! yente's routes. Nothing of a request is logged or kept.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::Router;
@@ -11,6 +12,7 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use comity_screen::yente::{BODY_MAX_BYTES, Fetched, Refusal, Service};
+use comity_screen::{ListFault, MaxAge};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 
@@ -18,14 +20,24 @@ use tokio::sync::watch;
 #[derive(Clone)]
 pub(super) struct Served {
     pub(super) service: Arc<Service>,
+    pub(super) max_ages: Arc<[MaxAge]>,
     pub(super) warnings: Vec<String>,
+    /// What was printed when the proof of the agreed list was checked.
+    pub(super) about_proof: Vec<String>,
     /// The lists whose changed files were not accepted.
     pub(super) outdated: Vec<String>,
 }
 
+impl Served {
+    /// What keeps the lists from clearing anybody at this moment.
+    pub(super) fn faults(&self) -> Vec<ListFault> {
+        let now = comity_system::now();
+        self.service.screening().lists().iter().flat_map(|list| list.faults(&self.max_ages, now)).collect()
+    }
+}
+
 type Current = State<watch::Receiver<Served>>;
 
-/// With `hosts`, it answers only requests for one of these.
 pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String]) -> Router {
     let known = |status| {
         let detail =
@@ -33,8 +45,8 @@ pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String]) -> Route
         move || async move { answer(status, &json!({"detail": detail})) }
     };
     Router::new()
-        .route("/healthz", get(status))
-        .route("/readyz", get(status))
+        .route("/healthz", get(async |State(served): Current| status(&served.borrow(), StatusCode::OK)))
+        .route("/readyz", get(async |State(served): Current| status(&served.borrow(), StatusCode::SERVICE_UNAVAILABLE)))
         .route("/catalog", get(catalog))
         .route("/algorithms", get(async || answer(StatusCode::OK, &Service::algorithms())))
         .route("/match/{dataset}", post(matches))
@@ -45,20 +57,23 @@ pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String]) -> Route
         .with_state(served)
 }
 
-/// A web page can reach a loopback address under its own name (DNS rebinding). That name is then the `Host`.
 async fn check_host(State(hosts): State<Arc<[String]>>, request: Request, next: Next) -> Response {
-    if hosts.is_empty() || host(request.headers()).is_some_and(|asked| is_among(&asked, &hosts)) {
+    if allowed_host(request.headers(), &hosts).is_some() {
         return next.run(request).await;
     }
-    answer(StatusCode::MISDIRECTED_REQUEST, &json!({"detail": "the header Host is none of those in --allow-host"}))
+    answer(StatusCode::MISDIRECTED_REQUEST, &json!({"detail": "the service needs --allow-host for this host name"}))
 }
 
-pub(super) fn host(headers: &HeaderMap) -> Option<Authority> {
-    headers.get(header::HOST)?.to_str().ok()?.parse().ok()
-}
-
-pub(super) fn is_among(asked: &Authority, hosts: &[String]) -> bool {
-    hosts.iter().any(|host| [asked.as_str(), asked.host()].iter().any(|it| it.eq_ignore_ascii_case(host)))
+/// The `Host` of a request, if it is among `hosts`, or without any, one of this machine's own names. A web page can
+/// reach a loopback address under its own name (DNS rebinding), and that name is then the `Host`.
+pub(super) fn allowed_host(headers: &HeaderMap, hosts: &[String]) -> Option<Authority> {
+    let asked: Authority = headers.get(header::HOST)?.to_str().ok()?.parse().ok()?;
+    let name = asked.host().trim_matches(['[', ']']);
+    let is_allowed = match hosts {
+        [] => name.eq_ignore_ascii_case("localhost") || name.parse::<IpAddr>().is_ok_and(|it| it.is_loopback()),
+        _ => hosts.iter().any(|host| [asked.as_str(), asked.host()].iter().any(|it| it.eq_ignore_ascii_case(host))),
+    };
+    is_allowed.then_some(asked)
 }
 
 async fn catalog(State(served): Current) -> Response {
@@ -66,9 +81,11 @@ async fn catalog(State(served): Current) -> Response {
     answer(StatusCode::OK, &served.service.catalog(&served.outdated))
 }
 
-async fn status(State(served): Current) -> Response {
-    let served = served.borrow();
-    answer(StatusCode::OK, &served.service.status(&served.warnings, &served.outdated))
+/// `with_faults` is the status while the lists clear nobody.
+fn status(served: &Served, with_faults: StatusCode) -> Response {
+    let faults = served.faults();
+    let code = if faults.is_empty() { StatusCode::OK } else { with_faults };
+    answer(code, &served.service.status(&served.warnings, &served.outdated, &faults))
 }
 
 async fn matches(
@@ -78,8 +95,8 @@ async fn matches(
     body: Body,
 ) -> Response {
     let Ok(body) = to_bytes(body, BODY_MAX_BYTES).await else { return refused(&Refusal::TooLarge) };
-    let service = Arc::clone(&served.borrow().service);
-    let work = move || match service.matches(&dataset, &query.unwrap_or_default(), &body) {
+    let served = served.borrow().clone();
+    let work = move || match served.service.matches(&dataset, &query.unwrap_or_default(), &body, &served.faults()) {
         Ok(matches) => answer(StatusCode::OK, &matches),
         Err(refusal) => refused(&refusal),
     };
@@ -103,6 +120,11 @@ fn refused(refusal: &Refusal) -> Response {
         Refusal::NotChecked { causes, responses } => {
             let body = json!({"detail": detail, "not_checked": causes, "responses": responses});
             return answer(StatusCode::BAD_REQUEST, &body);
+        }
+        Refusal::NotReady { queries, responses, .. } => {
+            let not_checked: Value = queries.iter().map(|key| (key, "lists_not_ready")).collect();
+            let body = json!({"detail": detail, "not_checked": not_checked, "responses": responses});
+            return answer(StatusCode::SERVICE_UNAVAILABLE, &body);
         }
         Refusal::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
         Refusal::Malformed(_) | Refusal::Score(_) | Refusal::Limit | Refusal::ChangedSince => {

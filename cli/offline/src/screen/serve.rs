@@ -6,15 +6,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_screen::yente::Service;
-use comity_screen::{FileSettings, ListFormat, Screening};
+use comity_screen::{FileSettings, MaxAge, Screening};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use super::lists::ListOptions;
+use super::lists::{self, ListOptions};
 use super::page;
 use super::receipts::Receipts;
-use super::renewal::{Source, WatchedList, off_thread};
+use super::report::list_advice;
 use super::routes::{Served, router};
+use super::watched_list::{Source, WatchedList, off_thread};
 use crate::failure::Failure;
 use crate::known_voters::OlderOption;
 use crate::list::stable_path;
@@ -22,15 +23,23 @@ use crate::session::Session;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
+/// The options that apply to the service.
+#[derive(Clone, Copy)]
+pub(super) struct ServiceSettings<'a> {
+    pub(super) address: SocketAddr,
+    pub(super) hosts: &'a [String],
+    pub(super) lists: &'a ListOptions,
+    pub(super) older: OlderOption,
+    pub(super) min_score: u8,
+    pub(super) max_ages: &'a [MaxAge],
+}
+
 pub(super) async fn run(
-    address: SocketAddr,
-    hosts: &[String],
-    options: &ListOptions,
-    older: OlderOption,
-    min_score: u8,
+    settings: ServiceSettings<'_>,
     receipts: Option<Receipts>,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
+    let ServiceSettings { address, hosts, lists: options, older, min_score, max_ages } = settings;
     if !address.ip().is_loopback() {
         return Err(Failure::usage(format!("{address}: customers' names would cross the network unencrypted"))
             .next("serve at 127.0.0.1, behind your own proxy with TLS if other machines need it"));
@@ -47,17 +56,20 @@ pub(super) async fn run(
         lists.push(WatchedList::open(source, session).await?);
     }
     let service = index(&lists, min_score).await?;
-    let served = watch::Sender::new(Served { service, warnings: Vec::new(), outdated: Vec::new() });
+    lists::ensure_known(max_ages, service.screening().lists())?;
+    let served = watch::Sender::new(Served {
+        service,
+        max_ages: max_ages.into(),
+        warnings: Vec::new(),
+        about_proof: Vec::new(),
+        outdated: Vec::new(),
+    });
     warn(&lists, &served, session);
     if let Some(receipts) = &receipts {
         // An unfinished receipt leaves no file, and shows that one can be written.
         receipts.begin(served.borrow().service.screening(), None, (comity_system::now(), FileSettings::default()))?;
     }
-    // Unlike the others, a firm's own list is not public.
-    let has_own_list = options.files()?.iter().any(|file| file.format == ListFormat::Spreadsheet);
-    let local = ["localhost".to_owned(), "[::1]".to_owned(), address.ip().to_string()];
-    let routes = router(served.subscribe(), if hosts.is_empty() && has_own_list { &local } else { hosts })
-        .merge(page::router(served.subscribe(), hosts, receipts));
+    let routes = router(served.subscribe(), hosts).merge(page::router(served.subscribe(), hosts, receipts));
     let listener = TcpListener::bind(address).await.map_err(failed)?;
     let url = format!("http://{}", listener.local_addr().map_err(failed)?);
     session.output.show(&BTreeMap::from([("address", &url)]), |_| format!("Serving at {url}. Ctrl-C stops it."))?;
@@ -102,10 +114,13 @@ async fn index(lists: &[WatchedList], min_score: u8) -> Result<Arc<Service>, Fai
 
 /// Prints the warnings that are new, and gives all to the health routes.
 fn warn(lists: &[WatchedList], served: &watch::Sender<Served>, session: &mut Session<'_>) {
-    let warnings: Vec<String> = lists.iter().flat_map(WatchedList::warnings).collect();
+    let faults = served.borrow().faults();
+    let faults = faults.iter().map(|it| format!("nobody is cleared, because {}. Next: {}", it.words, list_advice(it)));
+    let warnings: Vec<String> = lists.iter().flat_map(WatchedList::warnings).chain(faults).collect();
     let mut known = warnings.clone();
     served.send_modify(|served| {
         std::mem::swap(&mut served.warnings, &mut known);
+        served.about_proof = lists.iter().flat_map(|it| it.about_proof.clone()).collect();
         served.outdated = lists.iter().filter(|it| it.is_outdated()).map(|it| it.list.info.list.clone()).collect();
     });
     warnings.iter().filter(|it| !known.contains(it)).for_each(|it| session.output.note(&format!("warning: {it}")));

@@ -1,10 +1,12 @@
 mod daily;
 mod dead_data;
+mod decisions;
 mod older_lists;
 mod own_list;
 mod page;
 mod payments;
 mod receipts;
+mod renewal;
 mod service;
 
 use std::fs;
@@ -21,7 +23,7 @@ use crate::output::{Captured, Output};
 
 const FOLDER: &str = "--folder ~/list --genesis ~/genesis.json --state ~/state";
 /// The history of the tests was cosigned long ago.
-const STRICT: &str = "--strict --max-age agreed=60000";
+const ANY_AGE: &str = "--max-age agreed=60000";
 
 /// A published folder with a listed, a merged, a delisted and an annulled entry.
 fn published() -> TempDir {
@@ -70,7 +72,7 @@ async fn comity(home: &TempDir, options: &str) -> (Exit, Captured) {
 
 async fn screen(home: &TempDir, customers: &str, options: &str) -> (Exit, Captured) {
     fs::write(home.path().join("customers.csv"), customers).unwrap();
-    comity(home, &format!("{FOLDER} --customers ~/customers.csv {options}")).await
+    comity(home, &format!("{FOLDER} {ANY_AGE} --customers ~/customers.csv {options}")).await
 }
 
 const CUSTOMERS: &str = "id,name,birth_date\na,Oskar Dravenne,1961-03-04\nb,Bram Quillon,\nc,Ivo Halden,1961-03-04\n\
@@ -94,8 +96,12 @@ async fn programs_get_every_customer_and_no_annulled_entry() {
         ["=1+1", "none", null, null, null],
     ]);
     assert_eq!(lines.iter().map(short).collect::<Value>(), expected);
-    for note in ["1 NOT CHECKED", "Owners are not checked", "more than 7 days old", "birth_date: a value of 1 customer"]
-    {
+    for note in [
+        "1 possible, 1 former entry, 1 NOT CHECKED",
+        "Owners are not checked",
+        "more than 7 days old",
+        "the date of birth of 1 customer is not usable and was left out, first in row 6: “soon”",
+    ] {
         assert!(said.err().contains(note), "{note}: {}", said.err());
     }
     let json: Value = serde_json::from_str(&screen(&home, CUSTOMERS, "-o json").await.1.out()).unwrap();
@@ -121,7 +127,7 @@ async fn exit_code_0_needs_a_proven_folder_and_a_checked_customer() {
     assert_eq!(screen(&home, "name\nMira Orlante\n", "").await.0, Exit::Ok);
     assert_eq!(screen(&home, "name\nTrading Company\n", "").await.0, Exit::Error);
     for no_date in ["1900-01-01", "1970-01-01", "2061-03-04"] {
-        assert_eq!(screen(&home, &format!("name,dob\nOskar Dravenne,{no_date}\n"), "").await.0, Exit::Hit);
+        assert_eq!(screen(&home, &format!("name,birth_date\nOskar Dravenne,{no_date}\n"), "").await.0, Exit::Hit);
     }
     assert_eq!(screen(&home, "name\n", "").await.0, Exit::Error);
     assert_eq!(screen(&home, CUSTOMERS, "--kind person").await.0, Exit::Usage);
@@ -137,18 +143,18 @@ async fn exit_code_0_needs_a_proven_folder_and_a_checked_customer() {
 }
 
 #[tokio::test]
-async fn strict_exits_with_11_if_there_is_no_hit_and_somebody_was_not_checked() {
+async fn the_exit_code_is_11_if_there_is_no_hit_and_somebody_was_not_checked() {
     let home = published();
     fs::write(home.path().join("map"), "name = 'name'\nAgent = 'ignore'").unwrap();
     let with_agent = "name,Agent\nAda Tern,Oskar Dravenne\n";
     for (customers, options, code, words) in [
-        ("name,City\nAda Tern,New York\n", STRICT, 0, "1 with nothing found"),
+        ("name,City\nAda Tern,New York\n", "--strict", 0, "1 with nothing found"),
         (with_agent, "", 10, "column B (Agent) “Oskar Dravenne”"),
         ("Kunde,Agent\nAda Tern,Oskar Dravenne\n", "", 10, "all cells were searched only as texts"),
         ("Kunde,Agent\nAda Tern,Ali Nour\n", "", 1, "no column is known to have the names"),
-        (with_agent, &format!("{STRICT} --map ~/map"), 0, "Left out: column B (Agent)"),
-        ("name,Owner\nAda Tern,\nAda Tern,J#rgen Lind\n", STRICT, 11, "owner “J#rgen Lind”"),
-        ("name,Agent,End user\nAda Tern,Ali Nour,Oskar Dravenne\n", STRICT, 10, "end user “Oskar Dravenne”"),
+        (with_agent, "--map ~/map", 0, "Left out: column B (Agent)"),
+        ("name,Owner\nAda Tern,\nAda Tern,J#rgen Lind\n", "", 11, "owner “J#rgen Lind”"),
+        ("name,Agent,End user\nAda Tern,Ali Nour,Oskar Dravenne\n", "", 10, "end user “Oskar Dravenne”"),
     ] {
         let (exit, said) = screen(&home, customers, &format!("{options} -o csv")).await;
         assert!(exit.code() == code && (said.out() + &said.err()).contains(words), "{words}: {}", said.err());
@@ -162,10 +168,26 @@ async fn a_text_is_searched_for_names_and_an_excluded_namesake_is_named() {
         ("id,Payment reference\n1,Rent of May for Oskar Dravenne (why?)\n", 10, "the part “Oskar Dravenne”"),
         ("name,text\nAda Tern,/RFB/4711/DRAVENE OSKAR//RENT\n", 10, "text “DRAVENE OSKAR”"),
         ("name,text\nAda Tern,4711\nAda Tern,\n", 0, "2 with nothing found"),
-        ("name,dob\nOskar Dravenne,1994\n", 0, "only the date of birth excludes agreed:"),
+        ("name,birth_date\nOskar Dravenne,1994\n", 0, "only the date of birth excludes DRAVENNE, Oskar"),
+        ("name,dob\nOskar Dravenne,1994\n", 10, "A map may spare hits of 1 customer"),
+        ("name,dob\nOskar Dravenne,1961-03-04\n", 10, "1 certain"),
     ] {
-        let (exit, said) = screen(&home, customers, &format!("{STRICT} -o csv")).await;
+        let (exit, said) = screen(&home, customers, "-o csv").await;
         assert!(exit.code() == code && (said.out() + &said.err()).contains(words), "{words}: {}", said.out());
     }
     assert_eq!(comity(&home, &format!("{FOLDER} --text Rent/May/Oskar/Dravenne")).await.0, Exit::Hit);
+}
+
+#[tokio::test]
+async fn a_map_is_proposed_without_lists_and_a_file_without_a_header_needs_its_number_of_rows() {
+    let home = published();
+    fs::write(home.path().join("export.csv"), "K1,Ada Tern\nK2,Helga Brandt\n").unwrap();
+    let (exit, said) = comity(&home, "--customers ~/export.csv --print-map").await;
+    assert_eq!(exit, Exit::Ok, "{}", said.err());
+    let map = said.out().replace("# \"column B\" = \"text\"", "\"column B\" = \"name\"");
+    fs::write(home.path().join("map.toml"), map).unwrap();
+    for (rows, expected) in [("", Exit::Incomplete), ("--rows 3", Exit::Incomplete), ("--rows 2", Exit::Ok)] {
+        let options = format!("{FOLDER} {ANY_AGE} --customers ~/export.csv --map ~/map.toml {rows}");
+        assert_eq!(comity(&home, &options).await.0, expected, "{rows}");
+    }
 }

@@ -7,21 +7,25 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_core::counted;
 use comity_core::export::Older;
-use comity_screen::{Answer, Difference, InvalidReceipt, LeftOut, List, Receipt, Run, Screening};
+use comity_screen::{
+    Answer, Difference, InvalidReceipt, LeftOut, List, Receipt, ReceiptFolder, ReceiptKey, Run, Screening,
+};
 use serde::Serialize;
 
 use super::customers::CustomerOptions;
 use super::key;
 use super::lists::ListOptions;
+use super::receipts::refused_decisions;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::known_voters;
+use crate::output::Output;
 use crate::page::{Page, one_line};
 use crate::session::Session;
 
 pub(super) const HELP: &str = "The score and the way to read the file are taken from the receipt.
-Exit codes: 0 verified, 8 the receipt is edited or of another key, or the folder is not proven, 9 other lists, customers or results,
-1 an error, a newer matcher's receipt, or an older one's with other customers or hits";
+Exit codes: 0 verified, 8 the receipt or its decisions are edited or of another key, or the folder is not proven,
+9 other lists, customers or results, 1 an error, a newer matcher's receipt, or an older one's with other customers or hits";
 
 /// The most rows that are named as different from an older matcher's receipt.
 const NAMED_ROWS_MAX: usize = 20;
@@ -54,9 +58,13 @@ struct VerifiedView<'a> {
 
 pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let path = options.receipt.as_path();
-    let mut receipt = Receipt::open(path, key::read(&options.key)?).map_err(|error| invalid(path, error))?;
+    let key = key::read(&options.key)?;
+    let mut receipt = Receipt::open(path, key.clone()).map_err(|error| invalid(path, error))?;
     let run = receipt.run.clone();
-    let customers = options.customers.open(&run.file, run.matcher, session.output)?;
+    if run.has_decisions() {
+        check_decisions(path, &run, key, session.output)?;
+    }
+    let customers = options.customers.open(&run.file, None, session.output)?;
     session.output.working("reading the lists");
     // The folder may be older than what this machine has verified since, so it is not compared with later editions.
     let mut older_list = None;
@@ -115,6 +123,16 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     })
 }
 
+/// A receipt can be handed over without its folder. If the decisions lie beside it, they must be those that it names.
+fn check_decisions(path: &Path, run: &Run, key: ReceiptKey, output: &mut Output) -> Result<(), Failure> {
+    let folder = ReceiptFolder { path: path.with_file_name("."), key };
+    if folder.has_decisions() {
+        return folder.decisions(Some((path, run))).map(drop).map_err(refused_decisions);
+    }
+    output.note("warning: the files of its decisions do not lie beside the receipt, so they are not verified");
+    Ok(())
+}
+
 const SAME_FILE: &str = "repeat this with the customers of that day, unchanged and in their order";
 
 /// The lists in the order of the receipt.
@@ -157,7 +175,7 @@ fn different(path: &Path, problem: impl Display) -> Failure {
     Failure::new(Exit::Different, one_line(&format!("{}: NOT VERIFIED: {problem}", path.display())))
 }
 
-fn invalid(path: &Path, error: InvalidReceipt) -> Failure {
+pub(super) fn invalid(path: &Path, error: InvalidReceipt) -> Failure {
     let message = format!("{}: NOT VERIFIED: {error}", path.display());
     match error {
         InvalidReceipt::Io(_) => Failure::error(message).next("name one file in the folder of the receipts"),

@@ -1,27 +1,22 @@
-//! Tells the header of a table from a customer's row, anywhere in a file.
+//! Tells the header of a table from a customer's row, anywhere in a file, and gives each header its field.
 
 use std::cell::RefCell;
 
-use comity_import::spreadsheet::{Column, ColumnField as _, ColumnMap, Field, header_key};
+use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, header_key, known};
 use comity_import::{Grid, Headers};
 
-use super::further::is_of_craft;
-use super::ids;
-use super::looks::{has_letters, is_full_name, is_other_header, is_other_value};
-use crate::customer_field::{CustomerField, HEADER_MAX_BYTES};
-use crate::party::{FIRST_WITH_ACCOUNTS, PartyField};
+use super::guesses::{HEADER_MAX_BYTES, is_of_craft};
+use super::looks::{has_letters, is_full_name, is_other_header, is_other_value, may_be_name};
+use crate::customer_field::CustomerField;
+use crate::party::PartyField;
 
 /// Headers of names that are also found in cells, as a company's name or as the type of a name.
 const ALSO_VALUES: [&str; 6] = ["subject", "target", "text", "primaryname", "legalname", "fullname"];
 
-/// The first version of the matcher for which a reference is no id, and the names of ships can be a table's names.
-const FIRST_WITH_REFERENCES: u32 = 4;
-
-/// The headers of a map, or else the usual ones, as one version of the matcher knows them.
+/// The headers of a map, comity's own names, and the usual headers.
 #[derive(Clone)]
 pub(super) struct CustomerHeaders {
     map: ColumnMap<PartyField>,
-    matcher: u32,
     names: NamesBy,
     /// The last header above a row, with the places of its names. Every row below it asks for them.
     above: RefCell<(Vec<String>, Vec<usize>)>,
@@ -30,72 +25,109 @@ pub(super) struct CustomerHeaders {
 /// What says which columns have the names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum NamesBy {
-    /// The usual headers. A map may say what other columns have.
-    UsualHeaders,
-    MappedHeaders,
+    Headers,
     /// The map has the names by their place, as `column B`, and other columns by their headers.
     Place,
     /// The map has only places, so no row is a header.
     PlaceAlone,
 }
 
+/// A column with what its header says.
+#[derive(Debug, Clone)]
+pub(super) struct HeaderColumn {
+    pub(super) at: usize,
+    /// `column F` if it has none.
+    pub(super) header: String,
+    pub(super) field: Option<PartyField>,
+    pub(super) source: Source,
+}
+
+/// Where the field of a column comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Source {
+    Map,
+    OwnName,
+    Guess,
+}
+
+impl HeaderColumn {
+    pub(super) fn is_declared(&self) -> bool {
+        self.source != Source::Guess
+    }
+}
+
 impl CustomerHeaders {
-    pub(super) fn new(map: &ColumnMap<PartyField>, matcher: u32) -> Self {
+    pub(super) fn new(map: &ColumnMap<PartyField>) -> Self {
         let lines: Vec<(PartyField, bool)> = map.lines().collect();
         let of_names = || lines.iter().filter(|(field, _)| has_names(*field));
-        let names = if lines.is_empty() {
-            NamesBy::UsualHeaders
-        } else if matcher < FIRST_WITH_ACCOUNTS || of_names().any(|(_, has_header)| *has_header) {
-            NamesBy::MappedHeaders
-        } else if of_names().next().is_none() {
-            NamesBy::UsualHeaders
+        let names = if of_names().next().is_none() || of_names().any(|(_, has_header)| *has_header) {
+            NamesBy::Headers
         } else if lines.iter().any(|(_, has_header)| *has_header) {
             NamesBy::Place
         } else {
             NamesBy::PlaceAlone
         };
-        Self { map: map.clone(), matcher, names, above: RefCell::default() }
-    }
-
-    /// These headers as the last matcher without accounts read them, because dismissals may rest on that reading.
-    /// `None` if they are already that matcher's.
-    pub(super) fn earlier(&self) -> Option<Self> {
-        (self.matcher >= FIRST_WITH_ACCOUNTS).then(|| Self::new(&self.map, FIRST_WITH_ACCOUNTS - 1))
+        Self { map: map.clone(), names, above: RefCell::default() }
     }
 
     /// The columns of a table, with their fields.
-    pub(super) fn columns(&self, sample: &Grid) -> Vec<Column<PartyField>> {
+    pub(super) fn columns(&self, sample: &Grid) -> Vec<HeaderColumn> {
         let names = self.places_of_names(&sample.header);
-        let mut columns = self.map.present_columns(sample);
-        for column in &mut columns {
-            column.field = self.field(&column.header);
-            if self.matcher < FIRST_WITH_REFERENCES {
-                column.field = column.field.map(PartyField::with_reference_as_id);
-            } else if names.contains(&column.at) {
-                column.field = column.field.or(Some(CustomerField::Name.into()));
+        let mut columns = Vec::new();
+        for column in self.map.present_columns(sample) {
+            let (mut field, source) = self.field_with_source(&column.header);
+            // `Customer` can have codes, `Owner` the names of accounts, and `Director` answers.
+            let has_guessed_role = source == Source::Guess && field.is_some_and(|it| it.role.is_some());
+            if has_guessed_role && field.is_some_and(|it| it.field.is_name()) && !has_some_names(sample, column.at) {
+                field = None;
+            } else if field.is_none() && names.contains(&column.at) {
+                field = Some(CustomerField::Name.into());
             }
+            columns.push(HeaderColumn { at: column.at, header: column.header, field, source });
         }
-        if self.matcher >= FIRST_WITH_ACCOUNTS && self.names == NamesBy::UsualHeaders {
-            ids::correct(sample, &mut columns, |header| self.is_mapped(header));
-        }
-        if self.matcher >= FIRST_WITH_ACCOUNTS {
-            ids::disown_kinds(sample, &mut columns);
+        // Where a map has chosen the column of a name, another header does not lengthen that name.
+        let name_of = |it: &HeaderColumn| it.field.filter(|of| of.field.is_name()).map(|of| (of.party(), of.field));
+        let mapped: Vec<_> = columns.iter().filter(|it| it.source == Source::Map).filter_map(name_of).collect();
+        for column in columns.iter_mut().filter(|it| it.source != Source::Map) {
+            if name_of(column).is_some_and(|name| mapped.contains(&name)) {
+                column.field = None;
+                column.source = Source::Guess;
+            }
         }
         columns
     }
 
-    fn field(&self, header: &str) -> Option<PartyField> {
-        let has_mapped_id = || self.map.lines().any(|(mapped, _)| mapped.field.is_id());
-        let usual = || match self.names {
-            NamesBy::UsualHeaders => PartyField::of_header(header).filter(|it| !(it.field.is_id() && has_mapped_id())),
-            NamesBy::MappedHeaders | NamesBy::Place | NamesBy::PlaceAlone => None,
-        };
-        let field = if self.is_mapped(header) { self.map.field(header) } else { usual() };
-        field.filter(|field| field.is_known_to(self.matcher))
+    fn field_with_source(&self, header: &str) -> (Option<PartyField>, Source) {
+        if let Some(mapped) = self.mapped(header) {
+            return (Some(mapped), Source::Map);
+        }
+        let guessed = PartyField::of_header(header);
+        // Every cell is tried as a header. Most are no usual one, and so none of comity's own names either.
+        let may_be_own = guessed.is_some() || header.contains('.') || header.trim().eq_ignore_ascii_case("account");
+        match may_be_own.then(|| PartyField::of_own_name(header)).flatten() {
+            Some(own) => (Some(own), Source::OwnName),
+            None => (guessed, Source::Guess),
+        }
     }
 
-    pub(super) fn is_mapped(&self, header: &str) -> bool {
-        self.map.lines().next().is_some() && self.map.field(header).is_some()
+    fn field(&self, header: &str) -> Option<PartyField> {
+        self.field_with_source(header).0
+    }
+
+    fn mapped(&self, header: &str) -> Option<PartyField> {
+        self.map.lines().next().and_then(|_| self.map.field(header))
+    }
+
+    /// Whether a row begins a table by the map alone. Once a table has the map's headers, a cell can have their words.
+    fn is_first_mapped_header(&self, cells: &[String], present: Option<&[String]>) -> bool {
+        let mut mapped = cells.iter().filter_map(|cell| self.mapped(cell));
+        match present {
+            None if self.names == NamesBy::Place || !self.map.lines().any(|(field, _)| has_names(field)) => {
+                mapped.next().is_some()
+            }
+            None => false,
+            Some(present) => present.iter().all(|cell| self.mapped(cell).is_none()) && mapped.any(has_names),
+        }
     }
 
     fn places_of_names_above(&self, header: &[String]) -> Vec<usize> {
@@ -110,7 +142,7 @@ impl CustomerHeaders {
     fn places_of_names(&self, headers: &[String]) -> Vec<usize> {
         let has_names = |header: &str| self.field(header).is_some_and(has_names);
         let places = Vec::from_iter(headers.iter().enumerate().filter(|(_, it)| has_names(it)).map(|(at, _)| at));
-        if !places.is_empty() || self.matcher < FIRST_WITH_REFERENCES {
+        if !places.is_empty() {
             return places;
         }
         let names_ships = |header: &String| {
@@ -137,8 +169,7 @@ impl Headers for CustomerHeaders {
         if self.are_absent() {
             return false;
         }
-        // Without a header for the names in the map, its other headers show where the table begins.
-        if present.is_none() && self.names != NamesBy::MappedHeaders && cells.iter().any(|cell| self.is_mapped(cell)) {
+        if self.is_first_mapped_header(cells, present) {
             return true;
         }
         let filled = || cells.iter().map(String::as_str).filter(|cell| !cell.is_empty());
@@ -180,6 +211,14 @@ impl Headers for CustomerHeaders {
 
 fn has_names(column: PartyField) -> bool {
     matches!(column.field, CustomerField::Name | CustomerField::FamilyName | CustomerField::Text)
+}
+
+/// Whether a tenth of a column's filled cells may be names.
+fn has_some_names(sample: &Grid, at: usize) -> bool {
+    let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(at)?));
+    let is_code = |cell: &str| cell.contains(char::is_numeric) || cell.starts_with(char::is_lowercase);
+    let is_name = |cell: &&str| may_be_name(cell) && (cell.contains(' ') || !is_code(cell));
+    cells().filter(is_name).count() * 10 >= cells().count()
 }
 
 /// Whether a customer's row may be the header of an appended table whose columns are not known.

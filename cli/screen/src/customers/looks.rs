@@ -4,10 +4,8 @@ use comity_core::subject::CountryCode;
 use comity_import::spreadsheet::{self, ColumnField as _, Field};
 use comity_import::text::word;
 
-use crate::customer_field::header_words;
+use super::guesses::is_in;
 
-/// The letters of `EUR` beside an amount, or of `Jan` in a date.
-const CURRENCY_LETTERS: usize = 3;
 const ANSWERS: [&str; 10] = ["yes", "no", "y", "n", "true", "false", "ja", "nein", "oui", "non"];
 const DITTO_MARKS: [&str; 8] = ["ditto", "dito", "dto.", "do.", "idem", "same as above", "as above", "s.o."];
 /// The main words of headers whose columns name nobody.
@@ -18,11 +16,6 @@ const OTHER_HEADERS: &str = "address amount balance branch category channel city
 /// Words that titles and remarks have, and names hardly.
 const REMARKS: &str = "applicable as available confidential created customer customers date export exported extract \
     generated internal kunden kundenliste list liste no not page printed provided report same self stand unknown";
-
-/// Whether a word is among those of a list that spaces separate.
-pub(super) fn is_in(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
-}
 
 /// Whether a cell is more than a number, an address of e-mail, an answer, a kind or a country.
 pub(super) fn may_be_name(text: &str) -> bool {
@@ -42,12 +35,6 @@ pub(super) fn has_letters(text: &str) -> bool {
     count(char::is_alphabetic) > count(char::is_numeric)
 }
 
-/// Whether it is a number, a code, a date or an amount, and no sentence with a number in it.
-pub(super) fn is_figure(text: &str) -> bool {
-    text.contains(char::is_numeric)
-        && (!text.contains(' ') || text.matches(char::is_alphabetic).count() <= CURRENCY_LETTERS)
-}
-
 /// Whether it has several words of letters alone, or is in a script without spaces.
 pub(super) fn is_full_name(text: &str) -> bool {
     let has_words = text.split_whitespace().nth(1).is_some() || text.chars().any(|c| c >= '\u{2e80}');
@@ -64,13 +51,6 @@ pub(super) fn is_ditto(text: &str) -> bool {
 /// Whether it is a title, or says that there is no value: `Customer export`, `Not provided`.
 pub(super) fn is_remark(text: &str) -> bool {
     text.ends_with(':') || word(text).split_whitespace().any(|word| is_in(REMARKS, word))
-}
-
-/// Whether a header begins with a word for the bank's own customer, or for that customer's account.
-pub(super) fn is_about_customer(header: &str) -> bool {
-    const WORDS: &str =
-        "cust customer client member cif policy account acct ac iban kunde kunden kundennr konto kontonummer";
-    header_words(&header.replace('/', "")).first().is_some_and(|word| is_in(WORDS, word))
 }
 
 /// Whether it is a usual header of a column that names nobody: `City`, `Address line 2`, `Date of opening`.

@@ -1,320 +1,219 @@
 //! Reads the parties in a row. A value that cannot be read is left out and reported: the name is screened without it.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use comity_core::subject::{CountryCode, SubjectKind};
-use comity_import::spreadsheet::{self, Column, known};
-use comity_import::{DayOrder, Grid, GridRow, Hints, is_formula_error};
+use comity_import::spreadsheet::{self, header_key, known};
+use comity_import::{Grid, GridRow, is_formula_error};
 use comity_names::Customer;
 
-use super::banks::BankColumns;
-use super::further::{FurtherColumns, NAME_PART_WORDS};
-use super::looks::{is_about_customer, is_full_name, is_other_header, may_be_name};
-use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
-use crate::cell::FurtherCell;
-use crate::customer_field::{CustomerField as Field, is_former_surname};
-use crate::party::{Party, PartyField, Role, is_word_of_payments};
+use super::layout::{Layout, LayoutColumn, PartyColumns};
+use super::looks::may_be_name;
+use super::name_cells::{add_other_names, name, surnames};
+use crate::cell::RowCell;
+use crate::customer_field::CustomerField as Field;
+use crate::party::{Party, Role};
 use crate::typed::{self, VALUES_MAX};
 
 /// How the rows below one header are read.
 #[derive(Debug, Default)]
 pub(super) struct Table {
     pub(super) sample: Grid,
-    pub(super) parties: Vec<PartyColumns>,
-    pub(super) data: Vec<DataColumn>,
-    texts: Vec<ReadColumn>,
-    /// The order of day and month in each column of `data`, where it is known.
-    day_orders: Vec<Option<DayOrder>>,
-    /// The columns without a party that may name people whose dates of birth the table has.
-    strangers: Vec<usize>,
-    former_surnames: Vec<usize>,
-    /// Whether a column with an unknown header seems to be about the bank's own customer, as `Cust No` does.
-    has_unknown_customer: bool,
-    pub(super) banks: BankColumns,
-    pub(super) further: FurtherColumns,
+    pub(super) layout: Layout,
+}
+
+/// What has been read of one row.
+pub(super) struct RowReading<'a> {
+    table: &'a Table,
+    row: &'a GridRow,
+    /// The declared id.
+    pub(super) id: Option<String>,
+    /// A number that stands before any declared id, and identifies nobody.
+    pub(super) reference: Option<String>,
+    /// Those with a name or a number, and at least one if the table has names. Then come its texts.
+    pub(super) parties: Vec<Party>,
+    /// For each of the parties that are no text, its position in the layout.
+    present: Vec<usize>,
+    /// The fields with a value that was left out, in the order in which they were met.
+    pub(super) unread: Vec<Field>,
+    pub(super) first_unread: BTreeMap<Field, String>,
+    /// The columns of which the id and the parties have all that the row says.
+    covered: BTreeSet<usize>,
 }
 
 impl Table {
-    pub(super) fn new(sample: Grid, columns: &[Column<PartyField>], hints: &Hints) -> Self {
-        let read = read_columns(&sample, columns);
-        let (texts, read) = read.into_iter().partition(|column| column.of.field == Field::Text);
-        let (parties, mut data) = parties::assign(read);
-        data.retain(|it| !it.parties.is_empty() || (it.column.of.field.is_id() && it.column.of.role.is_none()));
-        let order =
-            |it: &DataColumn| (it.column.of.field == Field::BirthDate).then(|| sample.day_order(it.column.at, hints));
-        let day_orders = data.iter().map(|it| order(it).flatten()).collect();
-        let has_people = |column: &&Column<PartyField>| {
-            let mut cells = sample.rows.iter().filter_map(|row| row.cells.get(column.at));
-            column.field.is_none() && !is_other_header(&column.header) && cells.any(|cell| is_full_name(cell))
-        };
-        let strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
-        let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
-        let former_surnames = former.map(|column| column.at).collect();
-        let has_unknown_customer = columns.iter().any(|it| it.field.is_none() && is_about_customer(&it.header));
-        let banks = BankColumns::new(columns, has_unknown_customer);
-        let further = FurtherColumns::new(&sample, columns);
-        Self {
-            sample,
-            parties,
-            data,
-            texts,
-            day_orders,
-            strangers,
-            former_surnames,
-            has_unknown_customer,
-            banks,
-            further,
-        }
-    }
-
-    /// The same table, if its rows are no customers. Only its id and what a map ignores count then.
-    pub(super) fn without_parties(self, mut columns: Vec<Column<PartyField>>, hints: &Hints) -> Self {
-        for column in &mut columns {
-            column.field = column.field.filter(|it| it.field.is_id() || it.field == Field::Ignore);
-        }
-        Self::new(self.sample, &columns, hints)
-    }
-
-    pub(super) fn names(&self) -> impl Iterator<Item = &ReadColumn> {
-        self.parties.iter().flat_map(|party| &party.names)
-    }
-
-    /// The cells that are searched beside these parties.
-    pub(super) fn further_cells(&self, row: &GridRow, parties: &[Party]) -> Vec<FurtherCell> {
-        self.further.cells(&row.cells, parties, self.states_kind_of_companies(row))
-    }
-
-    /// Whether cells say what each company is. A kind that cannot be read, or may be another party's, says nothing.
-    fn states_kind_of_companies(&self, row: &GridRow) -> bool {
-        let all = Vec::from_iter(0..self.parties.len());
-        let mut companies = self.parties.iter().enumerate().filter(|(_, party)| party.role == Role::Company);
-        companies.all(|(at, _)| self.data_of(row, at, &all, &mut Vec::new()).kind.is_some())
-    }
-
     /// Whether enough of the first rows have a name. A few rows can all be wrong by chance. Each is then reported.
     pub(super) fn has_names(&self) -> bool {
-        let has_name = |row: &&GridRow| self.parties.iter().any(|party| may_be_name(&name(row, party)));
+        let parties = &self.layout.parties;
+        if parties.is_empty() {
+            return self.layout.with_field(Field::Text).next().is_some();
+        }
+        let has_name = |row: &&GridRow| parties.iter().any(|party| may_be_name(&name(row, party)));
         let count = self.sample.rows.len();
-        let has_names = self.names().any(|it| it.of.field != Field::GivenNames)
-            && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count);
-        has_names || (self.parties.is_empty() && !self.texts.is_empty())
+        parties.iter().flat_map(|party| &party.names).any(|column| column.field != Field::GivenNames)
+            && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count)
+    }
+}
+
+impl<'a> RowReading<'a> {
+    /// Reads only the id, as for a row that is no customer.
+    pub(super) fn new(table: &'a Table, row: &'a GridRow) -> Self {
+        let layout = &table.layout;
+        let is_declared = |at: usize| layout.content(at).is_declared();
+        let filled = || layout.ids.iter().filter_map(|at| Some((*at, row.cells.get(*at).filter(|it| !it.is_empty())?)));
+        let id = filled().find(|(at, _)| is_declared(*at));
+        let reference = filled().next().filter(|(at, _)| !is_declared(*at));
+        Self {
+            table,
+            row,
+            id: id.and_then(|(_, cell)| known(cell)).map(str::to_owned),
+            reference: reference.and_then(|(_, cell)| known(cell)).map(str::to_owned),
+            parties: Vec::new(),
+            present: Vec::new(),
+            unread: Vec::new(),
+            first_unread: BTreeMap::new(),
+            covered: id.into_iter().map(|(at, _)| at).collect(),
+        }
     }
 
-    /// The bank's own number.
-    pub(super) fn id(&self, row: &GridRow) -> Option<String> {
-        self.own_id(row).and_then(|(_, cell)| known(cell)).map(str::to_owned)
-    }
-
-    /// Whether the row's id may also be that of other payments.
-    pub(super) fn has_party_number(&self, row: &GridRow) -> bool {
-        self.own_id(row).is_some_and(|(field, _)| field == Field::PartyNumber)
-    }
-
-    fn own_id<'a>(&'a self, row: &'a GridRow) -> Option<(Field, &'a str)> {
-        self.ids(row).find(|(field, _)| *field != Field::Reference)
-    }
-
-    /// A free reference that stands before any id.
-    pub(super) fn reference(&self, row: &GridRow) -> Option<String> {
-        let (field, cell) = self.ids(row).next()?;
-        known(cell).filter(|_| field == Field::Reference).map(str::to_owned)
-    }
-
-    /// The filled ids and references of the row itself, and then those of its first party.
-    fn ids<'a>(&'a self, row: &'a GridRow) -> impl Iterator<Item = (Field, &'a str)> {
-        let ids = self.data.iter().filter(|it| it.column.of.field.is_id());
-        let own = ids.clone().filter(|it| it.column.of.role.is_none());
-        let all = own.chain(ids.filter(|it| it.parties == [0]));
-        let cells = all.filter_map(|it| Some((it.column.of.field, row.cells.get(it.column.at)?.as_str())));
-        cells.filter(|(_, cell)| !cell.is_empty())
-    }
-
-    /// Those with a name or a number, and at least one if the table has names. Then come its texts.
-    pub(super) fn parties(&self, row: &GridRow, unread: &mut Vec<Field>) -> Vec<Party> {
-        let has_number = |at: usize| {
-            let own = self.data.iter().filter(|it| it.column.of.role.is_some() && it.parties == [at]);
-            cells(row, own.map(|it| &it.column), Field::Identifier).any(|cell| known(cell).is_some())
-        };
-        // Under `Owner`, people also write `100%` and `Self`.
-        let is_named = |at: usize, name: &str| match at {
-            0 => !name.is_empty(),
-            _ => name.contains(char::is_alphabetic) && !["same", "self"].contains(&name.to_lowercase().as_str()),
-        };
-        let all = self.parties.iter().enumerate().map(|(at, party)| (at, party, name(row, party)));
-        let mut present: Vec<_> = all.clone().filter(|(at, _, name)| is_named(*at, name) || has_number(*at)).collect();
+    pub(super) fn with_parties(mut self) -> Self {
+        let layout = &self.table.layout;
+        let all = (0..).zip(&layout.parties).map(|(at, party)| (at, party, name(self.row, party)));
+        let mut present: Vec<_> = all.clone().filter(|(at, _, name)| self.is_present(*at, name)).collect();
         if present.is_empty() {
             present.extend(all.take(1));
         }
-        let positions: Vec<usize> = present.iter().map(|(at, ..)| *at).collect();
-        let read = |(at, party, name): (usize, &PartyColumns, String)| {
-            let mut customer = Customer { name, ..self.data_of(row, at, &positions, unread) };
-            add_other_names(&mut customer, row, party);
-            if party.role == Role::Holder {
-                let former = self.former_surnames.iter().filter_map(|at| row.cells.get(*at));
-                customer.further_names.extend(former.flat_map(|cell| surnames(cell)).take(VALUES_MAX));
+        self.present = present.iter().map(|(at, ..)| *at).collect();
+        for (at, columns, name) in present {
+            let party = self.party(at, columns, name);
+            self.parties.push(party);
+        }
+        for (at, _) in layout.with_field(Field::Text) {
+            if let Some(text) = self.row.cells.get(at).filter(|text| !text.is_empty()) {
+                self.parties.push(Party::text(text.clone()));
+                self.covered.insert(at);
             }
-            if party.role == Role::Company {
-                // Beside a company, `person` is the kind of its contact.
-                customer.kind =
-                    customer.kind.or(Some(SubjectKind::Organization)).filter(|it| *it != SubjectKind::Person);
-            }
-            Party {
-                role: party.role,
-                customer,
-                accounts: self.accounts(row, at),
-                belongs_to_customer: at == 0 || party.belongs_to_customer(),
-            }
-        };
-        let mut parties: Vec<Party> = present.into_iter().map(read).collect();
-        parties.extend(cells(row, &self.texts, Field::Text).map(|text| Party::text(text.to_owned())));
-        parties
+        }
+        self
     }
 
-    /// The accounts that can be no other party's. One that is no IBAN comes with its bank.
-    fn accounts(&self, row: &GridRow, party: usize) -> Vec<String> {
-        let own = self.data.iter().filter(|it| it.parties == [party] && it.column.of.field == Field::Account);
-        let read = |DataColumn { column, .. }: &DataColumn| {
-            let number = typed::account(row.cells.get(column.at)?)?;
-            if typed::has_form_of_iban(&number) {
+    /// The position among the row's parties of the one that has got a column's values.
+    pub(super) fn party_of(&self, column: &LayoutColumn) -> Option<usize> {
+        self.present.iter().position(|party| self.is_given_to(column, *party))
+    }
+
+    /// The filled cells that a dismissal must cover beside the id and the parties.
+    pub(super) fn further_cells(&self) -> Vec<RowCell> {
+        let layout = &self.table.layout;
+        let is_further = |at: usize| !self.covered.contains(&at) && layout.content(at).field() != Some(Field::Varies);
+        let filled = self.row.cells.iter().enumerate().filter(|(at, text)| !text.is_empty() && is_further(*at));
+        filled.map(|(at, text)| RowCell { column: layout.column_name(at), text: text.clone() }).collect()
+    }
+
+    fn is_present(&self, party: usize, name: &str) -> bool {
+        // Under `Owner`, people also write `100%` and `Self`.
+        let is_named = match party {
+            0 => !name.is_empty(),
+            _ => name.contains(char::is_alphabetic) && !["same", "self"].contains(&name.to_lowercase().as_str()),
+        };
+        let numbers = self.table.layout.with_field(Field::Identifier);
+        let mut own = numbers.filter(|(_, column)| !column.is_bare && column.owners == [party]);
+        is_named || own.any(|(at, _)| self.row.cells.get(at).is_some_and(|cell| known(cell).is_some()))
+    }
+
+    fn party(&mut self, at: usize, columns: &PartyColumns, name: String) -> Party {
+        self.covered.extend(columns.names.iter().map(|name| name.at));
+        let role = columns.of.role.unwrap_or_default();
+        let (kind, guessed_kind) = self.kinds(at, columns);
+        let sample = &self.table.sample;
+        let mut customer = Customer { name, kind, ..Customer::default() };
+        customer.aliases = self.values(at, Field::Aliases, |_, text| Some(text.to_owned()));
+        customer.birth_dates =
+            self.values(at, Field::BirthDate, |column, text| typed::dates_in(sample, column.day_order, text)).concat();
+        customer.shares_dates = !customer.birth_dates.is_empty()
+            && self.columns_of(at, Field::BirthDate).any(|(_, column)| !column.content.is_declared());
+        customer.countries = self.values(at, Field::Country, |_, text| CountryCode::of_text(text));
+        customer.identifiers = self.values(at, Field::Identifier, |_, text| typed::identifier(text));
+        add_other_names(&mut customer, self.row, columns);
+        if role == Role::Holder {
+            let former = self.table.layout.columns.iter().filter(|(_, column)| column.suggested.former_surnames);
+            let former = former.filter_map(|(at, _)| self.row.cells.get(*at));
+            customer.further_names.extend(former.flat_map(|cell| surnames(cell)).take(VALUES_MAX));
+        }
+        Party { role, customer, accounts: self.accounts(at), guessed_kind }
+    }
+
+    /// The kind that is declared for a party, or else the one that its columns suggest.
+    fn kinds(&mut self, party: usize, columns: &PartyColumns) -> (Option<SubjectKind>, Option<SubjectKind>) {
+        let read = |text: &str| spreadsheet::subject_kind(text).ok();
+        let (guessed, declared): (Vec<_>, Vec<_>) =
+            self.columns_of(party, Field::Kind).partition(|(_, column)| !column.content.is_declared());
+        let suggested = guessed.iter().find_map(|(at, _)| read(self.row.cells.get(*at)?));
+        let kinds = if declared.is_empty() { Vec::new() } else { self.values(party, Field::Kind, |_, it| read(it)) };
+        let stated = kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first));
+        match columns.of.role {
+            // Beside a company, `person` is the kind of its contact.
+            Some(Role::Company) if columns.is_declared => {
+                (stated.or(Some(SubjectKind::Organization)).filter(|kind| *kind != SubjectKind::Person), None)
+            }
+            Some(Role::Company) => (None, Some(SubjectKind::Organization)),
+            _ => (stated, suggested),
+        }
+    }
+
+    /// The values of a party's cells of one field. Semicolons and line breaks separate those in a cell.
+    fn values<T>(&mut self, party: usize, field: Field, read: impl Fn(&LayoutColumn, &str) -> Option<T>) -> Vec<T> {
+        let mut values = Vec::new();
+        for (at, column) in Vec::from_iter(self.columns_of(party, field)) {
+            let mut is_whole = true;
+            for text in self.row.cells.get(at).into_iter().flat_map(|it| it.split([';', '\n'])).filter_map(known) {
+                match read(column, text).filter(|_| values.len() < VALUES_MAX && !is_formula_error(text)) {
+                    Some(value) => values.push(value),
+                    None => {
+                        is_whole = false;
+                        self.unread.extend((!self.unread.contains(&field)).then_some(field));
+                        self.first_unread.entry(field).or_insert_with(|| text.to_owned());
+                    }
+                }
+            }
+            self.covered.extend(is_whole.then_some(at));
+        }
+        values
+    }
+
+    fn columns_of(&self, party: usize, field: Field) -> impl Iterator<Item = (usize, &'a LayoutColumn)> {
+        self.table.layout.with_field(field).filter(move |(_, column)| self.is_given_to(column, party))
+    }
+
+    /// A name or a number is searched even if its party is not named. It then counts as the first party's.
+    fn is_given_to(&self, column: &LayoutColumn, party: usize) -> bool {
+        let goes_to_first = match column.content.field() {
+            Some(Field::Aliases | Field::Identifier) => true,
+            Some(Field::Country) => column.is_bare,
+            _ => false,
+        };
+        let has_no_owner = || !column.owners.iter().any(|owner| self.present.contains(owner));
+        column.owners.contains(&party) || (goes_to_first && self.present.first() == Some(&party) && has_no_owner())
+    }
+
+    /// The declared accounts of a party.
+    ///
+    /// INVARIANT: only an IBAN that is surely the party's stands alone. Two banks can give out any other number, so it
+    /// comes with all undeclared cells of the row, among which is its bank.
+    fn accounts(&self, party: usize) -> Vec<String> {
+        let layout = &self.table.layout;
+        let undeclared = || {
+            let cells = self.row.cells.iter().enumerate();
+            cells.filter(|(at, _)| !layout.content(*at).is_declared()).filter_map(|(_, cell)| known(cell))
+        };
+        let account = |(at, column): (usize, &LayoutColumn)| {
+            let number = typed::account(self.row.cells.get(at)?)?;
+            if typed::has_form_of_iban(&number) && !column.is_owner_unsure {
                 return Some(number);
             }
-            let is_in_trade = !column.of.word.is_empty() && !is_word_of_payments(column.of.word);
-            let id = self.id(row).filter(|_| is_in_trade);
-            self.banks.qualify(number, column, row, id.as_deref())
+            Some(undeclared().fold(number, |all, cell| format!("{all}@{}", header_key(cell))))
         };
-        own.filter_map(read).collect()
-    }
-
-    /// Whether the nearest name before a column without a role is in a column without a party.
-    fn follows_stranger(&self, column: &ReadColumn) -> bool {
-        let before = |at: &usize| *at < column.at;
-        let name = self.names().map(|it| it.at).filter(before).max();
-        column.of.role.is_none() && self.strangers.iter().copied().filter(before).max() > name
-    }
-
-    /// Whether a column may be that of a party which has no name in the row.
-    fn may_be_anothers(&self, column: &ReadColumn, party: usize) -> bool {
-        let Some(party) = self.parties.get(party) else { return false };
-        let is_of_payment = party.names.iter().any(|name| is_word_of_payments(name.of.word));
-        column.may_be_anothers(party) || (self.has_unknown_customer && is_of_payment && column.of.role.is_none())
-    }
-
-    /// What the row says of one of the parties that are `present`.
-    ///
-    /// INVARIANT: a kind, a country or a date that may be another party's excludes nobody.
-    fn data_of(&self, row: &GridRow, party: usize, present: &[usize], unread: &mut Vec<Field>) -> Customer {
-        let mut customer = Customer::default();
-        let mut texts = Vec::new();
-        let mut shared = Vec::new();
-        for (DataColumn { column, parties }, order) in self.data.iter().zip(&self.day_orders) {
-            let (field, owners) = (column.of.field, parties.iter().filter(|it| present.contains(it)).count());
-            let is_needed = matches!(field, Field::Aliases | Field::Identifier);
-            let is_given = match owners {
-                0 => is_needed && present.first() == Some(&party),
-                1 => parties.contains(&party),
-                _ => parties.contains(&party) && (is_needed || field == Field::BirthDate),
-            };
-            // Semicolons and line breaks separate the values in a cell.
-            let values = row.cells.get(column.at).into_iter().flat_map(|it| it.split([';', '\n']));
-            for value in values.filter_map(known) {
-                if !is_given {
-                    shared.extend(parties.contains(&party).then_some((field, *order, value)));
-                    continue;
-                }
-                customer.shares_dates |= field == Field::BirthDate
-                    && (owners > 1 || self.follows_stranger(column) || self.may_be_anothers(column, party));
-                texts.push((field, *order, value));
-            }
-        }
-        // A party's own kind or country does not rule out another one that may be its, too.
-        shared.retain(|(field, ..)| texts.iter().any(|(own, ..)| own == field));
-        texts.extend(shared);
-        let of = |field: Field| Vec::from_iter(texts.iter().filter(|it| it.0 == field).map(|it| it.2));
-        let kinds = typed::usable(&of(Field::Kind), Field::Kind, unread, |text| spreadsheet::subject_kind(text).ok());
-        customer.kind = kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first));
-        customer.aliases = typed::usable(&of(Field::Aliases), Field::Aliases, unread, |text| Some(text.to_owned()));
-        let order = texts.iter().find(|it| it.0 == Field::BirthDate).and_then(|it| it.1);
-        let dates = |text: &str| typed::dates_in(&self.sample, order, text);
-        customer.birth_dates = typed::usable(&of(Field::BirthDate), Field::BirthDate, unread, dates).concat();
-        customer.countries = typed::usable(&of(Field::Country), Field::Country, unread, CountryCode::of_text);
-        customer.identifiers = typed::usable(&of(Field::Identifier), Field::Identifier, unread, typed::identifier);
-        customer
-    }
-}
-
-/// The columns with a field that their cells bear out. `Customer` can have codes, `Owner` the names of accounts, and
-/// `Director` answers.
-pub(super) fn read_columns(sample: &Grid, columns: &[Column<PartyField>]) -> Vec<ReadColumn> {
-    let is_as_named = |column: &ReadColumn| {
-        let is_guess = column.of.role.is_some() && column.of.field.is_name();
-        !is_guess || has_some_names(sample, column.at)
-    };
-    columns.iter().filter_map(ReadColumn::of).filter(is_as_named).collect()
-}
-
-/// Whether a tenth of a column's filled cells may be names.
-pub(super) fn has_some_names(sample: &Grid, at: usize) -> bool {
-    let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(at)?));
-    let is_code = |cell: &str| cell.contains(char::is_numeric) || cell.starts_with(char::is_lowercase);
-    let is_name = |cell: &&str| may_be_name(cell) && (cell.contains(' ') || !is_code(cell));
-    cells().filter(is_name).count() * 10 >= cells().count()
-}
-
-/// The values of a cell, without a `née` before them.
-fn surnames(cell: &str) -> impl Iterator<Item = String> {
-    let values = cell.split([';', '/', '\n']).filter_map(|value| known(value.trim()));
-    values.filter(|value| !value.contains(char::is_numeric)).map(|value| match value.split_once(' ') {
-        Some((word, name)) if ["née", "nee", "geb.", "born"].contains(&word.to_lowercase().as_str()) => {
-            name.to_owned()
-        }
-        _ => value.to_owned(),
-    })
-}
-
-/// The filled cells of a field.
-fn cells<'a>(
-    row: &'a GridRow,
-    columns: impl IntoIterator<Item = &'a ReadColumn>,
-    field: Field,
-) -> impl Iterator<Item = &'a str> {
-    let columns = columns.into_iter().filter(move |column| column.of.field == field);
-    columns.filter_map(|column| row.cells.get(column.at)).map(String::as_str).filter(|cell| !cell.is_empty())
-}
-
-pub(super) fn name(row: &GridRow, party: &PartyColumns) -> String {
-    let [whole, given, family] = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| {
-        let known = cells(row, &party.names, field).filter_map(known);
-        let mut cells: Vec<&str> = known.filter(|it| !is_formula_error(it)).collect();
-        cells.dedup_by(|cell, before| cell == before && cell.contains(' '));
-        Some(cells.join(" ")).filter(|name| !name.is_empty())
-    });
-    spreadsheet::whole_name(whole, given, family).unwrap_or_default()
-}
-
-/// Several columns or lines can be parts of one name, several names, or a name and an address.
-fn add_other_names(customer: &mut Customer, row: &GridRow, party: &PartyColumns) {
-    let of = |field| cells(row, &party.names, field);
-    let lines: Vec<String> = of(Field::Name).flat_map(str::lines).map(str::to_owned).collect();
-    let given: Vec<&str> = of(Field::GivenNames).chain(of(Field::FamilyName)).collect();
-    // A longer text is more than a part of a name.
-    let long = given.iter().filter(|part| part.split_whitespace().count() > NAME_PART_WORDS && **part != customer.name);
-    customer.further_names = long.map(|part| (*part).to_owned()).collect();
-    let person = (given.len() > 1).then(|| given.join(" "));
-    // A corrected name has its old and its new spelling in one cell.
-    let corrected =
-        party.names.iter().filter(|column| column.of.field == Field::Name).filter_map(|it| {
-            known(row.unstruck(it.at)).filter(|rest| row.cells.get(it.at).is_some_and(|all| all != rest))
-        });
-    let others = person.iter().chain(&lines).cloned().chain(corrected.map(str::to_owned));
-    customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
-
-    // `First name 1, First name 2, Last name 1, Last name 2` can be two people, or one with four names.
-    let numbered = party.names.iter().filter(|it| it.of.field == Field::FamilyName && it.suffix.is_some());
-    let pairs = numbered.filter_map(|family| {
-        let given = cells(row, party.names.iter().filter(|it| it.suffix == family.suffix), Field::GivenNames).next()?;
-        Some(format!("{given} {}", known(row.cells.get(family.at)?)?))
-    });
-    let people: Vec<String> =
-        person.filter(|_| of(Field::FamilyName).next().is_some()).into_iter().chain(pairs).collect();
-    if lines.len() > 1 || !people.is_empty() {
-        customer.parts = [lines, people].concat();
+        let declared = self.columns_of(party, Field::Account).filter(|(_, column)| column.content.is_declared());
+        declared.filter_map(account).collect()
     }
 }

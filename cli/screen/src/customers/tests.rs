@@ -1,13 +1,15 @@
+mod declared;
 mod every_cell;
 mod more_is_never_less;
-mod payments;
+mod proposed_maps;
 
 use std::collections::BTreeMap;
 
 use comity_core::subject::SubjectKind;
+use comity_names::Customer;
 
 use super::*;
-use crate::party::Role;
+use crate::party::{Party, Role};
 
 type Read = Result<(Vec<CustomerRow>, Vec<String>), CustomersError>;
 
@@ -77,6 +79,13 @@ fn a_customer_is_the_same_however_the_bank_saves_it() {
         ..Customer::default()
     };
     let plain = "id,name,kind,birth_date,country,identifier\n7,Zoé Müller,person,1961-03-25,DE,482177";
+    let usual = [
+        ("Customer No.", "id"),
+        ("Surname", "family_name"),
+        ("First name", "given_names"),
+        ("Type", "kind"),
+        ("DOB", "birth_date"),
+    ];
     for bytes in [
         plain.as_bytes().to_vec(),
         format!("\u{feff}{plain}").replace(',', "\t").encode_utf16().flat_map(u16::to_le_bytes).collect(),
@@ -85,7 +94,8 @@ fn a_customer_is_the_same_however_the_bank_saves_it() {
             .to_vec(),
         workbook(&[("Customers", &plain.replace("1961-03-25", "22365"))]),
     ] {
-        let (rows, left_out) = read_with(&bytes, &[], &[]).unwrap();
+        let map = if bytes.starts_with(b"Customers") { usual.as_slice() } else { &[] };
+        let (rows, left_out) = read_with(&bytes, &[], map).unwrap();
         assert_eq!((rows.len(), left_out.len(), rows[0].id.as_deref(), rows[0].doubt), (1, 0, Some("7"), None));
         assert_eq!(Customer { parts: Vec::new(), ..first(&rows[0]).clone() }, expected);
     }
@@ -101,26 +111,20 @@ fn a_doubtful_value_cannot_exclude_anybody() {
 }
 
 #[test]
-fn each_party_has_only_the_data_that_is_surely_its_own() {
+fn a_guessed_date_supports_the_parties_that_may_have_it_and_a_guessed_kind_is_none() {
     for (header, row, expected) in [
         ("Account Holder 1,Account Holder 2,DOB", "A B,C D,1964", "holder A B 1964?, holder C D 1964?"),
-        ("Account Holder 1,Account Holder 2,DOB", "A B,,1964", "holder A B 1964"),
-        ("Account Holder,DOB,Joint Holder", "A B,1964,C D", "holder A B 1964, holder C D"),
-        ("Name 1,Name 2,DOB 1,DOB 2", "A B,C D,1964,1971", "holder A B 1964, holder C D 1971"),
-        ("Name 1,Name 2,DOB", "A,B,1964", "holder A B 1964"),
-        ("First Name 1,Last Name 1,First Name 2,Last Name 2,DOB 2", "A,B,C,D,1964", "holder A B, holder C D 1964"),
-        ("Nom,Prénom,DOB,Nom.1,Prénom.1,DOB.1", "B,A,1964,D,C,", "holder A B 1964, holder C D"),
+        ("Account Holder 1,Account Holder 2,DOB", "A B,,1964", "holder A B 1964?"),
+        ("Name 1,Name 2,DOB", "A,B,1964", "holder A B 1964?"),
+        ("First Name 1,Last Name 1,First Name 2,Last Name 2", "A,B,C,D", "holder A B, holder C D"),
+        ("Nom,Prénom,Nom.1,Prénom.1", "B,A,D,C", "holder A B, holder C D"),
         ("Name,First name,Surname,First name,Surname", "A B,C,D,E,F", "holder A B, holder E F"),
         ("Surname,First name,Middle name,Surname,First name", "C,A,B,E,D", "holder A B C, holder D E"),
-        ("First Name,Last Name,Company Name,DOB,Type", "A,B,C D,1964,company", "holder A B 1964, company C D"),
         ("First Name,Last Name,Company Name,Country", ",,C D,SY", "company C D SY"),
-        ("Name,Type,Country,Director", "A B,company,DE,C D", "holder A B organization DE, director C D"),
-        ("Name,Director,Type,Country,DOB", "A B,C D,company,DE,1964", "holder A B 1964?, director C D 1964?"),
-        ("Name,Beneficial Owner,Owner DOB,DOB", "A B,C D,1964,1971", "holder A B 1971, owner C D 1964"),
-        ("Name,Agent,DOB", "A B,Ada Tern,1964", "holder A B 1964?"),
+        ("Name,Type,Country,Director", "A B,company,DE,C D", "holder A B DE, director C D"),
+        ("Name,Beneficial Owner,Beneficial Owner DOB,DOB", "A B,C D,1964,1971", "holder A B 1971?, owner C D 1964?"),
         ("Name,Customer,Owner,Ship-to", "A B,C-ABC1,jsmith,Same", "holder A B"),
         ("Name,Owner DOB", "A B,1964", "holder A B"),
-        ("Company,Director First Name,Director Last Name,DOB", "A B,C,D,1964", "company A B, director C D 1964"),
         ("Ship-to Name,Ship-to Country,End User,Customer", "A B,SY,C D,4711", "consignee A B SY, end_user C D"),
     ] {
         assert_eq!(parties(&read(&format!("{header}\n{row}"))[0]), expected, "{header}");
@@ -198,7 +202,7 @@ fn every_sheet_is_read_or_said_to_be_left_out() {
     assert_eq!(found(&[], &[]), "Ivo Halden, Tern Ltd");
     assert_eq!(found(&["firms"], &[]), "Tern Ltd, sheet Notes!, sheet Persons!");
     assert_eq!(found(&["Notes", "Firms"], &[]), "Tern Ltd, sheet Persons!");
-    assert_eq!(found(&[], &[("Wer", "name"), ("Firma", "company")]), "Ali Nour, Tern Ltd");
+    assert_eq!(found(&[], &[("Wer", "name"), ("Firma", "company")]), "Ali Nour, Ivo Halden, Tern Ltd");
     let missing = read_with(&workbook(&sheets), &[], &[("Wer", "name"), ("Wo", "country")]).unwrap_err();
     assert_eq!(missing.to_string(), "the map has columns that the file lacks: Wo");
     assert!(read_with(&workbook(&sheets), &["Ships"], &[]).unwrap_err().to_string().contains("Notes, Persons, Firms"));
@@ -224,11 +228,13 @@ fn a_wide_file_is_read_and_a_wider_one_is_refused_for_its_width() {
 
 #[test]
 fn a_column_without_names_is_refused_and_a_map_chooses_another() {
-    for cell in ["C-100234", "1961-03-04", "ivo@example.org", "person", "DE", ""] {
+    for cell in ["C-100234", "1961-03-04", "ivo@example.org", "person", "DE"] {
         let file = format!("name,Kunde\n{}", format!("{cell},Ivo Halden\n").repeat(3));
         assert_eq!(read_with(file.as_bytes(), &[], &[]).unwrap_err().to_string(), "column A (name) holds no names");
         assert_eq!(names(&read_with(file.as_bytes(), &[], &[("kunde", "name")]).unwrap().0)[2], "Ivo Halden");
     }
+    let empty = read_with(b"name,Ort\n,Bonn\n,Graz\n,Linz\n", &[], &[]);
+    assert_eq!(empty.unwrap_err().to_string(), "column A (name) is empty");
     let unknown = read_with(b"id,Kunde\n1,Ivo Halden\n", &[], &[]);
     assert!(matches!(unknown, Err(CustomersError::Table(SpreadsheetError::NoNames))));
 }
@@ -242,7 +248,7 @@ fn hidden_and_struck_customers_are_read() {
 }
 
 #[test]
-fn a_free_reference_is_repeated_and_identifies_a_customer_only_by_a_map() {
+fn any_number_is_repeated_and_only_a_declared_one_identifies_a_customer() {
     let ids = |text: &str, map| {
         let row = read_with(text.as_bytes(), &[], map).unwrap().0.remove(0);
         [row.reference, row.id].map(Option::unwrap_or_default)
@@ -250,8 +256,11 @@ fn a_free_reference_is_repeated_and_identifies_a_customer_only_by_a_map() {
     for header in ["Reference", "Ref", "Ref no", "Reference number", "Our reference", "Référence", "Payee ref"] {
         assert_eq!(ids(&format!("{header},Payee\nRENT,Helga Brandt"), &[]), ["RENT", ""], "{header}");
     }
-    assert_eq!(ids("Ref,Customer No,Name\nRENT,7,Helga Brandt", &[]), ["RENT", "7"]);
-    assert_eq!(ids("Unique ID,Ref,Name\n7,RENT,Helga Brandt", &[]), ["", "7"]);
+    assert_eq!(ids("Ref,Customer No,Name\nRENT,7,Helga Brandt", &[]), ["RENT", ""]);
+    assert_eq!(ids("Ref,ID,Name\nRENT,7,Helga Brandt", &[]), ["RENT", "7"]);
+    assert_eq!(ids("Customer No,ID,Name\nK1,7,Helga Brandt", &[]), ["", "7"]);
+    assert_eq!(ids("ID,Txn,Name\nK1,7,Helga Brandt", &[("Txn", "id")]), ["", "7"]);
+    assert_eq!(ids("Unique ID,Ref,Name\n7,RENT,Helga Brandt", &[]), ["7", ""]);
     assert_eq!(ids("Ref,Name\nK1,Helga Brandt", &[("Ref", "id"), ("Name", "name")]), ["", "K1"]);
 }
 

@@ -8,13 +8,13 @@ use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
 use serde::Serialize;
 
-use super::earlier::EarlierCodes;
 use super::lines::{CustomerLine, HitLine, Run};
 use super::losses::Extent;
 use super::reader::{InvalidReceipt, Receipt};
 use crate::alert::Alert;
 use crate::answer::{AlertStatus, Answer};
-use crate::decisions::{DecisionKind, Decisions};
+use crate::decision::DecisionKind;
+use crate::decisions::Decisions;
 
 /// An earlier screening, and what the present one has found again so far.
 pub struct Baseline {
@@ -90,29 +90,30 @@ impl Baseline {
         })
     }
 
-    /// Gives each hit that is not dismissed its status. `line` is what the new receipt says of this answer.
+    /// Gives each hit that is not dismissed its status. `line` is what the new receipt says of this answer, and
+    /// `earlier` what an earlier matcher would have said.
     ///
     /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without an id it is always
     /// new, because it may be another customer of that name, or another payment.
-    pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &EarlierCodes) {
+    pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &CustomerLine) {
         let is_identified = answer.is_identified();
+        let has_earlier_codes = self.run.has_earlier_codes();
+        let customer = if has_earlier_codes { earlier.customer } else { line.customer };
         self.checked += u64::from(line.is_checked_customer());
         if !line.not_checked {
-            self.absent.remove(&line.customer);
+            self.absent.remove(&customer);
         }
-        for (at, (hit, now)) in answer.hits.iter_mut().zip(&mut line.hits).enumerate() {
-            // The earlier screening may have been made by an earlier matcher, which gave the hit another code.
-            let as_earlier = earlier.hit(at).filter(|then| self.hits.contains_key(&then.alert));
-            let HitLine { alert, measures, undone, .. } = *as_earlier.unwrap_or(now);
+        for ((hit, now), then) in answer.hits.iter_mut().zip(&mut line.hits).zip(&earlier.hits) {
+            let HitLine { alert, measures, .. } = if has_earlier_codes { then.clone() } else { now.clone() };
             self.missing.remove(&alert);
             if now.dismissed {
                 continue;
             }
             let is_same = |(then, rows): &mut (HitLine, i64)| {
                 *rows -= 1;
-                *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (measures, undone)
+                *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (measures, now.undone)
             };
-            let is_same_row = as_earlier.is_some() || (is_identified && self.rows.contains(&(alert, line.customer)));
+            let is_same_row = is_identified && self.rows.contains(&(alert, customer));
             let (status, count) = match is_same_row && self.hits.get_mut(&alert).is_some_and(is_same) {
                 true => (AlertStatus::StillOpen, &mut self.still_open),
                 false => (AlertStatus::New, &mut self.new),
@@ -126,6 +127,11 @@ impl Baseline {
                 self.oldest_open = self.oldest_open.into_iter().chain([since]).min();
             }
         }
+    }
+
+    /// The first line of the earlier receipt.
+    pub fn run(&self) -> &Run {
+        &self.run
     }
 
     /// Returns the changes, and the extent that the next screening must reach if this one has lost something.

@@ -14,12 +14,15 @@ use super::losses::Extent;
 use crate::alert::Alert;
 use crate::answer::Answer;
 use crate::cell::RowKind;
+use crate::decision::{DecisionKind, LastSeals};
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
 use crate::list_version::ListVersion;
 use crate::party::PartyField;
 
 pub(super) const FORMAT: &str = "comity-screening-receipt/1";
+/// The first version of the matcher whose codes cover the whole row.
+const FIRST_WITH_WHOLE_ROWS: u32 = 6;
 
 /// The first line. With the customers and the lists, it is all that the results depend on.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -35,10 +38,25 @@ pub struct Run {
     pub file: FileSettings,
     pub lists: Vec<ListVersion>,
     pub(super) key_id: Hex32,
+    /// The decisions as they were when it began. Versions before 0.9.0 sealed none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) decisions: Option<LastSeals>,
+}
+
+impl Run {
+    /// Whether its codes are those of [`CustomerLine::earlier`].
+    pub(super) const fn has_earlier_codes(&self) -> bool {
+        self.matcher < FIRST_WITH_WHOLE_ROWS
+    }
+
+    /// Whether sealed decisions existed when it began.
+    pub fn has_decisions(&self) -> bool {
+        self.decisions.is_some_and(|seals| DecisionKind::ALL.iter().any(|kind| seals.of(*kind).is_some()))
+    }
 }
 
 /// How the file of customers is read, as the options say it.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileSettings {
     pub map: Option<BTreeMap<String, PartyField>>,
@@ -57,7 +75,7 @@ pub(super) struct CustomerLine {
     pub(super) not_checked: bool,
     /// It is a title or another row that has a hit and is no customer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    no_customer: bool,
+    pub(super) no_customer: bool,
     /// The code with which a customer that was not checked can be dismissed. Only a customer with an id has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) not_checked_alert: Option<Alert>,
@@ -71,7 +89,7 @@ pub(super) struct CustomerLine {
 #[serde(deny_unknown_fields)]
 pub(super) struct HitLine {
     pub(super) alert: Alert,
-    certain: bool,
+    pub(super) certain: bool,
     score: u8,
     pub(super) dismissed: bool,
     /// A keyed hash of the entry's measures, with the alert, so that two hits on one entry do not look alike.
@@ -88,12 +106,15 @@ pub(super) struct HitLine {
 impl CustomerLine {
     /// Its hits have the order of the answer's, and none is dismissed.
     pub(super) fn of(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
-        Self::with_id(key, answer, answer.own_id.as_deref())
+        Self::with_hash(key, answer, key.row(answer), answer.own_id.is_some())
     }
 
-    /// The line of an answer, with the codes that it would have if the row had this id.
-    pub(super) fn with_id(key: &ReceiptKey, answer: &Answer<'_>, id: Option<&str>) -> Self {
-        let customer = key.customer(id, answer);
+    /// The line with the codes that matchers before 6 gave to a row with this id and these parties.
+    pub(super) fn earlier(key: &ReceiptKey, answer: &Answer<'_>, id: Option<&str>) -> Self {
+        Self::with_hash(key, answer, key.customer(id, answer), id.is_some())
+    }
+
+    fn with_hash(key: &ReceiptKey, answer: &Answer<'_>, customer: Hex32, has_id: bool) -> Self {
         let hits = answer.hits.iter().zip(key.alerts(customer, answer)).map(|(hit, alert)| HitLine {
             alert,
             certain: hit.verdict == Verdict::Certain,
@@ -107,7 +128,7 @@ impl CustomerLine {
             customer,
             not_checked: answer.not_checked.is_some(),
             no_customer: answer.kind != RowKind::Customer,
-            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| id.is_some()),
+            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| has_id),
             not_checked_dismissed: false,
             hits: hits.collect(),
         }

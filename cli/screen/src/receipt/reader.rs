@@ -36,7 +36,7 @@ pub struct Receipt {
     pub dismissed: u64,
     /// How many hits are found now in cells that its matcher did not read. They are not compared.
     pub hits_in_unread_cells: u64,
-    key: ReceiptKey,
+    pub(super) key: ReceiptKey,
     file: BufReader<File>,
     /// The next customers, and how many follow them.
     ahead: VecDeque<CustomerLine>,
@@ -136,9 +136,11 @@ impl Receipt {
             let Some(line) = self.next_customer()? else { break };
             self.ahead.push_back(line);
         }
-        let repeated = CustomerLine::of(&self.key, answer);
-        let found = self.ahead.iter().position(|line| line.customer == repeated.customer);
-        let Some(recorded) = found.and_then(|at| self.ahead.drain(..=at).next_back()) else {
+        let found = self.lines_of(answer).into_iter().find_map(|repeated| {
+            let at = self.ahead.iter().position(|line| line.customer == repeated.customer)?;
+            Some((self.ahead.drain(..=at).next_back()?, repeated))
+        });
+        let Some((recorded, repeated)) = found else {
             return Ok(Some(if self.ahead.is_empty() { Difference::Added } else { Difference::Customer }));
         };
         self.compared += 1;
@@ -149,6 +151,15 @@ impl Receipt {
             recorded.result() == repeated.result()
         };
         Ok((!is_same).then_some(Difference::Result))
+    }
+
+    /// The lines that its matcher may have written for an answer. Earlier ones took an undeclared number for the id.
+    fn lines_of(&self, answer: &Answer<'_>) -> Vec<CustomerLine> {
+        if !self.run.has_earlier_codes() {
+            return vec![CustomerLine::of(&self.key, answer)];
+        }
+        let ids = [answer.own_id.as_deref()].into_iter().chain(answer.has_reference.then_some(Some(&*answer.id)));
+        ids.map(|id| CustomerLine::earlier(&self.key, answer, id)).collect()
     }
 }
 
@@ -164,7 +175,7 @@ mod tests {
     use comity_core::Timestamp;
 
     use super::*;
-    use crate::{CustomerRow, Decisions, FileSettings, ReceiptWriter, Screening};
+    use crate::{CustomerRow, Decisions, FileSettings, ReceiptFolder, ReceiptWriter, Screening};
 
     fn key() -> ReceiptKey {
         ReceiptKey::file_text([7; 32]).parse().unwrap()
@@ -173,8 +184,9 @@ mod tests {
     #[test]
     fn edits_are_found_even_if_the_holder_of_the_key_seals_them() {
         let (folder, screening) = (tempfile::tempdir().unwrap(), Screening::new(Vec::new(), 80, Timestamp::MAX));
-        let (decisions, run) = (Decisions::default(), (Timestamp::MAX, FileSettings::default()));
-        let mut writer = ReceiptWriter::begin(folder.path(), key(), decisions, None, &screening, run).unwrap();
+        let run = (Timestamp::MAX, FileSettings::default());
+        let receipts = ReceiptFolder { path: folder.path().to_owned(), key: key() };
+        let mut writer = ReceiptWriter::begin(&receipts, Decisions::default(), None, &screening, run).unwrap();
         let mut answer = screening.answer(CustomerRow::from(comity_names::Customer::default()));
         writer.add(&mut answer).unwrap();
         let path = writer.finish(&BTreeSet::new()).unwrap().path;

@@ -1,10 +1,11 @@
 //! Writes a receipt while the customers are screened, and sets dismissed hits aside.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
+use comity_core::calendar::days_after;
 use comity_core::canonical::Hex32;
 use comity_core::{Timestamp, canonical};
 use comity_names::{MATCHER_VERSION, Verdict};
@@ -12,12 +13,12 @@ use comity_system::file::{NewFile, ORDINARY};
 use serde::Serialize;
 
 use super::baseline::{Baseline, Changes};
-use super::earlier::EarlierCodes;
-use super::folder::NAME_START;
+use super::folder::{NAME_START, ReceiptFolder};
 use super::lines::{CustomerLine, EndLine, FORMAT, FileSettings, Run, Seal};
 use crate::alert::Alert;
-use crate::answer::{Answer, ListHit};
-use crate::decisions::{DecisionKind, Decisions};
+use crate::answer::Answer;
+use crate::decision::{Decision, DecisionKind, NOT_CHECKED_DISMISSAL_DAYS};
+use crate::decisions::Decisions;
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
 use crate::screening::Screening;
@@ -31,7 +32,8 @@ pub struct ReceiptWriter {
     baseline: Option<Baseline>,
     file: BufWriter<NewFile>,
     seal: Seal,
-    lapsed: u64,
+    /// The unsealed decisions whose alerts were met, each with whether it was shown because that is undecided.
+    met: BTreeMap<(DecisionKind, Alert), bool>,
 }
 
 /// A finished receipt.
@@ -42,15 +44,23 @@ pub struct WrittenReceipt {
     pub sha256: Hex32,
     /// Set if the screening was compared with an earlier one.
     pub changes: Option<Changes>,
-    /// How many decisions would count if the references and customers' numbers of the file were ids.
-    pub(crate) lapsed: u64,
+    /// The decisions in the folder that have no seal.
+    pub earlier_decisions: EarlierDecisions,
+}
+
+/// How many decisions clear nobody because they have no seal.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct EarlierDecisions {
+    /// They stand beside their alerts.
+    pub shown: usize,
+    /// No alert of this screening has their codes.
+    pub others: usize,
 }
 
 impl ReceiptWriter {
     /// Creates the folder if it is missing.
     pub fn begin(
-        folder: &Path,
-        key: ReceiptKey,
+        ReceiptFolder { path: folder, key }: &ReceiptFolder,
         decisions: Decisions,
         baseline: Option<Baseline>,
         screening: &Screening,
@@ -65,18 +75,19 @@ impl ReceiptWriter {
             file,
             lists: screening.lists().iter().map(|list| list.version()).collect(),
             key_id: key.id(),
+            decisions: Some(decisions.last_seals()),
         };
         fs::create_dir_all(folder)?;
         let file = BufWriter::new(NewFile::beside(&folder.join("unfinished"), ORDINARY)?);
         let mut writer = Self {
-            folder: folder.to_owned(),
+            folder: folder.clone(),
             run: run.clone(),
-            key,
+            key: key.clone(),
             decisions,
             baseline,
             file,
             seal: Seal::default(),
-            lapsed: 0,
+            met: BTreeMap::new(),
         };
         writer.write(&run)?;
         Ok(writer)
@@ -95,13 +106,9 @@ impl ReceiptWriter {
     /// Records an answer, gives its hits their codes, decisions and status, and moves the dismissed ones out of them.
     pub fn add(&mut self, answer: &mut Answer<'_>) -> io::Result<()> {
         let mut line = CustomerLine::of(&self.key, answer);
-        let mut earlier = EarlierCodes::still_valid(&self.key, answer);
-        self.decide_hits(answer, &mut line, &mut earlier);
-        answer.not_checked_alert = self.decided_code(line.not_checked_alert, earlier.not_checked);
-        let dismissal = answer.not_checked_alert.and_then(|alert| self.decisions.get(DecisionKind::Dismissal, alert));
-        answer.not_checked_dismissal = dismissal.cloned();
-        line.not_checked_dismissed = dismissal.is_some();
-        self.lapsed += self.lapsed_decisions(answer);
+        let earlier = CustomerLine::earlier(&self.key, answer, answer.own_id.as_deref());
+        self.decide_hits(answer, &mut line, &earlier);
+        self.decide_not_checked(answer, &mut line, &earlier);
         self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &mut line, &earlier));
         answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
         answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
@@ -110,45 +117,42 @@ impl ReceiptWriter {
 
     /// INVARIANT: only a hit that can be recognised in a later screening has decisions. Otherwise dismissing one
     /// namesake would clear the listed person, too.
-    fn decide_hits(&self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &mut EarlierCodes) {
-        for then in earlier.hits.iter_mut().flatten() {
-            then.undone = self.decisions.undone_dismissals(then.alert);
-        }
+    fn decide_hits(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &CustomerLine) {
         let are_identified: Vec<bool> = answer.hits.iter().map(|hit| answer.identifies(hit)).collect();
-        for (at, (hit, recorded)) in answer.hits.iter_mut().zip(&mut line.hits).enumerate() {
-            let present = (are_identified.get(at) == Some(&true)).then_some(recorded.alert);
-            hit.alert = self.decided_code(present, earlier.hit(at).map(|then| then.alert));
-            let Some(alert) = hit.alert else { continue };
-            let decision = |kind| self.decisions.get(kind, alert).cloned();
+        let hits = answer.hits.iter_mut().zip(&mut line.hits).zip(&earlier.hits).zip(are_identified);
+        for (((hit, recorded), then), _) in hits.filter(|(_, is_identified)| *is_identified) {
+            let decision = |kind| self.decisions.get(kind, recorded.alert).cloned();
+            hit.alert = Some(recorded.alert);
             hit.confirmation = decision(DecisionKind::Confirmation);
-            // 0.4.0 dismisses an alert without knowing that it is confirmed.
             hit.dismissal = decision(DecisionKind::Dismissal).filter(|_| hit.confirmation.is_none());
+            let is_open = hit.confirmation.is_none() && hit.dismissal.is_none();
+            hit.earlier_decision = self.unsealed([recorded.alert, then.alert], is_open);
             recorded.dismissed = hit.dismissal.is_some();
             recorded.undone = self.decisions.undone_dismissals(recorded.alert);
         }
     }
 
-    /// The code that people are shown. It is the earlier one while a decision has that, so that `--undo` finds it.
-    ///
-    /// INVARIANT: a confirmation under either code outweighs a dismissal under the other.
-    fn decided_code(&self, present: Option<Alert>, earlier: Option<Alert>) -> Option<Alert> {
-        let with = |kind| [present, earlier].into_iter().flatten().find(|it| self.decisions.get(kind, *it).is_some());
-        with(DecisionKind::Confirmation).or_else(|| with(DecisionKind::Dismissal)).or(present)
+    fn decide_not_checked(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine, earlier: &CustomerLine) {
+        let Some((alert, then)) = line.not_checked_alert.zip(earlier.not_checked_alert) else { return };
+        let mut dismissal = self.decisions.get(DecisionKind::Dismissal, alert).cloned();
+        let lapsed = dismissal.take_if(|it| days_after(it.at, NOT_CHECKED_DISMISSAL_DAYS) <= self.run.at);
+        let unsealed = self.unsealed([alert, then], dismissal.is_none());
+        line.not_checked_dismissed = dismissal.is_some();
+        answer.not_checked_alert = Some(alert);
+        answer.not_checked_dismissal = dismissal;
+        answer.not_checked_earlier_decision = lapsed.or(unsealed);
     }
 
-    /// The decisions that rested on something that is no id any more, and that nobody has made again.
-    fn lapsed_decisions(&self, answer: &Answer<'_>) -> u64 {
-        if answer.hits.is_empty() && answer.not_checked.is_none() {
-            return 0;
+    /// The unsealed decision that is shown beside an open alert with these codes. A confirmation outweighs a dismissal.
+    fn unsealed(&mut self, codes: [Alert; 2], is_open: bool) -> Option<Decision> {
+        let mut shown = None;
+        for alert in DecisionKind::ALL.into_iter().flat_map(|kind| codes.map(|code| (kind, code))) {
+            if let Some(decision) = self.decisions.unsealed().get(&alert) {
+                *self.met.entry(alert).or_default() |= is_open;
+                shown = Some(decision);
+            }
         }
-        let lapsed = EarlierCodes::lapsed(&self.key, answer);
-        let is_decided = |alert: Option<Alert>| self.decided_code(None, alert).is_some();
-        let is_lapsed = |(at, hit): &(usize, &ListHit<'_>)| {
-            let was_decided = lapsed.iter().any(|codes| is_decided(codes.hit(*at).map(|then| then.alert)));
-            was_decided && hit.dismissal.is_none() && hit.confirmation.is_none()
-        };
-        let not_checked = answer.is_unchecked() && lapsed.iter().any(|codes| is_decided(codes.not_checked));
-        answer.hits.iter().enumerate().filter(is_lapsed).count() as u64 + u64::from(not_checked)
+        shown.filter(|_| is_open).cloned()
     }
 
     /// Seals the receipt, and gives it its name.
@@ -165,7 +169,11 @@ impl ReceiptWriter {
         let path = self.folder.join(format!("{NAME_START}{time}-{:.12}.jsonl", seal.to_string()));
         self.file.into_inner().map_err(io::IntoInnerError::into_error)?.keep(&path)?;
         self.seal.add(line.as_bytes());
-        Ok(WrittenReceipt { path, sha256: self.seal.sha256(), changes, lapsed: self.lapsed })
+        let earlier_decisions = EarlierDecisions {
+            shown: self.met.values().filter(|is_shown| **is_shown).count(),
+            others: self.decisions.unsealed().len() - self.met.len(),
+        };
+        Ok(WrittenReceipt { path, sha256: self.seal.sha256(), changes, earlier_decisions })
     }
 
     fn write(&mut self, line: &impl Serialize) -> io::Result<()> {

@@ -123,7 +123,7 @@ impl Example {
     /// They are searched like the further cells of a file.
     fn addresses(&self) -> Vec<FurtherCell> {
         let column = Arc::new(ColumnName { column: String::new(), header: ADDRESS.to_owned() });
-        let cell = |text| FurtherCell { text, column: Arc::clone(&column), reading: Reading::Text };
+        let cell = |text| FurtherCell::new(text, Arc::clone(&column), Reading::Text);
         self.texts([ADDRESS]).into_iter().map(cell).collect()
     }
 

@@ -50,6 +50,9 @@ pub enum Refusal {
     /// With the answers to the other queries.
     #[error("NOT CHECKED: {}", in_words(causes))]
     NotChecked { causes: BTreeMap<String, Unchecked>, responses: Map<String, Value> },
+    /// With the keys of the queries without a match, and the answers to the others.
+    #[error("NOT CHECKED: {}. Nobody is cleared until that is mended", faults.join("; "))]
+    NotReady { faults: Vec<String>, queries: Vec<String>, responses: Map<String, Value> },
     #[error("no such entity")]
     NoEntity,
 }

@@ -131,7 +131,9 @@ fn customers_get_the_commands_report_and_csv_against_lists_of_every_format() {
         let [csv, html] = ["csv", "html"]
             .map(|format| page.comity("reader", &format!("screen {whom} --folder today {GENESIS}{lists} -o {format}")));
         assert_eq!(page.save("Save the CSV", "csv"), csv.out);
-        assert_eq!(without_its_time(&page.save("Save the report", "html")), without_its_time(&html.out));
+        let report = page.save("Save the report", "html");
+        assert_eq!(common_part(&report), common_part(&html.out));
+        assert!(report.contains("It is proven as the list of"), "{report}");
     }
     assert!(page.text("#report").contains("<img src=x>"));
     for width in [320, 1000] {
@@ -160,8 +162,12 @@ fn sample(page: &Page, format: Format) -> String {
     name
 }
 
-fn without_its_time(report: &str) -> &str {
-    report.split_once(" UTC: ").unwrap().1
+/// A report without its time, and without the warnings and the advice that only a page or only the command has.
+fn common_part(report: &str) -> String {
+    let items = report.split_once(" UTC: ").unwrap().1.split_inclusive("</li>");
+    let is_own = |item: &str| ["NOT searched as a list", "A map may spare"].iter().any(|words| item.contains(words));
+    let without_warning = |item: &str| item.split("<li>").next().unwrap().to_owned();
+    items.map(|item| if is_own(item) { without_warning(item) } else { item.to_owned() }).collect()
 }
 
 #[test]

@@ -75,7 +75,7 @@ async fn a_customer_is_read_in_one_way_by_file_option_service_and_console() {
                 );
             }
             let query = json!({"queries": {"q": {"schema": "Person", "properties": {"name": name, property: value}}}});
-            answers.push(service.matches("default", "", query.to_string().as_bytes()).unwrap().to_string());
+            answers.push(service.matches("default", "", query.to_string().as_bytes(), &[]).unwrap().to_string());
             assert!(answers.iter().all(|answer| answer.contains(code)), "{value}: {answers:?}");
             let encoded: String = value.bytes().map(|byte| format!("%{byte:02X}")).collect();
             assert_screened(visitor, &format!("name=Oskar+Dravenne&{field}={encoded}"), &[words]);

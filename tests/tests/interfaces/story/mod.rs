@@ -172,7 +172,7 @@ async fn import_own_list(story: &mut Transcript, date: &str, post: &str, remark:
 
 const VERIFY_DOSSIER: &str = "dossier verify ~/dossier --genesis ~/genesis.json";
 const SCREEN_PAYMENTS: &str = "screen --customers ~/payments.csv --folder ~/list --genesis ~/genesis.json \
-                               --receipts ~/receipts --key ~/screening.key";
+                               --receipts ~/receipts --key ~/screening.key --map ~/map.toml";
 
 /// A prosecutor checks a dossier, and a bank dismisses a namesake.
 async fn court_and_bank(story: &mut Transcript, case: &Case) {
@@ -187,10 +187,17 @@ async fn court_and_bank(story: &mut Transcript, case: &Case) {
                     Emeric Voltrane,DE89370400440532013000,Rent\n\
                     Helga Brandt,DE02120300000000202051,Invoice 4\n";
     story.setup.file("payments.csv", payments);
+    story.command(DESK, "screen --customers ~/payments.csv --print-map").await;
+    story.setup.file("map.toml", "\"Beneficiary IBAN\" = \"beneficiary.account\"");
     story.unseen(DESK, "screen key ~/screening.key").await;
     let alert = first_id(&story.command(DESK, SCREEN_PAYMENTS).await, "H");
     story
-        .command(DESK, &format!("screen dismiss {alert} --receipts ~/receipts --by Weber --reason 'Born in 1994'"))
+        .command(
+            DESK,
+            &format!(
+                "screen dismiss {alert} --receipts ~/receipts --key ~/screening.key --by Weber --reason 'Born in 1994'"
+            ),
+        )
         .await;
     story.setup.file("payments.csv", &format!("{payments}Emeric Voltrane,LB62099900000001001901229114,Rent\n"));
     story.command(DESK, SCREEN_PAYMENTS).await;

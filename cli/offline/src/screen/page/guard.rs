@@ -1,15 +1,13 @@
 //! Keeps other sites from reading the page, framing it or posting to it.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::extract::{Request, State};
-use axum::http::uri::Authority;
 use axum::http::{HeaderName, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
 
-use crate::screen::routes::{host, is_among};
+use crate::screen::routes::allowed_host;
 
 /// The page has the rest of its security policy itself, so that a saved report keeps it.
 const HEADERS: [(HeaderName, &str); 4] = [
@@ -20,11 +18,9 @@ const HEADERS: [(HeaderName, &str); 4] = [
     (header::REFERRER_POLICY, "same-origin"),
 ];
 
-/// Without `hosts`, the page is served only under this machine's own names.
 pub(super) async fn guard(State(hosts): State<Arc<[String]>>, request: Request, next: Next) -> Response {
     let headers = request.headers();
-    let Some(host) = host(headers).filter(|it| if hosts.is_empty() { is_loopback(it) } else { is_among(it, &hosts) })
-    else {
+    let Some(host) = allowed_host(headers, &hosts) else {
         return (StatusCode::MISDIRECTED_REQUEST, "The page needs --allow-host for this host name.").into_response();
     };
     // Behind a proxy the scheme is unknown. `Sec-Fetch-Site` tells it apart.
@@ -35,9 +31,4 @@ pub(super) async fn guard(State(hosts): State<Arc<[String]>>, request: Request, 
         return (StatusCode::FORBIDDEN, "Only the page's own form is accepted. Open the page again.").into_response();
     }
     (HEADERS, next.run(request).await).into_response()
-}
-
-fn is_loopback(asked: &Authority) -> bool {
-    let host = asked.host().trim_matches(['[', ']']);
-    host.eq_ignore_ascii_case("localhost") || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }

@@ -3,11 +3,11 @@
 use super::receipts::{RECEIPTS, UN, verify, with_receipt};
 use super::*;
 
-pub(super) const TWO: &str = "id,name,dob\nK1,Oskar Dravenne,1961-03-04\nK2,Ada Tern,\n";
+pub(super) const TWO: &str = "id,name,birth_date\nK1,Oskar Dravenne,1961-03-04\nK2,Ada Tern,\n";
 
 /// Screens since the last results, and replaces them. Returns the exit code, and the new, open and gone alerts.
 async fn next_day(home: &TempDir, last: &mut Value, customers: &str) -> Value {
-    let (exit, results) = with_receipt(home, customers, &format!("{STRICT} --since {}", receipt(last))).await;
+    let (exit, results) = with_receipt(home, customers, &format!("--since {}", receipt(last))).await;
     *last = results;
     json!([
         exit.code(),
@@ -29,15 +29,20 @@ pub(super) async fn first_day(home: &TempDir) -> (Value, Value) {
 }
 
 pub(super) async fn decide(home: &TempDir, verb: &str, hit: &Value) -> Exit {
-    comity(home, &format!("{verb} {} --receipts ~/receipts --by Ada --reason seen", hit["alert"].as_str().unwrap()))
-        .await
-        .0
+    comity(
+        home,
+        &format!("{verb} {} --receipts ~/receipts --key ~/key --by Ada --reason seen", hit["alert"].as_str().unwrap()),
+    )
+    .await
+    .0
 }
 
 #[tokio::test]
 async fn a_listing_and_a_changed_measure_are_new_once_and_an_annulled_entry_is_gone() {
     let (home, mut history) = published_with_history();
-    let last = &mut first_day(&home).await.0;
+    let (last, first_hit) = &mut first_day(&home).await;
+    assert_eq!(next_day(&home, last, TWO).await, json!([11, 0, 1, 0]), "nobody has decided the hit");
+    decide(&home, "confirm", first_hit).await;
     assert_eq!(next_day(&home, last, TWO).await, json!([0, 0, 1, 0]));
     let entry = list_person(&mut history, "TERN, Ada");
     republish(&home, &history);
@@ -65,7 +70,7 @@ async fn an_undone_dismissal_and_a_hit_without_an_id_are_new() {
         (&["dismiss"][..], [0, 0, 0, 0]),
         (&["dismiss --undo"], [10, 1, 0, 0]),
         (&["dismiss", "dismiss --undo"], [10, 1, 0, 0]),
-        (&[], [0, 0, 1, 0]),
+        (&[], [11, 0, 1, 0]),
     ] {
         for verb in verbs {
             decide(&home, verb, hit).await;
@@ -73,7 +78,7 @@ async fn an_undone_dismissal_and_a_hit_without_an_id_are_new() {
         assert_eq!(next_day(&home, last, TWO).await, json!(expected), "{verbs:?}");
     }
     assert_eq!(verify(&home, last, TWO, "--key ~/key").await.0, Exit::Ok);
-    for expected in [[10, 1, 1, 0], [0, 0, 2, 0]] {
+    for expected in [[10, 1, 1, 0], [11, 0, 2, 0]] {
         assert_eq!(next_day(&home, last, &format!("{TWO}K1,Oskar Dravenne,1961-03-04\n")).await, json!(expected));
     }
     assert!(last["customers"][0]["hits"][0]["open_since"].as_str() < last["since"]["at"].as_str());
@@ -106,7 +111,8 @@ async fn a_decision_on_an_alert_of_another_folder_warns() {
     let (home, other) = (published(), published());
     for (hit, is_unknown) in [(first_day(&home).await.1, false), (first_day(&other).await.1, true)] {
         let alert = hit["alert"].as_str().unwrap();
-        let said = comity(&home, &format!("confirm {alert} --receipts ~/receipts --by Ada --reason seen")).await.1;
+        let said =
+            comity(&home, &format!("confirm {alert} --receipts ~/receipts --key ~/key --by Ada --reason seen")).await.1;
         assert_eq!(said.err().contains("warning: no receipt in"), is_unknown, "{}", said.err());
     }
 }
@@ -114,7 +120,7 @@ async fn a_decision_on_an_alert_of_another_folder_warns() {
 #[tokio::test]
 async fn a_confirmed_hit_stays_a_hit_and_a_dismissed_certain_one_stays_in_the_summary() {
     let home = published();
-    let (hit, dismissals) = (&first_day(&home).await.1, home.path().join("receipts/dismissals.jsonl"));
+    let hit = &first_day(&home).await.1;
     let all_say = async |expected, words: &str| {
         for format in ["table", "csv", "jsonl", "html"] {
             let (exit, said) = screen(&home, TWO, &format!("{RECEIPTS} -o {format}")).await;
@@ -124,12 +130,8 @@ async fn a_confirmed_hit_stays_a_hit_and_a_dismissed_certain_one_stays_in_the_su
     };
     assert_eq!((decide(&home, "dismiss", hit).await, decide(&home, "confirm", hit).await), (Exit::Ok, Exit::Error));
     all_say(Exit::Ok, "CERTAIN BUT DISMISSED").await;
-    let dismissed = fs::read_to_string(&dismissals).unwrap();
     decide(&home, "dismiss --undo", hit).await;
     assert_eq!((decide(&home, "confirm", hit).await, decide(&home, "dismiss", hit).await), (Exit::Ok, Exit::Error));
-    assert!(!fs::read_to_string(&dismissals).unwrap().contains("confirmed"));
-    // As after a dismissal with 0.4.0, or a restore of that file.
-    fs::write(&dismissals, dismissed).unwrap();
     all_say(Exit::Hit, "Confirmed as true: 1 hit").await;
 }
 
@@ -142,9 +144,20 @@ async fn a_report_has_the_hash_of_its_receipt_keeps_text_as_text_and_tells_of_an
     let receipt =
         fs::read(fs::read_dir(home.path().join("receipts")).unwrap().next().unwrap().unwrap().path()).unwrap();
     let (page, hash) = (said.out(), hex::encode(comity_core::sha256(&receipt)));
-    for words in
-        [&hash, "agreed of", "column C (Agent)", "DRAVENNE, Oskar", "asset freeze", "so not cleared", "img src"]
-    {
+    for words in [
+        &hash,
+        &hex::encode(comity_core::sha256(customers.as_bytes())),
+        "It is proven as the list of",
+        "at position",
+        "is more than 7 days old",
+        "1 name, and 1 former entry",
+        "CW-",
+        "column C (Agent)",
+        "DRAVENNE, Oskar",
+        "asset freeze",
+        "so not cleared",
+        "img src",
+    ] {
         assert!(page.contains(words), "{words}: {page}");
     }
     assert!(exit == Exit::Hit && page.is_ascii() && !page.contains("<img") && !page.contains("<script"));

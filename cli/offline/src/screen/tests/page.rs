@@ -45,18 +45,40 @@ async fn a_form_gets_a_report_with_the_decisions_of_the_moment_or_the_cause_of_i
         for (fields, expected, words) in [
             (&[("customers", TWO)][..], 200, "1 dismissed"),
             (&[("name", "Oskar Dravenne"), ("birth_date", "4 March 1961"), ("id", "K1")], 200, "1 dismissed"),
-            (&[("name", "Ada Tern"), ("country", "")], 200, "SHA-256"),
+            (&[("name", "Ada Tern"), ("country", "")], 200, "outcome clear"),
+            (&[("name", "Oskar Dravenne")], 200, "Enter your number for the customer"),
+            (&[("customers", "Kunde,Ort\nAda Tern,Bonn\n")], 422, "%22Kunde%22%20%3D"),
             (&[("name", "Ada Tern"), ("country", "Atlantis")], 422, "value=\"Atlantis\""),
             (&[("customers", "a,b\n1,2\n")], 422, "ours.csv"),
             (&[("customers", "a,b\n1,Oskar Dravenne\n"), ("map", "b = 'name'")], 200, "1 customer to review"),
             (&[("customers", TWO), ("map", "")], 200, "1 dismissed"),
-            (&[("customers", TWO), ("map", "b = 'boss'")], 422, "not a map of columns: line 1"),
+            (&[("customers", TWO), ("map", "b = 'boss'")], 422, "line 1: unknown field: expected one of id, name"),
             (&[("customers", TWO), ("customers", TWO)], 400, "Nobody was screened"),
             (&[("customers", &"a".repeat((10 << 20) + 1))], 413, "more than 10 MB"),
         ] {
             let (status, page) = post(address, OWN, fields).await;
             assert!(status == expected && page.contains(words), "{words}: {page}");
         }
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_report_is_shown_again_and_saved_without_another_screening() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    serving(&home, RECEIPTS, async |address, _| {
+        let shown = post(address, OWN, &[("customers", TWO)]).await.1;
+        let start = shown.find("/reports/").unwrap();
+        let place = shown[start..].split("/report.html").next().unwrap();
+        let get = async |file: &str| exchange(address, &format!("GET {place}{file}"), OWN, "").await;
+        assert_eq!(get("").await.1, shown);
+        let saved = get("/report.html").await.1;
+        assert!(saved.contains("outcome hit"), "{saved}");
+        assert!(!saved.contains("href"), "{saved}");
+        assert!(get("/report.csv").await.1.contains("\"K2\",\"Ada Tern\",\"nothing found\""));
+        assert_eq!(get("0").await.0, 404);
+        assert_eq!(fs::read_dir(home.path().join("receipts")).unwrap().count(), 1);
     })
     .await;
 }

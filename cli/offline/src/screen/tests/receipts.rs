@@ -76,8 +76,10 @@ async fn a_false_alarm_stays_dismissed_until_the_customer_or_the_entry_changes()
     comity(&home, "key ~/key").await;
     let hit = with_receipt(&home, ONE, "").await.1["customers"][0]["hits"][0].clone();
     let dismiss = async |alert: &Value, more: &str| {
-        let line =
-            format!("dismiss {} --receipts ~/receipts --by Ada --reason namesake {more}", alert.as_str().unwrap());
+        let line = format!(
+            "dismiss {} --receipts ~/receipts --key ~/key --by Ada --reason namesake {more}",
+            alert.as_str().unwrap()
+        );
         comity(&home, &line).await.1.out()
     };
     assert!(dismiss(&hit["alert"], "").await.contains("is dismissed"));
@@ -109,10 +111,6 @@ async fn a_false_alarm_stays_dismissed_until_the_customer_or_the_entry_changes()
     history.decide(member("FR"), Motion::Merge { entry, into: hit["record"].as_str().unwrap().parse().unwrap() });
     republish(&home, &history);
     assert_eq!(with_receipt(&home, ONE, "").await.0, Exit::Hit);
-
-    let file = home.path().join("receipts/dismissals.jsonl");
-    fs::write(&file, format!("\u{feff}{}{{\r\n", fs::read_to_string(&file).unwrap())).unwrap();
-    assert!(screen(&home, ONE, RECEIPTS).await.1.err().contains("dismissals.jsonl: line 5"));
 }
 
 #[tokio::test]
@@ -141,8 +139,11 @@ async fn a_receipt_says_what_was_left_out_and_a_dismissal_covers_one_party() {
     );
     for (hit, left) in hits.iter().zip([2, 1, 0]) {
         let alert = hit["alert"].as_str().unwrap();
-        comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason namesake")).await;
-        assert_eq!(with_receipt(&home, ROW, "").await.1["customers"][0]["hits"].as_array().unwrap().len(), left);
+        comity(&home, &format!("dismiss {alert} --receipts ~/receipts --key ~/key --by Ada --reason namesake")).await;
+        assert_eq!(
+            with_receipt(&home, ROW, "--map ~/map").await.1["customers"][0]["hits"].as_array().unwrap().len(),
+            left
+        );
     }
 }
 
@@ -151,20 +152,25 @@ async fn a_customer_who_cannot_be_checked_is_dismissed_until_the_row_changes() {
     const ROWS: &str = "id,name,kind,Balance\nK1,Suharto,person,12\nK2,Ada Tern,person,0\n";
     let home = published();
     comity(&home, "key ~/key").await;
-    let (exit, results) = with_receipt(&home, ROWS, STRICT).await;
+    fs::write(home.path().join("map"), "Balance = 'varies'").unwrap();
+    let (exit, results) = with_receipt(&home, ROWS, "--map ~/map").await;
     assert_eq!(exit, Exit::Incomplete);
     let alert = results["customers"][0]["not_checked_alert"].as_str().unwrap();
     for format in ["table", "csv", "html"] {
-        assert!(screen(&home, ROWS, &format!("{RECEIPTS} -o {format}")).await.1.out().contains(alert), "{format}");
+        assert!(
+            screen(&home, ROWS, &format!("{RECEIPTS} --map ~/map -o {format}")).await.1.out().contains(alert),
+            "{format}"
+        );
     }
-    let said = comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason mononym")).await.1;
+    let said =
+        comity(&home, &format!("dismiss {alert} --receipts ~/receipts --key ~/key --by Ada --reason mononym")).await.1;
     assert_eq!(said.err(), "");
-    let (exit, results) = with_receipt(&home, &ROWS.replace("12", "13"), STRICT).await;
+    let (exit, results) = with_receipt(&home, &ROWS.replace("12", "13"), "--map ~/map").await;
     assert_eq!((exit, &results["counts"]["dismissed"]), (Exit::Ok, &json!(1)));
     assert_eq!(results["customers"][0]["not_checked"], "one_word");
-    let said = screen(&home, ROWS, &format!("{RECEIPTS} -o csv")).await.1.err();
+    let said = screen(&home, ROWS, &format!("{RECEIPTS} --map ~/map -o csv")).await.1.err();
     assert!(said.contains("NOT CHECKED BUT DISMISSED: 1 customer"), "{said}");
-    assert_eq!(with_receipt(&home, &ROWS.replace("Suharto", "Sukarno"), STRICT).await.0, Exit::Incomplete);
+    assert_eq!(with_receipt(&home, &ROWS.replace("Suharto", "Sukarno"), "--map ~/map").await.0, Exit::Incomplete);
 }
 
 #[tokio::test]
@@ -174,7 +180,7 @@ async fn a_file_without_a_column_of_names_clears_nobody_after_its_hits_are_dismi
     comity(&home, "key ~/key").await;
     let results = with_receipt(&home, ROWS, "").await.1;
     let alert = results["customers"][0]["hits"][0]["alert"].as_str().unwrap();
-    comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason namesake")).await;
+    comity(&home, &format!("dismiss {alert} --receipts ~/receipts --key ~/key --by Ada --reason namesake")).await;
     assert_eq!(screen(&home, ROWS, RECEIPTS).await.0.code(), 1);
 }
 
@@ -208,36 +214,21 @@ async fn an_older_matchers_receipt_is_verified_if_its_customers_and_hits_are_the
     }
 }
 
-/// Version 0.6.0 wrote these receipts and decisions. It took `Our reference` for an id, and `shipName` for no name.
+/// Versions 0.6.0 and 0.7.0 wrote these receipts. They took `Company` for a kind, and `shipName` for no name.
 #[tokio::test]
-async fn receipts_from_before_references_are_verified_and_a_printed_map_keeps_their_decisions() {
+async fn an_earlier_receipt_is_verified_if_its_rows_read_the_same_and_else_names_its_program() {
     const TESTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/screen/tests");
     let home = tempfile::tempdir().unwrap();
     fs::write(home.path().join("key"), comity_screen::ReceiptKey::file_text([7; 32])).unwrap();
-    let options =
-        |file: &str| format!("--customers {TESTS}/matcher-3/{file}.csv --list ftm:{TESTS}/matcher-1/list.json");
-    for file in ["customers", "orders"] {
-        let (exit, said) =
-            comity(&home, &format!("verify {TESTS}/matcher-3/{file}.jsonl --key ~/key {}", options(file))).await;
-        assert_eq!(exit, Exit::Ok, "{}", said.err());
+    for (file, expected, words) in [
+        ("matcher-3/customers", Exit::Error, "repeat this with comity 0.6.0"),
+        ("matcher-3/orders", Exit::Error, "repeat this with comity 0.6.0"),
+        ("matcher-4/accounts", Exit::Ok, "VERIFIED"),
+        ("matcher-4/payers", Exit::Ok, "VERIFIED"),
+    ] {
+        let options = format!("--key ~/key --customers {TESTS}/{file}.csv --list ftm:{TESTS}/matcher-1/list.json");
+        let (exit, said) = comity(&home, &format!("verify {TESTS}/{file}.jsonl {options}")).await;
+        assert_eq!(exit, expected, "{file}: {}", said.err());
+        assert!((said.out() + &said.err()).contains(words), "{file}: {}", said.err());
     }
-
-    fs::create_dir(home.path().join("receipts")).unwrap();
-    for file in ["dismissals.jsonl", "confirmations.jsonl"] {
-        fs::copy(format!("{TESTS}/matcher-3/{file}"), home.path().join("receipts").join(file)).unwrap();
-    }
-    let daily = format!("{} {RECEIPTS} --since {TESTS}/matcher-3/customers.jsonl", options("customers"));
-    let (exit, said) = comity(&home, &daily).await;
-    let said = said.out();
-    assert_eq!(exit, Exit::Hit);
-    assert!(said.contains("4 customers: 3 possible, 1 NOT CHECKED.\nLAPSED: 4 earlier decisions"), "{said}");
-    let after_advice = said.split_once("never for payments:\n").unwrap().1;
-    let map = Vec::from_iter(after_advice.lines().take_while(|line| line.starts_with('"'))).join("\n");
-    fs::write(home.path().join("map.toml"), map).unwrap();
-
-    let (exit, said) = comity(&home, &format!("{daily} --map ~/map.toml")).await;
-    let said = said.out();
-    assert_eq!(exit, Exit::Ok, "{said}");
-    assert!(said.contains("4 customers: 1 possible, 3 dismissed.\nConfirmed as true: 1 hit."), "{said}");
-    assert!(!said.contains("LAPSED"), "{said}");
 }

@@ -12,20 +12,29 @@ pub(super) async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnc
         let shown: Value = wait_until("the address", async || serde_json::from_str(&said.out())).await;
         test(shown["address"].as_str().unwrap().trim_start_matches("http://"), &said).await;
     };
-    let arguments = arguments(home, &format!("--serve 127.0.0.1:0 {FOLDER} {options} -o json"));
+    let arguments = arguments(home, &format!("--serve 127.0.0.1:0 {FOLDER} {ANY_AGE} {options} -o json"));
     tokio::select! {
         _ = crate::run(arguments, &mut output) => panic!("{}", said.err()),
         () = tested => {}
     }
 }
 
-/// Returns the status and the body of the answer.
+/// Returns the status and the body of the answer, after a redirection that of the next one.
 pub(super) async fn exchange(address: &str, request: &str, headers: &str, body: &str) -> (u16, String) {
-    let (mut stream, mut answer) = (tokio::net::TcpStream::connect(address).await.unwrap(), String::new());
+    let mut answer = whole_answer(address, request, headers, body).await;
+    if let Some(place) = answer.strip_prefix("HTTP/1.0 303").and_then(|rest| rest.split_once("location: ")) {
+        answer = whole_answer(address, &format!("GET {}", place.1.lines().next().unwrap()), headers, "").await;
+    }
+    (answer[9..12].parse().unwrap(), answer.split_once("\r\n\r\n").unwrap().1.to_owned())
+}
+
+async fn whole_answer(address: &str, request: &str, headers: &str, body: &str) -> String {
+    let mut stream = tokio::net::TcpStream::connect(address).await.unwrap();
     let request = format!("{request} HTTP/1.0\r\n{headers}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
     stream.write_all(request.as_bytes()).await.unwrap();
+    let mut answer = String::new();
     stream.read_to_string(&mut answer).await.unwrap();
-    (answer[9..12].parse().unwrap(), answer.split_once("\r\n\r\n").unwrap().1.to_owned())
+    answer
 }
 
 async fn ask(address: &str, request: &str, body: &str) -> (u16, Value) {
@@ -134,6 +143,12 @@ async fn a_request_for_another_host_is_refused() {
         serving(&published(), hosts, async |address, _| assert_eq!(ask(address, "GET /catalog", "").await.0, expected))
             .await;
     }
+    serving(&published(), "", async |address, _| {
+        for (host, expected) in [("localhost:8", 200), ("[::1]", 200), ("pages.example", 421)] {
+            assert_eq!(exchange(address, "GET /catalog", &format!("Host: {host}"), "").await.0, expected, "{host}");
+        }
+    })
+    .await;
 }
 
 #[tokio::test]

@@ -33,6 +33,30 @@ const HEADERS: [&str; 24] = [
     "Kunde",
     "",
 ];
+const UNDECLARED: [&str; 20] = [
+    "Customer No",
+    "Customer Name",
+    "First Name",
+    "Surname",
+    "Consignee",
+    "Consignee DOB",
+    "Company Name",
+    "Owner",
+    "Owner DOB",
+    "Alias",
+    "Maiden Name",
+    "Type",
+    "DOB",
+    "Nationality",
+    "Passport",
+    "Beneficiary IBAN",
+    "Narrative",
+    "Vessel",
+    "Amount",
+    "Kunde",
+];
+const OTHER_CELLS: [&str; 8] =
+    ["Helga Brandt", "Oskar Dravenne", "Brandt", "1994-07-02", "person", "company", "DE", ""];
 const LISTED: [&str; 7] =
     ["Oskar Dravenne", "DRAVENE, Oscar", "Zarvand Solvents", "QORVEX", "MV Silver Tern", "KLMRSYDA", "9074729"];
 const TEXTS: [&str; 5] = ["{}", "DONATION FOR {}", "{} Trust", "Invoice 4471 on behalf of {} for May", "/ACC/{}/12"];
@@ -82,6 +106,29 @@ proptest! {
         };
         prop_assert!(due.is_subset(&records(answers(&bytes, &[]))), "{rows:?}");
     }
+
+    /// The declared party is the listed man's namesake, whom its date of birth and its kind exclude.
+    #[test]
+    fn no_renaming_reordering_or_adding_of_undeclared_columns_removes_a_hit_of_a_text(
+        (listed, text) in (select(&LISTED[..]), select(&TEXTS[..])),
+        headers in prop::sample::subsequence(UNDECLARED.to_vec(), 1..7).prop_shuffle(),
+        others in prop::collection::vec(select(&OTHER_CELLS[..]), 6),
+        order in Just(Vec::from_iter(0..9usize)).prop_shuffle(),
+        has_declared_party in any::<bool>(),
+    ) {
+        let text = text.replace("{}", listed);
+        let alone = CustomerRow { parties: vec![Party::text(text.clone())], ..Default::default() };
+        let due = records(vec![SCREENING.answer(alone)]);
+        let mut columns = Vec::from_iter(headers.into_iter().zip([text.as_str()].into_iter().chain(others)));
+        let mut map = Vec::new();
+        if has_declared_party {
+            columns.extend([("Wer", "Oskar Dravenne"), ("Wann", "1994-07-02"), ("Was", "person")]);
+            map.extend([("Wer", "name"), ("Wann", "birth_date"), ("Was", "kind")]);
+        }
+        let (header, row): (Vec<&str>, Vec<&str>) = order.iter().filter_map(|at| columns.get(*at).copied()).unzip();
+        let file = [header, row].map(|line| comity_core::csv::row(line, ',') + "\n").concat();
+        prop_assert!(due.is_subset(&records(answers(file.as_bytes(), &map))), "{file}");
+    }
 }
 
 #[test]
@@ -90,29 +137,31 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
         ("id,name,Reference\n1,Helga Brandt,Oskar Dravenne", &["p C"][..]),
         ("Type,Company\ncompany,M/V Silver Tern", &["v -"]),
         ("Company,Type\nDONATION FOR QORVEX,12", &["o -"]),
-        ("Company,Type\nFREIGHT FOR CARGO SUCCESS,12", &["s A"]),
-        ("Name,Type,Company\nHelga Brandt,person,FREIGHT FOR CARGO SUCCESS", &["s C"]),
+        ("Company,Type\nFREIGHT FOR CARGO SUCCESS,12", &["s -"]),
+        ("company.name,Type\nFREIGHT FOR CARGO SUCCESS,12", &["s A"]),
+        ("Name,Type,Company\nHelga Brandt,person,FREIGHT FOR CARGO SUCCESS", &["s -"]),
         ("Type,Account Holder 2,Type,Company Name\ncompany,Zarvand Solvent,person,Tern Air", &["c -"]),
         ("id,name\n9074729,Helga Brandt", &["v A"]),
         ("name,Billing,Delivery\nHelga Brandt,Oskar Dravenne,Oskar Dravenne", &["p B"]),
         ("name,Account Title,Mail\nOskar Dravenne,\"DRAVENNE, Mr Oskar savings\",oskar.dravenne@example.org", &["p -"]),
         ("name,Account Name,Short Name\nOskar Dravenne,MR O DRAVENNE,DRAVENNE O", &["p -"]),
         ("name,identifier\nTern Ltd,KLMRSYDA001", &["b -"]),
-        ("name,DOB,Account Name\nOskar Dravenne,1994,Oskar Dravenne", &[]),
-        ("name,DOB,Account Name\nIvo Oskar Dravenne,1994,Oskar Dravenne", &["p C"]),
+        ("name,holder.birth_date,Account Name\nOskar Dravenne,1994,Oskar Dravenne", &["p C"]),
+        ("name,birth_date,aliases\nOskar Dravenne,1994,Oskar Dravenne", &[]),
+        ("name,holder.birth_date,Account Name\nIvo Oskar Dravenne,1994,Oskar Dravenne", &["p C"]),
         ("name,IMO,Remark\nTern,9074729,IMO 9074729", &["v -"]),
         ("name,Details 2,Details 1\nHelga Brandt,SOLVENTS FZE 12,PAID FOR ZARVAND", &["c C+B"]),
         ("Payment Details 1,Payment Details 2\nPAY THRU KLMR,SYDA", &["b A+B"]),
         ("name,Line 1,Line 2\nHelga Brandt,Oskar Dravenne,Homs", &["p B"]),
         ("name,Nombre,Apellido\nTern Ltd,Oskar,Dravenne", &["p B+C"]),
         ("First Name,Last Name,Maiden Name,DOB\nOskar,Brandt,Dravenne,1955", &["p -"]),
-        ("First Name,Last Name,Former Name,DOB\nOskar,Brandt,Dravenne,1994", &[]),
+        ("given_names,family_name,aliases,birth_date\nOskar,Brandt,Dravenne,1994", &[]),
         ("name,Voornaam,Born on,Achternaam\nTern Ltd,Oskar,1955,Dravenne", &["p B+D"]),
         ("K3,Oskar,Dravenne\nid,name\n1,Helga Brandt", &["p B+C"]),
         ("K3,for Zarvand,Solvents 12\nid,name\n1,Helga Brandt", &["c A+B+C"]),
         ("id,name,Reference 1,Reference 2\n1,Helga Brandt,goods of Zarvand,Solvents 12", &["c C+D"]),
         ("name,Info 1,Info 2,Agent\nAda Tern,pay 1 Oskar,Dravenne 2,Oscar Dravene", &["p D", "p B+C"]),
-        ("name,DOB,Guarantor,Guarantor born\nOskar Dravenne,1994,Oskar Dravenne,3.4.1955", &["p C"]),
+        ("name,holder.birth_date,Guarantor,Guarantor born\nOskar Dravenne,1994,Oskar Dravenne,3.4.1955", &["p C"]),
         ("First Name,Last Name,Surname at Birth\nOskar,Brandt,Meier; née Dravenne", &["p -"]),
         ("Consignee,Vessel,Status\nTern Ltd,Success,Success", &["s B"]),
         ("Consignee,Carrier Name,Result\nTern Ltd,Success,Success", &["s B"]),
@@ -120,7 +169,6 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
         ("name,Memo,Purpose\nTern Ltd,PP*XXOSKARDRAVENNEXX,rent for Oscar Dravene", &["p B", "p C"]),
         ("name,Memo\nOscar Dravene,PP*XXOSKARDRAVENNEXX", &["p -", "p B"]),
         ("name,text\nOskar Dravenne,PP*XXOSKARDRAVENNEXX", &["p -"]),
-        ("name,DOB,Mail\nOskar Dravenne,1994,droskardravennexx@example.org", &[]),
         ("name,Memo\nKar Ven,PP*XXOSKARDRAVENNEXX", &["p B"]),
         ("orderID,shipName,shipCity\n1,Zarvand Solvent,Lyon", &["c -"]),
         ("Customer Oskar Dravenne\nid,name\n1,Helga Brandt", &["p A"]),
@@ -153,19 +201,23 @@ fn two_stray_quotes_swallow_nobody() {
 }
 
 #[test]
-fn a_further_cell_changes_only_the_codes_of_its_own_hits() {
+fn a_code_covers_every_cell_but_those_that_vary() {
     let key: ReceiptKey = ReceiptKey::file_text([7; 32]).parse().unwrap();
-    let codes = |further: &str| {
-        let file = format!("id,name,Maiden Name,Remark,Balance\n1,Oskar Dravenne,{further}");
-        let answer = answers(file.as_bytes(), &[]).remove(0);
-        let customer = key.customer(answer.own_id.as_deref(), &answer);
-        (customer, Vec::from_iter(key.alerts(customer, &answer)))
+    let codes = |header: &str, cells: &str| {
+        let map = [("Remark", "varies"), ("Clerk", "ignore")];
+        let answer = answers(format!("id,name,{header}\n1,Oskar Dravenne,{cells}").as_bytes(), &map).remove(0);
+        (key.row(&answer) == key.customer(Some("1"), &answer), Vec::from_iter(key.alerts(key.row(&answer), &answer)))
     };
-    let (row, plain) = codes(",,");
-    let (same_row, with_cell) = codes("Brandt,Rent for Oscar Dravene,12");
-    assert_eq!((same_row, with_cell.len(), with_cell[0]), (row, 2, plain[0]));
-    assert_eq!(codes("Brandt,Rent for Oscar Dravene,13").1, with_cell);
-    assert_ne!(codes("Brandt,Fees for Oscar Dravene,12").1[1], with_cell[1]);
+    const HEADER: &str = "Town,country,Clerk,Remark";
+    assert!(codes(HEADER, ",DE,,Rent").0, "a row without further cells keeps the code of earlier versions");
+    let seen = codes(HEADER, "Bonn,Atlantis,Ada,Rent").1;
+    assert_eq!(codes("Remark,Clerk,country,Town,Empty", "Fees,Ada,Atlantis,Bonn,").1, seen);
+    for other in ["Homs,Atlantis,Ada,Rent", ",Atlantis,Ada,Rent", "Bonn,Lemuria,Ada,Rent", "Bonn,Atlantis,Ivo,Rent"] {
+        assert_ne!(codes(HEADER, other).1, seen, "{other}");
+    }
+    let with_hit = codes(HEADER, "Bonn,Atlantis,Ada,Rent for Oskar Dravenne").1;
+    assert_eq!((with_hit.len(), with_hit[0]), (2, seen[0]));
+    assert_ne!(codes(HEADER, "Bonn,Atlantis,Ada,Fees for Oskar Dravenne").1[1], with_hit[1]);
 }
 
 #[test]
@@ -174,7 +226,7 @@ fn a_row_that_is_no_customer_keeps_its_code_while_all_its_cells_stay() {
     let code = |rows: &str| {
         let answer = answers(format!("{rows}\nid,name\n1,Helga Brandt").as_bytes(), &[]).remove(0);
         assert!(answer.identifies(&answer.hits[0]));
-        key.alerts(key.customer(answer.own_id.as_deref(), &answer), &answer).next().unwrap()
+        key.alerts(key.row(&answer), &answer).next().unwrap()
     };
     assert_eq!(code("B1,Homs\nB2,Oskar Dravenne"), code("B2,Oskar Dravenne"));
     assert_ne!(code("B3,Oskar Dravenne"), code("B2,Oskar Dravenne"));

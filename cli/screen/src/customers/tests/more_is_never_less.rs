@@ -86,10 +86,7 @@ proptest! {
         let mut wider = columns.clone();
         wider.insert(places[3].index(columns.len() + 1), added.clone());
         let mut more = vec![table(&wider).into_bytes()];
-        // Only a party with a role says whose its date is.
-        let born = headers[0].split('|').nth(1).filter(|it| it.starts_with(['O', 'H']) || it.starts_with("Dir"));
-        // A further cell that repeats a party's name is that party, with its date.
-        let born = born.filter(|_| !names[1..].contains(&names[0]));
+        let born = headers[0].split('|').nth(1).filter(|it| !it.is_empty());
         wider.extend(born.map(|header| (header.to_owned(), "1994".to_owned())));
         more.push(table(&wider).into_bytes());
         if let Some((_, cell)) = columns.iter_mut().find(|(_, cell)| NAMES[..3].contains(&cell.as_str())) {

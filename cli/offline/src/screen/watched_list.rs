@@ -28,7 +28,8 @@ pub(super) struct WatchedList {
     pub(super) list: List,
     /// What it had before its present contents.
     former: Vec<Content>,
-    warning: Option<String>,
+    /// What was printed when its proof was checked.
+    pub(super) about_proof: Vec<String>,
     /// What the last attempt to read saw, and what the last look saw.
     tried: Seen,
     looked: Seen,
@@ -46,8 +47,8 @@ impl WatchedList {
     pub(super) async fn open(source: Source, session: &mut Session<'_>) -> Result<Self, Failure> {
         let now = comity_system::now();
         let seen = source.look(now);
-        let (list, warning) = source.read(None, now, session).await?;
-        Ok(Self { source, list, former: Vec::new(), warning, tried: seen.clone(), looked: seen, failure: None })
+        let (list, about_proof) = source.read(None, now, session).await?;
+        Ok(Self { source, list, former: Vec::new(), about_proof, tried: seen.clone(), looked: seen, failure: None })
     }
 
     /// Returns whether the list was read again. Files that have changed since the last call may still be written, and are left alone.
@@ -62,10 +63,10 @@ impl WatchedList {
         }
         self.tried = seen;
         match self.source.read(Some((&self.list, &self.former)), now, session).await {
-            Ok((list, warning)) => {
+            Ok((list, about_proof)) => {
                 let before = std::mem::replace(&mut self.list, list).info.content;
                 self.former.extend((before != self.list.info.content).then_some(before));
-                self.warning = warning;
+                self.about_proof = about_proof;
                 self.failure = None;
             }
             Err(failure) => {
@@ -83,11 +84,7 @@ impl WatchedList {
     }
 
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
-        self.failure
-            .iter()
-            .map(|(warning, _)| warning.clone())
-            .chain(self.warning.clone())
-            .chain(self.list.info.warnings())
+        self.failure.iter().map(|(warning, _)| warning.clone()).chain(self.list.info.warnings())
     }
 }
 
@@ -100,7 +97,7 @@ impl Source {
         Seen { files: FileTimes::of(&files), day: now.to_jiff().as_second() / 86_400 }
     }
 
-    /// `served` is the list in use, with its former contents. Also returns a warning about the files.
+    /// `served` is the list in use, with its former contents. Also returns what was printed about its proof.
     ///
     /// INVARIANT: a served list is never replaced by an earlier position, or by a file that may be an earlier one.
     async fn read(
@@ -108,7 +105,7 @@ impl Source {
         served: Option<(&List, &[Content])>,
         now: Timestamp,
         session: &mut Session<'_>,
-    ) -> Result<(List, Option<String>), Failure> {
+    ) -> Result<(List, Vec<String>), Failure> {
         let refused = |path: &PathBuf, problem: &str| {
             Failure::error(format!("{} {problem}", path.display()))
                 .next("fetch it again; if it is right, restart this service")
@@ -120,8 +117,12 @@ impl Source {
                 if served.is_some_and(|(served, _)| !continues(entries.proven(), &served.info.content)) {
                     return Err(refused(&dir, "is older, or has another history"));
                 }
-                accept_as_current(session, &dir, &entries, older)?;
-                off_thread(move || (List::agreed(entries.proven(), now), entries.warning(&dir))).await
+                session.output.record_notes();
+                let accepted = accept_as_current(session, &dir, &entries, older);
+                entries.warning(&dir).iter().for_each(|warning| session.output.note(&format!("warning: {warning}")));
+                let about_proof = session.output.recorded_notes();
+                accepted?;
+                off_thread(move || (List::agreed(entries.proven(), now), about_proof)).await
             }
             Self::File(file) => {
                 let path = file.path.clone();
@@ -129,7 +130,7 @@ impl Source {
                 let list = off_thread(move || lists::read(&file, now)).await??;
                 match served.and_then(|(served, former)| setback(&list, served, former, is_official)) {
                     Some(problem) => Err(refused(&path, &problem)),
-                    None => Ok((list, None)),
+                    None => Ok((list, Vec::new())),
                 }
             }
         }
