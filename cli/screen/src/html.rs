@@ -18,7 +18,7 @@ use crate::party::Party;
 use crate::receipt::WrittenReceipt;
 use crate::screening::Screening;
 use crate::tally::Tally;
-use crate::words::{country_name, record_in_words, spaced};
+use crate::words::{country_name, member_name, record_in_words, spaced};
 
 /// The most values of one field that are shown.
 const VALUES_MAX: usize = 12;
@@ -184,7 +184,8 @@ impl HitSection<'_> {
 
     fn legal_acts(&self) -> BTreeSet<String> {
         let acts = self.hit.entry.measures.iter().filter_map(|it| Some((it.state, it.legal_act.as_ref()?)));
-        acts.map(|(state, act)| state.map_or_else(|| act.clone(), |state| format!("{state}: {act}"))).collect()
+        acts.map(|(state, act)| state.map_or_else(|| act.clone(), |state| format!("{}: {act}", member_name(state))))
+            .collect()
     }
 }
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use comity_core::citation::{citation, list_name, official_number};
-use comity_core::counted;
 use comity_core::export::KnownAs;
 use comity_core::subject::{CountryCode, Name, Slug, SourceRecord, state_name};
+use comity_core::{MemberId, counted};
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
 
@@ -17,11 +17,7 @@ use crate::lists::{Entry, ListInfo};
 impl ListInfo {
     /// Its name in a sentence.
     pub(crate) fn title(&self) -> String {
-        match self.list.as_str() {
-            SourceRecord::AGREED => "the agreed list".to_owned(),
-            Self::OWN => "your own list".to_owned(),
-            official => format!("the list “{}”", list_name(official)),
-        }
+        list_title(&self.list)
     }
 
     /// Its name and date.
@@ -83,6 +79,19 @@ impl ListInfo {
         let notes = self.taken_out.notes("read, too", "read, too").into_iter().chain(self.notes.clone());
         warnings.into_iter().flatten().chain(notes.map(move |note| format!("{title}: {note}")))
     }
+}
+
+/// The name of a list in a sentence.
+pub(crate) fn list_title(list: &str) -> String {
+    match list {
+        SourceRecord::AGREED => "the agreed list".to_owned(),
+        ListInfo::OWN => "your own list".to_owned(),
+        official => format!("the list “{}”", list_name(official)),
+    }
+}
+
+pub(crate) fn member_name(state: MemberId) -> String {
+    state_name(state.as_str()).unwrap_or(state.as_str()).to_owned()
 }
 
 pub(crate) fn former_entries(count: u64) -> String {
@@ -212,14 +221,23 @@ impl PartyName {
 }
 
 impl Entry {
-    /// Each state's measures. States with the same are named together.
+    /// Each state's measures, under its code. States with the same are named together.
     pub fn measures_in_words(&self) -> String {
+        self.measures_under(|state| state.to_string())
+    }
+
+    /// The same under the names of the states.
+    pub(crate) fn measures_with_names(&self) -> String {
+        self.measures_under(member_name)
+    }
+
+    fn measures_under(&self, state_in_words: fn(MemberId) -> String) -> String {
         let mut states = BTreeMap::<String, Vec<String>>::new();
         for measure in &self.measures {
             let imposes = measure.imposes.iter().map(spaced).collect::<Vec<_>>().join(", ");
             let imposes = if imposes.is_empty() { "see the list itself" } else { &imposes };
             let begins = measure.begins.map(|day| format!(", not in force before {day}")).unwrap_or_default();
-            let state = measure.state.map_or_else(|| self.list.to_string(), |state| state.to_string());
+            let state = measure.state.map_or_else(|| list_title(self.list.as_str()), state_in_words);
             let same = states.entry(format!("{imposes}{begins}")).or_default();
             same.extend((!same.contains(&state)).then_some(state));
         }

@@ -8,6 +8,7 @@ use comity_core::edtf::PartialDate;
 use serde::{Deserialize, Serialize};
 
 use crate::list_version::{Content, ListVersion};
+use crate::words::list_title;
 
 /// More of a loss is no ordinary change.
 const LOSS_MAX_PERCENT: u64 = 5;
@@ -59,7 +60,7 @@ impl Extent {
             due.customers = self.customers;
         }
         for (name, before) in &self.lists {
-            if let Some(loss) = before.loss(name, now.lists.get(name)) {
+            if let Some(loss) = before.loss(&list_title(name), now.lists.get(name)) {
                 losses.push(loss);
                 due.lists.insert(name.clone(), *before);
             }
@@ -70,7 +71,7 @@ impl Extent {
 
 impl ListExtent {
     fn loss(&self, name: &str, now: Option<&Self>) -> Option<String> {
-        let Some(now) = now else { return Some(format!("the list {name} is missing")) };
+        let Some(now) = now else { return Some(format!("{name} is missing")) };
         match (self.date.zip(now.date), self.position.zip(now.position)) {
             (_, Some((before, after))) if after < before => {
                 Some(format!("{name} is at position {after}, and was at {before} before"))

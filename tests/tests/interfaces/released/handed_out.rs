@@ -71,7 +71,9 @@ fn unseal_decisions(results: &mut Value) -> bool {
         }
         customer.insert("hits".to_owned(), hits.into());
     }
-    results["screening"].as_object_mut().unwrap().remove("matcher");
+    if let Some(screening) = results.get_mut("screening") {
+        screening.as_object_mut().unwrap().remove("matcher");
+    }
     if has_decisions {
         results.as_object_mut().unwrap().remove("counts");
     }

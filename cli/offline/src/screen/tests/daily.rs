@@ -98,7 +98,9 @@ async fn lost_customers_and_lists_are_warned_of_and_an_edited_receipt_is_refused
     let results = with_receipt(&home, TWO, &format!("--list un-xml:{UN}")).await.1;
     let since = format!("{RECEIPTS} --since {} -o csv", receipt(&results));
     let said = screen(&home, "id,name\nK2,Ada Tern\n", &since).await.1.err();
-    for words in ["customers have dwindled from 2 to 1", "the list un-sc is missing", "Gone: H", "is missing or"] {
+    for words in
+        ["customers have dwindled from 2 to 1", "the list “UN Security Council” is missing", "Gone: H", "is missing or"]
+    {
         assert!(said.contains(words), "{words}: {said}");
     }
     assert!(screen(&home, TWO, &since).await.1.out().contains("still open"));
