@@ -2,7 +2,7 @@
 //! true hits. Lines are only added, and the last one about an alert counts.
 //!
 //! INVARIANT: only a sealed line counts. Its seal is a keyed hash of it and of all lines before it, and receipts name
-//! the last seal. So without the key, nobody can add, change or remove a decision unnoticed.
+//! the last seal. So without the key, nobody can add or change a decision, or remove one that a receipt names.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -27,6 +27,10 @@ pub struct Decisions {
     in_force: BTreeMap<(DecisionKind, Alert), Decision>,
     /// Those without a seal that were neither taken back nor made again.
     unsealed: BTreeMap<(DecisionKind, Alert), Decision>,
+    /// Today's code of each earlier code whose decision was renewed. Filed results still have the earlier one.
+    renewed: BTreeMap<(DecisionKind, Alert), Alert>,
+    /// The alerts with a sealed line, even one that takes a decision back.
+    decided: BTreeSet<Alert>,
     /// How often a dismissal of each alert was taken back.
     undone: BTreeMap<Alert, u32>,
     seals: BTreeSet<Hex32>,
@@ -87,7 +91,9 @@ impl Decisions {
         let mut known = Self::default();
         let earlier = kind.other();
         known.read_file(folder, key, earlier, named)?;
-        let contradicts = |it: &&Decision| it.says(kind) == Some(true) && known.get(earlier, it.alert).is_some();
+        let contradicts = |it: &&Decision| {
+            it.says(kind) == Some(true) && known.get(earlier, known.todays_code(earlier, it.alert)).is_some()
+        };
         if let Some(line) = lines.iter().find(contradicts) {
             return Err(DecisionsError::Contradicts { alert: line.alert, earlier });
         }
@@ -116,6 +122,11 @@ impl Decisions {
     /// The decisions without a seal, which clear nobody.
     pub(crate) fn unsealed(&self) -> &BTreeMap<(DecisionKind, Alert), Decision> {
         &self.unsealed
+    }
+
+    /// The alerts about which somebody has sealed anything.
+    pub(crate) fn decided(&self) -> &BTreeSet<Alert> {
+        &self.decided
     }
 
     pub(crate) fn undone_dismissals(&self, alert: Alert) -> Option<u32> {
@@ -161,8 +172,12 @@ impl Decisions {
         }
     }
 
+    fn todays_code(&self, kind: DecisionKind, alert: Alert) -> Alert {
+        self.renewed.get(&(kind, alert)).copied().unwrap_or(alert)
+    }
+
     fn is_changed_by(&self, kind: DecisionKind, line: &Decision) -> bool {
-        let alert = (kind, line.alert);
+        let alert = (kind, self.todays_code(kind, line.alert));
         let is_in_force = self.in_force.contains_key(&alert);
         match line.says(kind) {
             Some(true) => !is_in_force,
@@ -182,11 +197,17 @@ impl Decisions {
         self.last_seals.set(kind, seal);
         if let Some(renewal) = &line.renews {
             self.unsealed.remove(&(kind, renewal.alert));
+            self.renewed.insert((kind, renewal.alert), line.alert);
         }
         if is_decided {
+            self.decided.insert(line.alert);
             self.in_force.insert(alert, line);
-        } else if self.in_force.remove(&alert).is_some() && kind == DecisionKind::Dismissal {
-            *self.undone.entry(line.alert).or_default() += 1;
+            return;
+        }
+        let code = self.todays_code(kind, line.alert);
+        self.decided.insert(code);
+        if self.in_force.remove(&(kind, code)).is_some() && kind == DecisionKind::Dismissal {
+            *self.undone.entry(code).or_default() += 1;
         }
     }
 }

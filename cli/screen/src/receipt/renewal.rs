@@ -31,6 +31,8 @@ pub struct Renewal {
     by_customer: BTreeMap<u64, Vec<Alert>>,
     /// The lists that are exactly those of the receipt.
     same_lists: BTreeSet<String>,
+    /// Today's codes that were decided after the upgrade.
+    decided: BTreeSet<Alert>,
     customers_then: u64,
     customers_now: u64,
     not_in_receipt: usize,
@@ -88,6 +90,8 @@ pub enum NotRenewed {
     NotIdentified,
     #[error("the hit is certain now, and was not then")]
     NowCertain,
+    #[error("somebody has decided its alert since")]
+    DecidedSince,
 }
 
 #[derive(Debug, Serialize)]
@@ -139,6 +143,7 @@ impl Renewal {
         Ok(Self {
             not_in_receipt: decisions.unsealed().len() - waiting.len(),
             same_lists: same_lists.map(|list| list.list.clone()).collect(),
+            decided: decisions.decided().clone(),
             key: receipt.key,
             waiting,
             by_customer,
@@ -209,6 +214,9 @@ impl Renewal {
         all.sort_by_key(|(_, waiting)| waiting.position);
         for (code, waiting) in all {
             match waiting.renewed(Renewed { alert: code, by: by.to_owned(), at }) {
+                Ok(renewed) if self.decided.contains(&renewed.decision.alert) => {
+                    not_renewed.insert(code, NotRenewed::DecidedSince);
+                }
                 Ok(renewed) => renewable.push(renewed),
                 Err(cause) => not_renewed.extend([(code, cause)]),
             }

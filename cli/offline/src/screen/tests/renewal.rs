@@ -71,3 +71,26 @@ async fn the_hits_of_an_earlier_receipt_are_not_new() {
     let said = comity(&home, &format!("{inputs} {RECEIPTS} --since ~/receipts/receipt-0.jsonl")).await.1.out();
     assert!(said.contains("3 new, 1 still open, 0 gone"), "{said}");
 }
+
+#[tokio::test]
+async fn a_decision_that_was_made_after_the_upgrade_stays_and_the_others_are_renewed() {
+    let (home, inputs) = kept("matcher-5", "customers");
+    let results = comity(&home, &format!("{inputs} {RECEIPTS} -o jsonl")).await.1.out();
+    let first: serde_json::Value = serde_json::from_str(results.lines().find(|it| it.contains("K1")).unwrap()).unwrap();
+    let alert = first["hits"][0]["alert"].as_str().unwrap();
+    assert_eq!(comity(&home, &format!("confirm {alert} {RECEIPTS} --by Ada --reason Him")).await.0, Exit::Ok);
+    let (exit, said) = renew(&home, &format!("{inputs} --yes")).await;
+    assert_eq!(exit, Exit::Ok, "{said}");
+    assert!(said.contains("somebody has decided its alert since"), "{said}");
+    assert!(said.contains("Sealed 1 decision"), "{said}");
+}
+
+#[tokio::test]
+async fn the_code_in_filed_results_takes_a_renewed_dismissal_back() {
+    let (home, inputs) = kept("matcher-5", "customers");
+    assert_eq!(renew(&home, &format!("{inputs} --yes")).await.0, Exit::Ok);
+    let decision = format!("HBAE549E7B5403C3C54E2 {RECEIPTS} --by Ada --reason Him");
+    assert_eq!(comity(&home, &format!("confirm {decision}")).await.0, Exit::Error);
+    assert!(comity(&home, &format!("dismiss --undo {decision}")).await.1.out().contains("is a hit again"));
+    assert!(comity(&home, &format!("{inputs} {RECEIPTS}")).await.1.out().contains("4 customers: 4 possible."));
+}
