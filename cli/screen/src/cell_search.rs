@@ -62,7 +62,11 @@ impl PartyFindings {
             known.subject == hit.subject && !cell.varies && (cell.party == Some(known.party) || !has_account)
         };
         let covering = || self.hits.iter().filter(covers_cell);
-        let named = covering().filter_map(|known| parties.get(known.party)).filter(|party| party.role != Role::Text);
+        let hit_parties = || covering().filter_map(|known| parties.get(known.party));
+        if hit_parties().any(|party| party.role == Role::Text && party.customer.name == cell.text) {
+            return false;
+        }
+        let named = hit_parties().filter(|party| party.role != Role::Text);
         let has_new_name =
             hit.name.is_some() && !named.flat_map(Party::names).any(|name| hit.repeats(&cell.text, name));
         let is_known = |number: &Reason| covering().any(|known| known.numbers.contains(number));

@@ -16,14 +16,23 @@ use crate::cell::{ColumnName, FurtherCell, Reading};
 use crate::customer_field::CustomerField as Field;
 use crate::party::{Party, Role};
 
-/// The headers themselves, in case their row was taken for a header by mistake. One word is no more than a header.
+/// The headers themselves, in case their row is a customer's. One word is no more than a header, unless it stands above
+/// the names.
 pub(super) fn headers(layout: &Layout) -> Vec<FurtherCell> {
-    let unknown = layout.columns.values().filter(|it| it.content == Content::Unknown && it.name.header.contains(' '));
-    let cell = |it: &LayoutColumn| {
-        let column = Arc::new(ColumnName { column: it.name.column.clone(), header: String::new() });
-        FurtherCell::new(it.name.header.clone(), column, Reading::Text)
+    let cell = |name: &ColumnName, text: String| {
+        let column = Arc::new(ColumnName { column: name.column.clone(), header: String::new() });
+        FurtherCell::new(text, column, Reading::Text)
     };
-    unknown.map(cell).collect()
+    let mut cells = Vec::new();
+    for column in layout.columns.values().filter(|it| it.content != Content::Declared(Field::Ignore)) {
+        cells.extend(column.name.header.contains(' ').then(|| cell(&column.name, column.name.header.clone())));
+    }
+    for party in &layout.parties {
+        let names: Vec<_> = party.names.iter().map(|name| layout.column_name(name.at)).collect();
+        let headers: Vec<&str> = names.iter().map(|name| name.header.as_str()).collect();
+        cells.push(cell(&ColumnName::joined(names.iter().map(Arc::as_ref)), headers.join(" ")));
+    }
+    cells
 }
 
 /// Single cells come before joined ones.
@@ -61,7 +70,7 @@ fn reading(column: &LayoutColumn, text: &str, party: Option<&Party>) -> Option<R
     let has_name = |is_it: &dyn Fn(&str) -> bool| party.is_some_and(|party| party.names().any(is_it));
     let is_screened_as_name = match column.content.field() {
         Some(Field::Ignore) => return None,
-        Some(Field::Text) if is_short => return None,
+        Some(Field::Text) if is_short && !column.suggested.names => return None,
         Some(Field::Country) if is_declared && CountryCode::of_text(text).is_some() => return None,
         Some(Field::Name | Field::GivenNames | Field::FamilyName) => has_name(&|name| name.contains(text)),
         Some(Field::Aliases) => text.split([';', '\n']).all(|alias| has_name(&|name| name == alias.trim())),

@@ -48,10 +48,21 @@ const ACCOUNTS: &str = "iban account accountno accountnumber bankaccount konto k
 const ORDINALS: [(u8, &str); 3] = [(1, "first 1st primary main"), (2, "second 2nd joint co"), (3, "third 3rd")];
 /// The words for a ship that mean one anywhere in a header, unlike `ship` itself.
 const SHIPS: &str = "vessel vessels vsl ships tanker navire schiff buque";
-/// The words for an amount or a date.
-const VARYING: &str = "amount amt balance betrag saldo umsatz montant solde date datum buchungstag valuta";
+/// The words for an amount, or for the day of a payment.
+const OF_PAYMENTS: &str = "amount amt balance betrag saldo umsatz montant solde buchungstag buchungsdatum valuta";
+/// The words that make a date the day of a payment.
+const PAYMENT_DAYS: &str = "value booking posting payment transaction txn valeur";
 /// With one of these in its header, a date says who somebody is.
 const LASTING: &str = "birth born dob geb naiss incorporat found regist";
+
+/// Whether the cells of a column differ from day to day.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Varying {
+    /// It has amounts, or the days of payments.
+    Surely,
+    /// It has dates, which could also be those of birth.
+    Perhaps,
+}
 
 impl ColumnField for PartyField {
     const IGNORE: Self = Self { role: None, word: "", number: None, field: CustomerField::Ignore };
@@ -132,10 +143,17 @@ pub(super) fn has_ships(header: &str) -> bool {
         || header_key(header) == "mv"
 }
 
-/// Whether a header is that of an amount, or of a date that differs from day to day.
-pub(super) fn may_vary(header: &str) -> bool {
+pub(super) fn varying(header: &str) -> Option<Varying> {
     let key = header_key(header);
-    header_words(header).iter().any(|word| is_in(VARYING, word)) && !LASTING.split(' ').any(|stem| key.contains(stem))
+    let words = header_words(header);
+    let has = |list: &str| words.iter().any(|word| is_in(list, word));
+    if LASTING.split(' ').any(|stem| key.contains(stem)) {
+        None
+    } else if has(OF_PAYMENTS) || (has("date") && has(PAYMENT_DAYS)) {
+        Some(Varying::Surely)
+    } else {
+        has("date datum").then_some(Varying::Perhaps)
+    }
 }
 
 /// Each way to split a header such as `Guarantor Last Name 2` or `Prénom du conjoint` into whose name it is, and which

@@ -91,9 +91,9 @@ impl Content {
         matches!(self, Self::Declared(_))
     }
 
-    /// Whether nothing says what its cells have.
+    /// Whether its cells may have anything. A map that says so takes no way of searching them away.
     pub(super) fn is_free_text(self) -> bool {
-        matches!(self, Self::Unknown | Self::Declared(Field::Varies))
+        matches!(self, Self::Unknown | Self::Declared(Field::Text | Field::Varies))
     }
 }
 

@@ -149,7 +149,7 @@ fn suggested(column: &HeaderColumn, content: Content, name_parts: &BTreeSet<Vec<
         true => (is_part || guesses::has_word_for_name(header)) && !is_other_header(header),
         false => content.field().is_some_and(Field::is_name),
     };
-    let former_surnames = content == Content::Unknown && guesses::is_former_surname(header);
+    let former_surnames = content.is_free_text() && guesses::is_former_surname(header);
     Suggested { names: craft || has_names, craft, ships: guesses::has_ships(header), former_surnames }
 }
 
@@ -168,10 +168,11 @@ fn numbered(columns: &[HeaderColumn]) -> Vec<Vec<&HeaderColumn>> {
     sorted.collect()
 }
 
-/// The groups of unknown columns whose headers differ only in the part of a name. Given names come first.
+/// The groups of columns of free text whose headers differ only in the part of a name. Given names come first.
 fn name_parts(columns: &[HeaderColumn]) -> BTreeSet<Vec<usize>> {
     let mut people = BTreeMap::<String, BTreeSet<(Field, usize)>>::new();
-    for column in columns.iter().filter(|column| column.field.is_none_or(|it| it.field == Field::Varies)) {
+    let is_free = |field: Field| Content::Declared(field).is_free_text();
+    for column in columns.iter().filter(|column| column.field.is_none_or(|it| is_free(it.field))) {
         for (whose, part) in guesses::as_name_part(&column.header) {
             people.entry(whose).or_default().insert((part, column.at));
         }

@@ -7,7 +7,7 @@ use comity_import::spreadsheet::{self, header_key, known};
 use comity_import::{Grid, GridRow, is_formula_error};
 use comity_names::Customer;
 
-use super::layout::{Layout, LayoutColumn, PartyColumns};
+use super::layout::{Content, Layout, LayoutColumn, PartyColumns};
 use super::looks::may_be_name;
 use super::name_cells::{add_other_names, name, surnames};
 use crate::cell::RowCell;
@@ -199,19 +199,25 @@ impl<'a> RowReading<'a> {
     /// The declared accounts of a party.
     ///
     /// INVARIANT: only an IBAN that is surely the party's stands alone. Two banks can give out any other number, so it
-    /// comes with all undeclared cells of the row, among which is its bank.
+    /// comes with every cell of the row that could name its bank.
     fn accounts(&self, party: usize) -> Vec<String> {
         let layout = &self.table.layout;
-        let undeclared = || {
+        let may_name_bank = |at: &usize| match layout.columns.get(at) {
+            Some(LayoutColumn { content: Content::Declared(field), owners, .. }) => {
+                !matches!(field, Field::Id | Field::Varies) && !owners.contains(&party)
+            }
+            _ => true,
+        };
+        let other_cells = || {
             let cells = self.row.cells.iter().enumerate();
-            cells.filter(|(at, _)| !layout.content(*at).is_declared()).filter_map(|(_, cell)| known(cell))
+            cells.filter(|(at, _)| may_name_bank(at)).filter_map(|(_, cell)| known(cell))
         };
         let account = |(at, column): (usize, &LayoutColumn)| {
             let number = typed::account(self.row.cells.get(at)?)?;
             if typed::has_form_of_iban(&number) && !column.is_owner_unsure {
                 return Some(number);
             }
-            Some(undeclared().fold(number, |all, cell| format!("{all}@{}", header_key(cell))))
+            Some(other_cells().fold(number, |all, cell| format!("{all}@{}", header_key(cell))))
         };
         let declared = self.columns_of(party, Field::Account).filter(|(_, column)| column.content.is_declared());
         declared.filter_map(account).collect()

@@ -86,6 +86,14 @@ fn an_account_stands_alone_only_if_it_is_an_iban_and_surely_the_partys() {
     let mapped = |row: &str| accounts(&format!("name,Konto,Via,Betrag\nAda Tern,{row}"), &map);
     assert_eq!(mapped("55779911,COBADEFF,5"), ["55779911@cobadeff"]);
     assert_eq!(mapped(&format!("{IBAN},COBADEFF,5")), [IBAN]);
+    for bank in ["text", "ignore", "company"] {
+        let map = [("Konto", "holder.account"), ("Via", bank)];
+        assert_eq!(
+            accounts("id,name,Konto,Via\nT1,Ada Tern,55779911,COBADEFF", &map)[0],
+            "55779911@cobadeff",
+            "{bank}"
+        );
+    }
     // A statement has its owner's account beside the name of each counterparty.
     let statement = |other: &str| accounts(&format!("Account,Name,IBAN\n{IBAN},Ada Tern,{other}"), &[]);
     assert_ne!(statement("AT611904300234573201"), statement("LB62099900000001001901229114"));
@@ -182,4 +190,28 @@ fn a_map_without_names_leaves_the_usual_headers_as_they_are() {
     let (rows, summary) = open(b"Txn,Wer\nT7,Oskar Dravenne", &[], &map).unwrap();
     assert!(matches!(summary.no_names, Some(CustomersError::Table(SpreadsheetError::NoNames))));
     assert_eq!(SCREENING.answers(&rows)[0].id, "T7");
+}
+
+#[test]
+fn a_column_that_a_map_calls_text_or_varies_is_searched_in_every_way_as_before() {
+    for (headers, cells) in [
+        ("Spouse First,Spouse Last", "Oskar,Dravenne"),
+        ("Foo,Bar", "Oskar,Dravenne"),
+        ("Maiden Name", "Orlante"),
+        ("Guarantor Name", "Oskar Dravenne"),
+        ("Vessel", "Success"),
+    ] {
+        let file = format!("name,{headers}\nMira Brandt,{cells}");
+        for field in ["text", "varies"] {
+            let map: Vec<_> = headers.split(',').map(|header| (header, field)).collect();
+            let answers = SCREENING.answers(&open(file.as_bytes(), &[], &map).unwrap().0);
+            assert_eq!(answers[0].hits.len(), 1, "{headers} = {field}");
+        }
+    }
+}
+
+#[test]
+fn a_customer_whom_a_map_takes_for_the_header_is_searched() {
+    assert!(is_hit("K1,Oskar Dravenne\nK2,Helga Brandt", &[("Oskar Dravenne", "name")]));
+    assert!(is_hit("K1,Oskar,Dravenne\nK2,Helga,Brandt", &[("Oskar", "given_names"), ("Dravenne", "family_name")]));
 }

@@ -46,3 +46,17 @@ fn a_file_without_a_known_header_gets_a_line_for_each_column_and_none_of_its_dat
     assert!(proposed("Export\nKunde;Ort\nAda Tern;Bonn").ends_with("# \"Kunde\" = \"text\"\n# \"Ort\" = \"text\"\n"));
     assert!(proposed("K1;Ada Tern\nK2;Ivo Halden").ends_with("# \"column A\" = \"text\"\n# \"column B\" = \"text\"\n"));
 }
+
+#[test]
+fn a_date_that_could_be_one_of_birth_varies_only_if_a_person_says_so() {
+    let map = proposed("Name,Datum narození,B Date,Booking date\nAda Tern,02.02.1990,1990-02-02,2027-01-04");
+    assert_eq!(lines(&map), ["Booking date=varies", "Name=name"]);
+    assert!(map.contains("# \"B Date\" = \"varies\""), "{map}");
+}
+
+#[test]
+fn a_question_names_every_other_table_for_which_its_answer_counts() {
+    let sheets = [("Customers", "Name,DOB\nAda Tern,1990"), ("Payments", "DOB,Name,Amount\n1990,Ivo Halden,5")];
+    let map = open(&workbook(&sheets), &[], &[]).unwrap().1.proposed_map;
+    assert!(map.contains("true of the table with: DOB, Name, Amount\n# \"DOB\" = \"birth_date\""), "{map}");
+}
