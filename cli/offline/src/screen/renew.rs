@@ -21,7 +21,7 @@ use crate::session::Session;
 
 pub(super) const HELP: &str = "Example:
   comity screen renew receipts/receipt-20270105T060000Z-c07d2c274294.jsonl --key screening.key \\
-    --results results.csv --customers customers.csv --map map.toml --list un-xml:un.xml
+    --results results.csv --customers customers.csv --map map.toml --list un-xml:un.xml --by Weber
 
 Give the customers, results and lists of the receipt's day, and the map that your screenings will use from now on.
 It lists each decision with its whole row, and asks before it seals them.";

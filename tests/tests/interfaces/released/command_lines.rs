@@ -7,6 +7,12 @@ use clap::{Arg, ArgAction, Command};
 
 use crate::released::Release;
 
+/// What is broken on purpose. Each has its step in the changelog.
+const BROKEN: [&str; 2] = [
+    "comity screen dismiss: --key <FILE> is demanded, and was not known",
+    "comity screen confirm: --key <FILE> is demanded, and was not known",
+];
+
 /// Today's programs, with the options that they pass to their commands.
 fn programs() -> &'static [Command; 2] {
     static PROGRAMS: LazyLock<[Command; 2]> = LazyLock::new(|| {
@@ -28,7 +34,7 @@ fn released_commands_and_options_still_exist() {
             None => lost.push(format!("{}: no such command", row[0])),
         }
     }
-    assert!(lost.is_empty(), "what the last release took and today's programs do not:\n{}", lost.join("\n"));
+    assert_eq!(lost, BROKEN, "what the last release took and today's programs do not");
 }
 
 #[test]
