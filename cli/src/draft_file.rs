@@ -60,7 +60,7 @@ pub enum DraftFileError {
     NotUtf8 {
         file: String,
         /// The line, from 1.
-        line: usize,
+        line: u64,
     },
     #[error("{file}: is empty: the verb's `--example` prints one to begin from")]
     Empty { file: String },

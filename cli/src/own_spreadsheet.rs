@@ -7,7 +7,7 @@ use clap::Args;
 use comity_core::subject::SubjectKind;
 use comity_core::{Violations, counted};
 use comity_import::spreadsheet::{self, Column, ColumnMap, Field, NewDraft, SpreadsheetError};
-use comity_import::text::{self, CodePage};
+use comity_import::text::{self, Encoding};
 use comity_import::{DayOrder, Grid, Hints};
 use comity_offline::failure::Failure;
 use comity_offline::output::in_shell;
@@ -36,9 +36,9 @@ pub(crate) struct MapOptions {
     /// How to read dates such as 07/02/1961, day-first or month-first, if the file does not show it
     #[arg(long, value_name = "ORDER")]
     dates: Option<DayOrder>,
-    /// The encoding of CSV that is not in Unicode, such as windows-1251 [default: guessed from its letters]
+    /// The encoding of CSV without a byte order mark, such as windows-1252 or cp850 [default: UTF-8]
     #[arg(long, value_name = "NAME")]
-    encoding: Option<CodePage>,
+    encoding: Option<Encoding>,
     #[command(flatten)]
     marking: MarkingOptions,
 }
@@ -55,7 +55,7 @@ impl MapOptions {
 
     /// The options that apply to any spreadsheet.
     pub(crate) fn hints(&self) -> Hints {
-        Hints { code_page: self.encoding, day_order: self.dates, ..Hints::default() }
+        Hints { encoding: self.encoding, day_order: self.dates, ..Hints::default() }
     }
 }
 

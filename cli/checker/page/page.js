@@ -79,7 +79,9 @@ function showProgress(work, share) {
 /** @param {Recognised[]} recognised */
 function showFiles(recognised) {
   part("added").hidden = items.length === 0;
-  part("rows").replaceChildren(...items.map((item, at) => rowOf(item, recognised[at], () => removeItem(item))));
+  const rows = items.map((item, at) =>
+    rowOf(item, recognised[at], () => removeItem(item), (encoding) => chooseEncoding(item, encoding)));
+  part("rows").replaceChildren(...rows);
 }
 
 /** @param {Overview} overview */
@@ -131,6 +133,16 @@ async function addItems(added) {
 /** @param {Item} item */
 function removeItem(item) {
   items = items.filter((other) => other !== item);
+  check();
+  part("choose-files").focus({ preventScroll: true });
+}
+
+/**
+ * @param {Item} item
+ * @param {string} encoding
+ */
+function chooseEncoding(item, encoding) {
+  item.encoding = encoding;
   check();
   part("choose-files").focus({ preventScroll: true });
 }

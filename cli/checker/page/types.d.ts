@@ -9,6 +9,8 @@ interface DroppedFile {
 interface Item {
   path: string;
   files: DroppedFile[];
+  /** The name that the user has chosen. */
+  encoding?: string;
 }
 
 type Field = [label: string, lines: string[]];
@@ -37,6 +39,7 @@ interface Recognised {
   is_usable: boolean;
   has_customers: boolean;
   proposed_map: string | null;
+  encodings: [name: string, users: string][];
 }
 
 interface Overview {

@@ -97,16 +97,34 @@ function notChecked(problem, text) {
  * @param {Item} item
  * @param {Recognised | undefined} recognised
  * @param {() => void} remove
+ * @param {(encoding: string) => void} choose
  * @returns {HTMLElement}
  */
-function rowOf(item, recognised, remove) {
+function rowOf(item, recognised, remove, choose) {
   const action = button("Remove", remove, "plain");
   action.setAttribute("aria-label", `Remove ${item.path}`);
+  const controls = [action];
+  if (recognised?.proposed_map) controls.push(mapButton(recognised.proposed_map));
+  if (recognised?.encodings.length) controls.push(encodingChoice(item, recognised.encodings, choose));
   return element("tr", [
     element("td", [element("bdi", [item.path])]),
     element("td", [recognised?.words ?? "Not checked"], recognised?.is_usable === false ? "caution" : ""),
-    element("td", recognised?.proposed_map ? [action, mapButton(recognised.proposed_map)] : [action], "controls"),
+    element("td", controls, "controls"),
   ]);
+}
+
+/**
+ * A button applies the choice, because the arrow keys change it at each step.
+ * @param {Item} item
+ * @param {Recognised["encodings"]} encodings
+ * @param {(encoding: string) => void} choose
+ * @returns {HTMLElement}
+ */
+function encodingChoice(item, encodings, choose) {
+  const select = document.createElement("select");
+  for (const [name, users] of encodings) select.add(new Option(`${name}: ${users}`, name, false, name === item.encoding));
+  const apply = button("Read it in this encoding", () => choose(select.value), "plain");
+  return element("div", [element("label", ["Encoding ", select]), apply], "encoding");
 }
 
 /**

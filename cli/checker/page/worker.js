@@ -74,7 +74,8 @@ async function answer(request) {
     wasm_bindgen.mount(mounted.length, path, BigInt(file.size), BigInt(Math.max(0, Math.round(file.lastModified))));
     mounted.push(file);
   }
-  const given = { paths: request.items.map((item) => item.path), compared: request.compared };
+  const encodings = Object.fromEntries(request.items.map((item) => [item.path, item.encoding]));
+  const given = { paths: request.items.map((item) => item.path), encodings, compared: request.compared };
   checker = new wasm_bindgen.Checker(JSON.stringify(given), now);
   return { kind: "overview", overview: JSON.parse(checker.overview()) };
 }

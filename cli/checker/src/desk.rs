@@ -1,9 +1,11 @@
 //! All files on the page, and what follows from them.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use comity_core::Timestamp;
 use comity_core::shown_text::one_line;
+use comity_import::text::Encoding;
 use comity_names::DEFAULT_MIN_SCORE;
 use comity_publish::Proven;
 use comity_screen::{List, ListFile, Screening};
@@ -11,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
 use crate::proofs::Trust;
-use crate::role::{Map, Role, Unusable, read_map};
+use crate::role::{Map, Reading, Role, Unusable, read_map};
 use crate::screening::{self, Screened, Whom};
 
 /// Lists grow old and measures begin while the page is open, so the lists are read again after this time.
@@ -23,6 +25,9 @@ pub(crate) const NO_LIST: &str = "was taken for customers, and NOT searched as a
 pub(crate) struct Given {
     /// The files and folders, as they were dropped.
     pub(crate) paths: Vec<PathBuf>,
+    /// The names of the encodings that were chosen for some of them.
+    #[serde(default)]
+    pub(crate) encodings: BTreeMap<PathBuf, String>,
     pub(crate) compared: String,
 }
 
@@ -44,6 +49,8 @@ pub(crate) struct Recognised {
     has_customers: bool,
     /// Only for a file whose names were not found.
     pub(crate) proposed_map: Option<String>,
+    /// Those to choose from, each with its users. Empty unless the file needs one, or has got one.
+    pub(crate) encodings: &'static [(&'static str, &'static str)],
 }
 
 pub(crate) struct Desk {
@@ -54,6 +61,7 @@ pub(crate) struct Desk {
     /// Those of the customers' files that have the columns of the map.
     mapped: Vec<PathBuf>,
     map: Map,
+    encodings: BTreeMap<PathBuf, Encoding>,
     /// What the page shows beside the verdict on the agreed list.
     about_proof: Vec<String>,
     index: Option<(Timestamp, Screening)>,
@@ -87,32 +95,46 @@ impl Desk {
         let mut files = Files(Vec::new());
         let mut unusable = Vec::new();
         let map = given.paths.iter().find_map(|path| read_map(path)?.ok()).unwrap_or_default();
+        let chosen = given.encodings.iter().filter_map(|(path, name)| Some((path.clone(), name.parse().ok()?)));
+        let encodings: BTreeMap<PathBuf, Encoding> = chosen.collect();
+        let mut official = Vec::new();
         for path in &given.paths {
             progress(&format!("Reading {}", path.display()), None);
-            let role = Role::of(path, &map);
+            let encoding = encodings.get(path).copied();
+            let role = Role::of(path, encoding, &map);
+            let has_choice = encoding.is_some() || role.as_ref().is_err_and(|unusable| unusable.needs_encoding);
             let has_customers = matches!(role, Ok(Role::Customers { .. }));
             let is_usable = role.is_ok();
             let (words, proposed_map) = match role {
                 Ok(role) => {
                     let words = role.in_words();
+                    official.extend(role.official_lists(encoding));
                     files.0.push((path, role));
                     (words, None)
                 }
-                Err(Unusable { problem, proposed_map }) => {
+                Err(Unusable { problem, proposed_map, .. }) => {
                     unusable.push(Card::not_checked(format!("{}: {problem}", path.display())));
                     (format!("NOT CHECKED: {problem}"), proposed_map)
                 }
             };
-            overview.files.push(Recognised { words: one_line(&words), is_usable, has_customers, proposed_map });
+            let encodings = if has_choice { Encoding::CHOICES.as_slice() } else { &[] };
+            overview.files.push(Recognised {
+                words: one_line(&words),
+                is_usable,
+                has_customers,
+                proposed_map,
+                encodings,
+            });
         }
         let [unmapped, mapped] = [false, true].map(|is_mapped| files.all(&[Role::Customers { is_mapped }]));
         let mut desk = Self {
             overview,
             agreed: None,
-            official: files.0.iter().flat_map(|(_, role)| role.official_lists()).collect(),
+            official,
             customers: unmapped.iter().chain(&mapped).map(PathBuf::from).collect(),
             mapped: mapped.iter().map(PathBuf::from).collect(),
             map,
+            encodings,
             about_proof: Vec::new(),
             index: None,
             progress,
@@ -191,8 +213,10 @@ impl Desk {
         let unused: Vec<String> = unused.map(|file| one_line(&format!("{} {NO_LIST}", file.display()))).collect();
         let is_mapped = matches!(whom, Whom::File(file) if self.mapped.contains(file));
         let map = if is_mapped { &self.map } else { &Map::default() };
+        let encoding = if let Whom::File(file) = whom { self.encodings.get(file).copied() } else { None };
+        let reading = Reading { map, encoding };
         let warnings = [self.about_proof.as_slice(), &unused].concat();
-        let mut screened = screening::screen(screening, (whom, map), warnings, now, self.progress)?;
+        let mut screened = screening::screen(screening, (whom, reading), warnings, now, self.progress)?;
         screened.card.warnings = unused;
         Ok(screened)
     }

@@ -8,7 +8,8 @@ use comity_core::export::{ListExport, StartingPoint};
 use comity_core::genesis::Genesis;
 use comity_dossier::{PROOF, STATEMENT, is_zipped_dossier};
 use comity_import::spreadsheet::{ColumnMap, MAP_MAX_BYTES, parse_map};
-use comity_import::{Format, Hints, Progress, ofac_csv};
+use comity_import::text::Encoding;
+use comity_import::{Format, Hints, ImportError, Progress, ensure_text, ofac_csv};
 use comity_screen::{CustomerFile, CustomersError, ListFile, ListFormat, PartyField, SPREADSHEET_ADVICE};
 use comity_system::fs::{self, File};
 use comity_system::gzip;
@@ -61,44 +62,59 @@ pub(crate) struct Unusable {
     pub(crate) problem: String,
     /// A map to complete, in case it has customers.
     pub(crate) proposed_map: Option<String>,
+    /// Whether another encoding may help.
+    pub(crate) needs_encoding: bool,
 }
 
 impl From<String> for Unusable {
     fn from(problem: String) -> Self {
-        Self { problem, proposed_map: None }
+        Self { problem, proposed_map: None, needs_encoding: false }
+    }
+}
+
+impl From<ImportError> for Unusable {
+    fn from(error: ImportError) -> Self {
+        let ImportError::Encoding { problem, .. } = error else { return error.to_string().into() };
+        Self { problem: format!("{problem} in its row above"), proposed_map: None, needs_encoding: true }
     }
 }
 
 impl Role {
-    pub(crate) fn of(path: &Path, map: &Map) -> Result<Self, Unusable> {
-        Self::unless_customers(path)?.map_or_else(|| of_customers(path, map), Ok)
+    pub(crate) fn of(path: &Path, encoding: Option<Encoding>, map: &Map) -> Result<Self, Unusable> {
+        let Some(role) = Self::unless_customers(path, encoding)? else { return of_customers(path, encoding, map) };
+        for file in role.official_lists(encoding).iter().flat_map(ListFile::files) {
+            ensure_text(&file, encoding)?;
+        }
+        Ok(role)
     }
 
     /// `None` for a file that can only have customers.
-    fn unless_customers(path: &Path) -> Result<Option<Self>, String> {
+    fn unless_customers(path: &Path, encoding: Option<Encoding>) -> Result<Option<Self>, Unusable> {
         if fs::is_dir(path) {
-            return of_folder(path).map(Some);
+            return Ok(Some(of_folder(path)?));
         }
         if !fs::is_file(path) {
-            return Err("the browser has passed on no files in it: add it with “Choose a folder”".to_owned());
+            return Err("the browser has passed on no files in it: add it with “Choose a folder”".to_owned().into());
         }
         ensure_size(path, FILE_MAX_BYTES)?;
         if let Some(role) = of_own_file(path).map_err(|error| format!("it cannot be read: {error}"))? {
             return Ok(Some(role));
         }
         if is_published_part(path).map_err(|error| format!("it cannot be read: {error}"))? {
-            return Err(format!("this is part of the published list: remove it, and add {PROOF}"));
+            return Err(format!("this is part of the published list: remove it. Only {PROOF} is needed").into());
         }
         if let Some(read) = read_map(path) {
-            return read.map(|_| Some(Self::Map));
+            return Ok(read.map(|_| Some(Self::Map))?);
         }
-        match (ofac_csv::main_name(path), Format::of_file(path).map_err(|error| error.to_string())?) {
-            (Some(main), None) if main_files(path).iter().any(|it| it != path && is_named(it, main)) => {
+        match (ofac_csv::main_name(path), Format::of_file(path, encoding)) {
+            // It is read in the encoding of its main file.
+            (Some(main), Ok(None) | Err(ImportError::Encoding { .. }))
+                if main_files(path).iter().any(|it| it != path && is_named(it, main)) =>
+            {
                 Ok(Some(Self::PartOfSet(main)))
             }
-            (main, Some(format)) if format == Format::OFAC_CSV => of_set(path, main).map(Some),
-            (_, Some(format)) => Ok(Some(Self::Official(format, vec![path.to_owned()]))),
-            (_, None) => Ok(None),
+            (main, Ok(Some(format))) if format == Format::OFAC_CSV => Ok(Some(of_set(path, main)?)),
+            (_, format) => Ok(format?.map(|format| Self::Official(format, vec![path.to_owned()]))),
         }
     }
 
@@ -118,9 +134,10 @@ impl Role {
         }
     }
 
-    pub(crate) fn official_lists(&self) -> Vec<ListFile> {
+    pub(crate) fn official_lists(&self, encoding: Option<Encoding>) -> Vec<ListFile> {
         let Self::Official(format, paths) = self else { return Vec::new() };
-        paths.iter().map(|path| ListFile { format: ListFormat::Official(*format), path: path.clone() }).collect()
+        let format = ListFormat::Official(*format);
+        paths.iter().map(|path| ListFile { format, encoding, path: path.clone() }).collect()
     }
 }
 
@@ -231,9 +248,11 @@ pub(crate) fn read_map(path: &Path) -> Option<Result<Map, String>> {
     }
 }
 
-fn of_customers(path: &Path, map: &Map) -> Result<Role, Unusable> {
+fn of_customers(path: &Path, encoding: Option<Encoding>, map: &Map) -> Result<Role, Unusable> {
     ensure_size(path, CUSTOMERS_MAX_BYTES)?;
-    let has_names = |map: &Map| open_customers(path, map, &Progress::default()).and_then(CustomerFile::ensure_names);
+    ensure_text(path, encoding)?;
+    let open = |map: &Map| open_customers(path, Reading { map, encoding }, &Progress::default());
+    let has_names = |map: &Map| open(map).and_then(CustomerFile::ensure_names);
     let has_map = map.lines().next().is_some();
     let Err(error) = has_names(map) else { return Ok(Role::Customers { is_mapped: has_map }) };
     if has_map && has_names(&Map::default()).is_ok() {
@@ -243,15 +262,26 @@ fn of_customers(path: &Path, map: &Map) -> Result<Role, Unusable> {
         true => "correct the map, or remove it".to_owned(),
         false => format!("{SPREADSHEET_ADVICE}, or add a map of its columns"),
     };
-    let without_map = open_customers(path, &Map::default(), &Progress::default());
     Err(Unusable {
         problem: format!("it is no known list or dossier. If it has customers, {advice} ({error})"),
-        proposed_map: without_map.ok().and_then(|file| file.propose_map().ok()),
+        proposed_map: open(&Map::default()).ok().and_then(|file| file.propose_map().ok()),
+        needs_encoding: false,
     })
 }
 
-pub(crate) fn open_customers(path: &Path, map: &Map, progress: &Progress) -> Result<CustomerFile, CustomersError> {
-    CustomerFile::open(path, &[], map, &Hints::default(), progress)
+/// How a file of customers is read.
+#[derive(Clone, Copy)]
+pub(crate) struct Reading<'a> {
+    pub(crate) map: &'a Map,
+    pub(crate) encoding: Option<Encoding>,
+}
+
+pub(crate) fn open_customers(
+    path: &Path,
+    how: Reading<'_>,
+    progress: &Progress,
+) -> Result<CustomerFile, CustomersError> {
+    CustomerFile::open(path, &[], how.map, &Hints { encoding: how.encoding, ..Hints::default() }, progress)
 }
 
 fn ensure_size(file: &Path, max_bytes: u64) -> Result<(), String> {

@@ -11,7 +11,7 @@ use comity_system::fs;
 use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress, Tone};
-use crate::role::{Map, open_customers};
+use crate::role::{Reading, open_customers};
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -36,7 +36,7 @@ pub(crate) struct Screened {
 /// `warnings` are those that the page shows beside the lists. The error says why nobody was screened.
 pub(crate) fn screen(
     screening: &Screening,
-    (whom, map): (&Whom, &Map),
+    (whom, reading): (&Whom, Reading<'_>),
     warnings: Vec<String>,
     now: Timestamp,
     progress: Progress,
@@ -56,7 +56,7 @@ pub(crate) fn screen(
         }
         Whom::File(path) => {
             let read = comity_import::Progress::default();
-            let file = open_customers(path, map, &read).map_err(|error| error.to_string())?;
+            let file = open_customers(path, reading, &read).map_err(|error| error.to_string())?;
             let all_bytes = fs::metadata(path).map_or(0, |file| file.len()).max(1) as f64;
             progress("Screening", Some(0.0));
             let mut documents = begin(file_in_words(path), file_sha256(path));

@@ -48,7 +48,7 @@ fn copy(home: &TempDir, from: &str, to: &str) {
 
 fn desk(home: &TempDir, names: &[&str]) -> Desk {
     let paths = names.iter().map(|name| home.path().join(name)).collect();
-    Desk::new(&Given { paths, compared: String::new() }, Timestamp::MAX, |_, _| ())
+    Desk::new(&Given { paths, encodings: Default::default(), compared: String::new() }, Timestamp::MAX, |_, _| ())
 }
 
 fn screens(mut desk: Desk) -> bool {
@@ -83,7 +83,10 @@ fn a_folder_with_a_true_proof_is_never_green_and_says_what_was_checked() {
     let now = Proven::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis).unwrap().cosigned();
     let card = |list: &str| {
         let paths = [list, "genesis", "start"].map(|name| home.path().join(name)).into();
-        Desk::new(&Given { paths, compared: String::new() }, now, |_, _| ()).overview.verdicts.remove(0)
+        Desk::new(&Given { paths, encodings: Default::default(), compared: String::new() }, now, |_, _| ())
+            .overview
+            .verdicts
+            .remove(0)
     };
     assert_eq!(card("data/proof.json").tone, Tone::Good);
     assert_eq!(card("data/proof.json").warnings, [""; 0]);
@@ -187,4 +190,20 @@ fn one_map_says_what_the_columns_of_the_customers_have() {
     }
     assert!(!screens(desk(&home, &[OFAC, "customers.csv"])));
     assert!(!screens(desk(&home, &[OFAC, "customers.csv", "map.txt", "other.toml"])));
+}
+
+#[test]
+fn a_file_in_a_code_page_stops_every_screening_until_its_encoding_is_chosen() {
+    let home = files();
+    write(&home, "ours.csv", b"name\nZo\x82 Tern\n");
+    let paths = vec![home.path().join("ours.csv"), OFAC.into()];
+    let with = |encodings| {
+        Desk::new(&Given { paths: paths.clone(), encodings, compared: String::new() }, Timestamp::MAX, |_, _| ())
+    };
+    let refused = with([].into());
+    assert!(refused.overview.files[0].words.contains("line 2: not UTF-8 text"));
+    assert!(!refused.overview.files[0].encodings.is_empty());
+    assert!(!screens(refused));
+    let mut chosen = with([(paths[0].clone(), "cp850".to_owned())].into());
+    assert!(chosen.screen(&Whom::File(paths[0].clone()), Timestamp::MAX).csv.unwrap().contains("Zoé Tern"));
 }

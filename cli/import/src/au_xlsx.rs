@@ -143,7 +143,6 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     let file = file.as_path();
     let (mut sheet, header) = if has_columns(input.peek()?, TABLE.needed) {
         let layout = Layout::of(source.open_first_pass()?, &TABLE, source.hints)?;
-        sink.read_as(layout.guessed);
         Sheet::of_table(input, &layout)?
     } else {
         Sheet::open(file, source.progress, TABLE.needed)

@@ -4,7 +4,9 @@
 
 use std::fmt;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+use crate::text::{Encoding, NotText};
 
 /// The most that a file may unpack to. The largest official list is below 200 MiB.
 pub(crate) const UNPACKED_MAX_BYTES: u64 = 1024 * 1024 * 1024;
@@ -17,6 +19,9 @@ pub enum ImportError {
     /// A file cannot be read.
     #[error("{}: cannot read: {source}", file.display())]
     Read { file: PathBuf, source: io::Error },
+    /// Its bytes are no text in the encoding that counts for it.
+    #[error("{}: {problem}", file.display())]
+    Encoding { file: PathBuf, problem: EncodingProblem },
     /// The files do not match the format.
     #[error("expected {expected}, found {found}")]
     Files {
@@ -70,6 +75,43 @@ pub enum ImportError {
     /// The receiver of the designations has stopped the import.
     #[error("stopped before the end")]
     Stopped,
+}
+
+impl ImportError {
+    /// The error for a failure while a text is read.
+    pub(crate) fn unreadable(file: &Path, source: io::Error) -> Self {
+        match NotText::of(&source) {
+            Some(problem) => Self::Encoding { file: file.to_owned(), problem: EncodingProblem::NotText(problem) },
+            None => Self::Read { file: file.to_owned(), source },
+        }
+    }
+}
+
+/// Why the user must name another encoding.
+#[derive(Debug, thiserror::Error)]
+pub enum EncodingProblem {
+    #[error("{0}, or name its encoding")]
+    NotText(NotText),
+    #[error("it is in UTF-8, and not in {0}: name the encoding utf-8")]
+    IsUtf8(Encoding),
+    #[error("line 1: the XML declares the unknown encoding `{0}`: name its encoding")]
+    UnknownDeclared(String),
+}
+
+impl EncodingProblem {
+    /// What to do next. `option` gives the option that names an encoding, as it is typed.
+    pub fn advice(&self, option: impl Fn(&str) -> String) -> String {
+        match self {
+            Self::IsUtf8(_) => format!("repeat this with {}", option("utf-8")),
+            Self::NotText(NotText { has_nul: true, .. }) => {
+                format!("if it is UTF-16, repeat this with {}", option("utf-16le"))
+            }
+            Self::NotText(_) | Self::UnknownDeclared(_) => format!(
+                "ask whoever saved it for its encoding. If that is Western European, repeat this with {}",
+                option("windows-1252")
+            ),
+        }
+    }
 }
 
 /// A file that is published beside a list.

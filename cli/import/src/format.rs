@@ -16,6 +16,7 @@ use crate::hints::Hints;
 use crate::input::{Input, Progress};
 use crate::sink::{Sink, Stopped};
 use crate::source::{Source, Spec};
+use crate::text::Encoding;
 use crate::workbook::{self, Sheet};
 use crate::{
     au_xlsx, ca_xml, ch_xml, eu_fsf, fr_json, ftm, ofac, ofac_advanced, ofac_csv, ofac_enhanced, ofac_xml, uk_ofsi_csv,
@@ -75,11 +76,11 @@ impl Format {
 
     /// The default list of these files. This is [`Self::list`], unless the authority publishes several lists in one format: then their records
     /// decide, or else their names.
-    pub fn list_in(self, files: &[PathBuf]) -> &'static str {
+    pub fn list_in(self, files: &[PathBuf], encoding: Option<Encoding>) -> &'static str {
         match files {
             [first, ..] if self.0.list == ofac::SDN => {
                 let named = ofac::list_named(first);
-                self.ofac_list_in(files, named).unwrap_or(named)
+                self.ofac_list_in(files, encoding, named).unwrap_or(named)
             }
             _ => self.0.list,
         }
@@ -94,9 +95,9 @@ impl Format {
     ///
     /// # Errors
     /// It is the SDN list, whose subjects get an asset freeze, and the files have OFAC's other list.
-    pub fn check_list(self, list: &Slug, files: &[PathBuf]) -> Result<(), ImportError> {
+    pub fn check_list(self, list: &Slug, files: &[PathBuf], encoding: Option<Encoding>) -> Result<(), ImportError> {
         if [self.0.list, list.as_str()] == [ofac::SDN; 2]
-            && self.ofac_list_in(files, ofac::SDN) == Some(ofac::CONSOLIDATED)
+            && self.ofac_list_in(files, encoding, ofac::SDN) == Some(ofac::CONSOLIDATED)
         {
             let found = format!("the non-SDN list: import it as `{}`", ofac::CONSOLIDATED);
             return Err(ImportError::Files { expected: "OFAC's SDN list", found });
@@ -105,7 +106,7 @@ impl Format {
     }
 
     /// The list of most of the first records. `wanted` chooses the files if a folder has both lists.
-    fn ofac_list_in(self, files: &[PathBuf], wanted: &str) -> Option<&'static str> {
+    fn ofac_list_in(self, files: &[PathBuf], encoding: Option<Encoding>, wanted: &str) -> Option<&'static str> {
         const SAMPLE_RECORDS: usize = 200;
         /// The non-SDN list has a few MiB in its largest format.
         const NON_SDN_MAX_BYTES: u64 = 20 * 1024 * 1024;
@@ -120,12 +121,8 @@ impl Format {
         // The other formats are read as neither list, so that no reader refuses the file.
         let list = if self.0.name == ofac_csv::SPEC.name { wanted } else { "us-ofac" }.parse().ok()?;
         // The import reports what is wrong with the files.
-        drop(
-            self.read(
-                &self.source(files, list, &Hints::default(), &Progress::default()),
-                &mut Sink::new(None, &mut take),
-            ),
-        );
+        let hints = Hints { encoding, ..Hints::default() };
+        drop(self.read(&self.source(files, list, &hints, &Progress::default()), &mut Sink::new(None, &mut take)));
         let is_of_most = |list: &&str| lists.iter().flatten().filter(|it| *it == list).count() * 2 > lists.len();
         // A few records may be of a new programme that freezes nothing.
         [ofac::SDN, ofac::CONSOLIDATED]
@@ -158,8 +155,8 @@ impl Format {
     ///
     /// # Errors
     /// It cannot be read.
-    pub fn of_file(file: &Path) -> Result<Option<Self>, ImportError> {
-        let mut input = Input::open(file, &Progress::default())?;
+    pub fn of_file(file: &Path, encoding: Option<Encoding>) -> Result<Option<Self>, ImportError> {
+        let mut input = Input::open(file, encoding, &Progress::default())?;
         let start = input.peek()?;
         Ok(if workbook::looks_like(start) { recognise_workbook(file) } else { recognise(start) }.map(Self))
     }

@@ -62,7 +62,7 @@ impl Grid {
         hints: &Hints,
         is_known: &dyn Fn(&str) -> bool,
     ) -> Result<Self, ImportError> {
-        let part = if workbook::looks_like(Input::open(path, &Progress::default())?.peek()?) {
+        let part = if workbook::looks_like(Input::open(path, hints.encoding, &Progress::default())?.peek()?) {
             of_workbook::read(path, sheet, is_known)?
         } else {
             of_table::read(path, hints, is_known)?

@@ -3,13 +3,13 @@
 use jiff::civil::Date;
 
 use crate::dates::DayOrder;
-use crate::text::CodePage;
+use crate::text::Encoding;
 
 /// Options for properties that cannot be detected from the files.
 #[derive(Debug, Clone, Default)]
 pub struct Hints {
-    /// The code page of a table that is not UTF-8.
-    pub code_page: Option<CodePage>,
+    /// The encoding of a text without a byte order mark. It overrides an XML declaration.
+    pub encoding: Option<Encoding>,
     /// Which number of its dates is the day.
     pub day_order: Option<DayOrder>,
     /// The day that decides which measures have ended, such as the date of the list.

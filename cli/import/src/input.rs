@@ -2,126 +2,141 @@
 
 mod archive;
 mod counted;
+mod encoding;
 mod size;
-mod utf_8;
 
 use std::io::{self, BufRead, BufReader, Read, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use comity_system::fs::File;
 use comity_system::gzip::is_gzip;
-use encoding_rs_io::DecodeReaderBytesBuilder;
 
 pub(crate) use self::archive::Archive;
 #[cfg(test)]
 pub(crate) use self::archive::pack;
 pub use self::counted::Progress;
 use self::counted::{CHUNK_BYTES, Counted, read_start};
-use self::utf_8::{OnlyUtf8, is_json};
-use crate::error::ImportError;
-use crate::text;
+use crate::error::{EncodingProblem, ImportError};
+use crate::text::{Decoding, Encoding};
 
 /// The first bytes of documents of old Office programs.
 pub(crate) const COMPOUND_FILE: &[u8] = b"\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
 
-/// A file that is read from its beginning to its end.
+/// A file that is read from its beginning to its end. A text is read as UTF-8.
 pub(crate) struct Input {
     path: PathBuf,
     reader: Box<dyn BufRead>,
-    is_unicode: bool,
+    is_text: bool,
     text_begins: Option<u64>,
     is_from_1904: bool,
 }
 
+/// The contents of a file.
+struct Unpacked {
+    bytes: Box<dyn BufRead>,
+    was_packed: bool,
+}
+
+/// Reads a whole file, so that a wrong encoding shows before anything is done with its first rows.
+///
+/// # Errors
+/// It cannot be read, or is neither a workbook nor a text in its encoding.
+pub fn ensure_text(path: &Path, named: Option<Encoding>) -> Result<(), ImportError> {
+    let mut input = Input::open(path, named, &Progress::default())?;
+    while input.is_text {
+        match input.peek()?.len() {
+            0 => break,
+            read => input.reader.consume(read),
+        }
+    }
+    Ok(())
+}
+
+fn unpack(path: &Path, progress: &Progress) -> Result<Unpacked, ImportError> {
+    let failed = |source| ImportError::Read { file: path.to_owned(), source };
+    let mut file = File::open(path).map_err(failed)?;
+    if file.metadata().map_err(failed)?.is_dir() {
+        return Err(failed(io::Error::new(io::ErrorKind::IsADirectory, "is a folder: name the file in it")));
+    }
+    let mut start = [0; 4];
+    read_start(&mut file, &mut start).map_err(failed)?;
+    file.seek(SeekFrom::Start(0)).map_err(failed)?;
+    if start == archive::START
+        && let Some(only) = Archive::open(path, progress)?.only()?
+    {
+        return Ok(Unpacked { bytes: only, was_packed: true });
+    }
+    let counted = Counted::new(file, progress);
+    if !is_gzip(&start) {
+        return Ok(Unpacked { bytes: Box::new(BufReader::with_capacity(CHUNK_BYTES, counted)), was_packed: false });
+    }
+    size::check_gzip(path)?;
+    let bytes = Box::new(BufReader::with_capacity(CHUNK_BYTES, flate2::read::MultiGzDecoder::new(counted)));
+    Ok(Unpacked { bytes, was_packed: true })
+}
+
 impl Input {
     /// Opens a file, and unpacks it if needed. An archive of several files is not unpacked: [`Archive`] reads those.
-    pub(crate) fn open(path: &Path, progress: &Progress) -> Result<Self, ImportError> {
-        let failed = |source| ImportError::Read { file: path.to_owned(), source };
-        let mut file = File::open(path).map_err(failed)?;
-        if file.metadata().map_err(failed)?.is_dir() {
-            return Err(failed(io::Error::new(io::ErrorKind::IsADirectory, "is a folder: name the file in it")));
-        }
-        let mut start = [0; 4];
-        read_start(&mut file, &mut start).map_err(failed)?;
-        file.seek(SeekFrom::Start(0)).map_err(failed)?;
-        if start == archive::START
-            && let Some(only) = Archive::open(path, progress)?.only()?
-        {
-            return Self::unpacked(path, only);
-        }
-        let counted = Counted::new(file, progress);
-        let is_packed = is_gzip(&start);
-        let reader: Box<dyn BufRead> = if is_packed {
-            size::check_gzip(path)?;
-            Box::new(BufReader::with_capacity(CHUNK_BYTES, flate2::read::MultiGzDecoder::new(counted)))
-        } else {
-            Box::new(BufReader::with_capacity(CHUNK_BYTES, counted))
-        };
-        let input = Self::in_unicode(path.to_owned(), reader)?;
-        Ok(Self { text_begins: input.text_begins.filter(|_| !is_packed), ..input })
+    pub(crate) fn open(path: &Path, named: Option<Encoding>, progress: &Progress) -> Result<Self, ImportError> {
+        let again = || unpack(path, &Progress::default()).map(|unpacked| Some(unpacked.bytes));
+        Self::decoded(path, unpack(path, progress)?, named, &again)
     }
 
     /// The part of an archive with this name, if it exists.
     pub(crate) fn part(archive: &Archive, name: &str) -> Result<Option<Self>, ImportError> {
-        archive.part(name)?.map(|part| Self::unpacked(archive.path(), part)).transpose()
-    }
-
-    fn unpacked(path: &Path, part: Box<dyn BufRead>) -> Result<Self, ImportError> {
-        Ok(Self { text_begins: None, ..Self::in_unicode(path.to_owned(), part)? })
+        let Some(bytes) = archive.part(name)? else { return Ok(None) };
+        Self::decoded(archive.path(), Unpacked { bytes, was_packed: true }, None, &|| archive.part(name)).map(Some)
     }
 
     /// A table that was extracted from a workbook, to be read instead of it.
-    pub(crate) fn from_workbook(path: &Path, table: File, is_from_1904: bool) -> Result<Self, ImportError> {
+    pub(crate) fn from_workbook(path: &Path, table: File, is_from_1904: bool) -> Self {
         let reader = Box::new(BufReader::with_capacity(CHUNK_BYTES, table));
-        Ok(Self { text_begins: None, is_from_1904, ..Self::in_unicode(path.to_owned(), reader)? })
+        Self { path: path.to_owned(), reader, is_text: true, text_begins: None, is_from_1904 }
     }
 
-    /// Converts any form of Unicode to UTF-8 without a byte order mark. Other encodings are not changed.
-    fn in_unicode(path: PathBuf, mut reader: Box<dyn BufRead>) -> Result<Self, ImportError> {
-        let start = reader.fill_buf().map_err(|source| ImportError::Read { file: path.clone(), source })?;
-        if start.starts_with(archive::START) || start.starts_with(COMPOUND_FILE) {
-            return Ok(Self { path, reader, is_unicode: false, text_begins: Some(0), is_from_1904: false });
+    /// `again` opens the same bytes a second time.
+    fn decoded(
+        path: &Path,
+        Unpacked { mut bytes, was_packed }: Unpacked,
+        named: Option<Encoding>,
+        again: &dyn Fn() -> Result<Option<Box<dyn BufRead>>, ImportError>,
+    ) -> Result<Self, ImportError> {
+        let failed = |source| ImportError::unreadable(path, source);
+        let refused = |problem| ImportError::Encoding { file: path.to_owned(), problem };
+        let input = |reader, is_text, text_begins| Self {
+            path: path.to_owned(),
+            reader,
+            is_text,
+            text_begins,
+            is_from_1904: false,
+        };
+        let start = bytes.fill_buf().map_err(failed)?;
+        // These stay as they are, for the readers of workbooks and for a message that says what the file is.
+        if is_gzip(start) || [&archive::START[..], COMPOUND_FILE, b"%PDF"].iter().any(|it| start.starts_with(it)) {
+            return Ok(input(bytes, false, None));
         }
-        if text::is_utf_32(start) {
-            let problem = "in UTF-32, which few programs read: save it as UTF-8".to_owned();
-            return Err(ImportError::Malformed { file: path, line: 1, record: None, problem });
+        let (encoding, mark_bytes) = encoding::of(start, named).map_err(refused)?;
+        if encoding.is_legacy()
+            && let Some(again) = again()?
+            && encoding::is_utf_8_beyond_ascii(again).map_err(failed)?
+        {
+            return Err(refused(EncodingProblem::IsUtf8(encoding)));
         }
-        let has_old_ends = has_old_line_ends(start);
-        match text::unicode_of(start) {
-            Some((encoding, mark_bytes)) if !text::is_utf_8(encoding) => {
-                reader.consume(mark_bytes);
-                let decoded =
-                    DecodeReaderBytesBuilder::new().encoding(Some(encoding)).bom_sniffing(false).build(reader);
-                let reader = Box::new(BufReader::with_capacity(CHUNK_BYTES, Filled(decoded)));
-                Ok(Self { is_unicode: true, text_begins: None, ..Self::in_unicode(path, reader)? })
-            }
-            _ if has_old_ends => {
-                let reader = Box::new(BufReader::with_capacity(CHUNK_BYTES, OldLineEnds(reader)));
-                Ok(Self { text_begins: None, ..Self::in_unicode(path, reader)? })
-            }
-            Some((_, mark_bytes)) => {
-                reader.consume(mark_bytes);
-                Self { path, reader, is_unicode: true, text_begins: Some(mark_bytes as u64), is_from_1904: false }
-                    .checked()
-            }
-            None => Self { path, reader, is_unicode: false, text_begins: Some(0), is_from_1904: false }.checked(),
+        bytes.consume(mark_bytes);
+        let mut text = Decoding::new(bytes, encoding);
+        if has_old_line_ends(text.fill_buf().map_err(failed)?) {
+            return Ok(input(Box::new(BufReader::with_capacity(CHUNK_BYTES, OldLineEnds(Box::new(text)))), true, None));
         }
+        let is_unchanged = !was_packed && encoding == Encoding::UTF_8;
+        Ok(input(Box::new(text), true, is_unchanged.then_some(mark_bytes as u64)))
     }
 
-    /// Makes reading fail where JSON is not UTF-8.
-    fn checked(mut self) -> Result<Self, ImportError> {
-        if is_json(self.peek()?) {
-            self.reader = Box::new(BufReader::with_capacity(CHUNK_BYTES, OnlyUtf8::new(self.reader)));
-        }
-        Ok(self)
+    /// Whether it is neither a workbook, nor an archive, nor PDF.
+    pub(crate) fn is_text(&self) -> bool {
+        self.is_text
     }
 
-    /// Whether the file's bytes show that it is Unicode. Then its declared encoding is ignored.
-    pub(crate) fn is_unicode(&self) -> bool {
-        self.is_unicode
-    }
-
-    /// The offset of the text in the file. `None` if the file is compressed or in UTF-16.
+    /// The offset of the text in the file. `None` if the file is compressed, or not in UTF-8.
     pub(crate) fn text_begins(&self) -> Option<u64> {
         self.text_begins
     }
@@ -138,31 +153,12 @@ impl Input {
     /// The next bytes, without consuming them. They are enough to recognise the format.
     pub(crate) fn peek(&mut self) -> Result<&[u8], ImportError> {
         let path = &self.path;
-        self.reader.fill_buf().map_err(|source| ImportError::Read { file: path.clone(), source })
+        self.reader.fill_buf().map_err(|source| ImportError::unreadable(path, source))
     }
 
     /// A reader of the unpacked contents.
     pub(crate) fn into_reader(self) -> Box<dyn BufRead> {
         self.reader
-    }
-}
-
-/// Fills the whole buffer on each read. A decoder returns only a few bytes at first, but the format is recognised from the first read.
-struct Filled<R>(R);
-
-impl<R: Read> Read for Filled<R> {
-    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let mut read = 0;
-        while let Some(rest) = buf.get_mut(read..).filter(|rest| !rest.is_empty()) {
-            match self.0.read(rest) {
-                Ok(0) => break,
-                Ok(more) => read += more,
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                Err(_) if read > 0 => break,
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(read)
     }
 }
 

@@ -52,8 +52,7 @@ impl Records {
         let mut begins = self.line;
         let (mut is_text, mut is_escaped, mut values) = (false, false, 0);
         loop {
-            let chunk =
-                self.reader.fill_buf().map_err(|source| ImportError::Read { file: self.file.clone(), source })?;
+            let chunk = self.reader.fill_buf().map_err(|source| ImportError::unreadable(&self.file, source))?;
             if chunk.is_empty() {
                 return if within == 0 { Ok(None) } else { Err(self.malformed(begins, CUT_SHORT)) };
             }
@@ -192,7 +191,7 @@ mod tests {
     fn read(text: &str) -> Result<(Vec<(u64, String)>, String), String> {
         let mut file = tempfile::NamedTempFile::new().unwrap();
         file.write_all(text.as_bytes()).unwrap();
-        let input = Input::open(file.path(), &Progress::default()).unwrap();
+        let input = Input::open(file.path(), None, &Progress::default()).unwrap();
         let mut records = Records::open(input, 2);
         let mut found = Vec::new();
         while let Some(record) = records.next_record().map_err(|error| error.to_string())? {

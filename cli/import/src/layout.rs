@@ -1,4 +1,4 @@
-//! Detects how a table was saved: its separator, header row, code page and order of day and month. Files do not declare these, and they
+//! Detects how a table was saved: its separator, header row and order of day and month. Files do not declare these, and they
 //! depend on the spreadsheet's language, so the whole file is examined once.
 
 use std::borrow::Cow;
@@ -12,7 +12,6 @@ use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::Input;
 use crate::rows::Rows;
-use crate::text::{CodePage, Recognition};
 
 /// The header is within this many rows: people put titles above it.
 const HEADER_MAX_ROWS: usize = 20;
@@ -46,9 +45,6 @@ pub(crate) struct Columns {
 #[derive(Debug)]
 pub(crate) struct Layout {
     pub(crate) separator: u8,
-    pub(crate) code_page: CodePage,
-    /// The code page, if it was only guessed from the letters.
-    pub(crate) guessed: Option<CodePage>,
     /// How many rows come before the data, including the header.
     pub(crate) rows_above: usize,
     /// The names of the columns. Known columns have the format's spelling.
@@ -73,7 +69,7 @@ impl Layout {
         Self::with_cells(input, expected, hints, &[], &mut |_| {})
     }
 
-    /// Like [`Self::of`], and passes on the raw cells of these columns, row by row. Their code page is known only at the end.
+    /// Like [`Self::of`], and passes on the raw cells of these columns, row by row.
     pub(crate) fn with_cells(
         mut input: Input,
         expected: &Columns,
@@ -110,10 +106,9 @@ impl Layout {
         let holds_dates: Vec<bool> = columns.iter().map(|column| expected.dates.contains(&column.as_str())).collect();
 
         let is_from_1904 = input.is_from_1904();
-        let mut rows = Rows::open(input, separator, hints.code_page.unwrap_or_default()).with_columns(columns.len());
-        let (mut recognition, mut whole) = (Recognition::default(), Evidence::default());
+        let mut rows = Rows::open(input, separator).with_columns(columns.len());
+        let mut whole = Evidence::default();
         let mut by_column: HashMap<usize, Evidence> = HashMap::new();
-        let mut first_strange = None;
         let (mut read, mut short, mut cut_at) = (0, 0, None);
         while rows.advance()? {
             read += 1;
@@ -127,12 +122,8 @@ impl Layout {
                 take(&wanted.iter().map(|at| rows.raw(*at)).collect::<Vec<_>>());
             }
             for (at, cell) in rows.cells().enumerate().filter(|(_, cell)| !cell.is_empty()) {
-                if !cell.is_ascii() {
-                    if first_strange.is_none() && std::str::from_utf8(cell).is_err() {
-                        first_strange = Some(rows.line());
-                    }
-                    recognition.add(cell);
-                } else if cell.len() <= DATE_MAX_BYTES
+                if cell.len() <= DATE_MAX_BYTES
+                    && cell.is_ascii()
                     && let Ok(text) = std::str::from_utf8(cell)
                 {
                     if Evidence::is_any(text) {
@@ -144,13 +135,6 @@ impl Layout {
                 }
             }
         }
-        let code_page = match hints.code_page {
-            Some(code_page) => code_page,
-            None => recognition.finish().ok_or_else(|| {
-                let problem = "not UTF-8 text, and in which encoding it is cannot be told: say it with --encoding, or save the file as UTF-8";
-                rows.unclear_at(first_strange.unwrap_or(1), problem.to_owned(), "--encoding windows-1252, or another")
-            })?,
-        };
         let order = |evidence: &Evidence| match hints.day_order {
             Some(order) => Ok(order),
             None => {
@@ -168,8 +152,6 @@ impl Layout {
         let births = expected.births;
         Ok(Self {
             separator,
-            code_page,
-            guessed: (hints.code_page.is_none() && first_strange.is_some()).then_some(code_page),
             rows_above,
             columns,
             left_out,

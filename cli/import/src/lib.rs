@@ -61,12 +61,12 @@ use comity_core::designation::Designation;
 use comity_core::subject::Slug;
 
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
-pub use self::error::{FormatName, ImportError, OtherFile};
+pub use self::error::{EncodingProblem, FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
 pub use self::grid::stream::{Headers, Shape, Streamed, StreamedRow, Tables};
 pub use self::grid::{Grid, GridRow, is_converted, is_formula_error, looks_like_date};
 pub use self::hints::Hints;
-pub use self::input::Progress;
+pub use self::input::{Progress, ensure_text};
 pub use self::record_id::record_id;
 pub use self::sink::{LeftOut, PossibleCut, Stopped, Tally};
 pub use self::workbook::{TakenOut, Unclear, letters};

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use crate::error::ImportError;
 use crate::input::{Input, Metered};
-use crate::text::{CodePage, unguarded};
+use crate::text::{received, unguarded};
 
 /// A longer row means that an unclosed quote has joined the rest of the file. The longest real row is below 64 KiB.
 const ROW_MAX_BYTES: u64 = 1024 * 1024;
@@ -25,7 +25,6 @@ pub(crate) struct Rows {
     reader: csv::Reader<Rereadable>,
     record: csv::ByteRecord,
     line: u64,
-    code_page: CodePage,
     separator: u8,
     /// How many columns the header has, if there is one.
     header_columns: Option<usize>,
@@ -35,8 +34,8 @@ pub(crate) struct Rows {
 }
 
 impl Rows {
-    /// Opens a file, including its header. Bytes that are not UTF-8 are read in this code page.
-    pub(crate) fn open(input: Input, separator: u8, code_page: CodePage) -> Self {
+    /// Opens a file, including its header.
+    pub(crate) fn open(input: Input, separator: u8) -> Self {
         let file = input.path().to_owned();
         let reader = csv::ReaderBuilder::new()
             .has_headers(false)
@@ -47,17 +46,7 @@ impl Rows {
             .buffer_capacity(BUFFER_BYTES)
             .from_reader(Rereadable { inner: Metered::new(input.into_reader()), kept: Vec::new(), first: 0, at: 0 });
         let record = csv::ByteRecord::new();
-        Self {
-            file,
-            reader,
-            record,
-            line: 1,
-            code_page,
-            separator,
-            header_columns: None,
-            unclosed: Vec::new(),
-            reported: 0,
-        }
+        Self { file, reader, record, line: 1, separator, header_columns: None, unclosed: Vec::new(), reported: 0 }
     }
 
     /// Sets the number of columns. From now on, a line with an unclosed quote is skipped instead of joined with the rows below.
@@ -139,7 +128,7 @@ impl Rows {
             let Some(next) = has_lines.then(|| self.joined_row_start(&begin)).flatten() else {
                 return found.map_err(|error| self.failure(error));
             };
-            let line = self.code_page.read(self.reader.get_ref().between(begin.byte(), next.byte())).into_owned();
+            let line = text_of(self.reader.get_ref().between(begin.byte(), next.byte())).into_owned();
             self.unclosed.push((next.line() - 1, line));
             self.reader.seek(next).map_err(|error| self.failure(error))?;
         }
@@ -175,15 +164,15 @@ impl Rows {
         self.record.get(column).unwrap_or_default()
     }
 
-    /// A column's decoded text, not trimmed.
+    /// A column's text, not trimmed.
     pub(crate) fn text(&self, column: usize) -> Cow<'_, str> {
-        unguarded(self.code_page.read(self.raw(column)))
+        unguarded(text_of(self.raw(column)))
     }
 
     /// The columns that are not empty, each with its position from 0. Most cells of a wide table are empty.
     pub(crate) fn texts(&self) -> impl Iterator<Item = (usize, Cow<'_, str>)> {
         let cells = self.record.iter().enumerate().filter(|(_, cell)| !cell.is_empty());
-        cells.map(|(at, cell)| (at, unguarded(self.code_page.read(cell))))
+        cells.map(|(at, cell)| (at, unguarded(text_of(cell))))
     }
 
     /// The raw bytes of all columns.
@@ -211,9 +200,17 @@ impl Rows {
             csv::ErrorKind::Io(source) if source.kind() == io::ErrorKind::FileTooLarge => self.malformed(format!(
                 "a row of more than {ROW_MAX_BYTES} bytes: a closing quote is missing, or this is not a list"
             )),
-            csv::ErrorKind::Io(source) => ImportError::Read { file: self.file.clone(), source },
+            csv::ErrorKind::Io(source) => ImportError::unreadable(&self.file, source),
             kind => self.malformed(format!("{kind:?}: not CSV")),
         }
+    }
+}
+
+/// The input is UTF-8, and cells end at ASCII characters, so nothing is lost here.
+pub(crate) fn text_of(cell: &[u8]) -> Cow<'_, str> {
+    match String::from_utf8_lossy(cell) {
+        Cow::Borrowed(text) => received(text),
+        Cow::Owned(text) => Cow::Owned(text),
     }
 }
 

@@ -12,7 +12,6 @@ use comity_core::edtf::PartialDate;
 use comity_core::subject::{Slug, Subject};
 
 use crate::error::ImportError;
-use crate::text::CodePage;
 use crate::tidy::{add_noted_numbers, mark_false_papers, mark_shared_codes, once, prose, tidy};
 use crate::workbook::TakenOut;
 
@@ -44,9 +43,6 @@ pub struct Tally {
     pub left_out: u64,
     /// The first of them.
     pub left_out_first: Vec<LeftOut>,
-    /// The encoding of a table that is not in Unicode, if it was guessed from the letters.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guessed_encoding: Option<String>,
     /// Subjects that the file has for another reason than a sanction, such as politicians. They are not among the designations.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_sanctioned: Option<u64>,
@@ -234,12 +230,6 @@ impl<'a> Sink<'a> {
     pub(crate) fn row_of(&mut self, source: &str) {
         if self.tally.sources.len() < PLACES_MAX && source.len() <= PLACE_MAX_BYTES {
             *self.tally.sources.entry(source.to_owned()).or_default() += 1;
-        }
-    }
-
-    pub(crate) fn read_as(&mut self, guessed: Option<CodePage>) {
-        if let Some(page) = guessed.filter(|_| self.tally.guessed_encoding.is_none()) {
-            self.tally.guessed_encoding = Some(page.to_string());
         }
     }
 

@@ -79,7 +79,7 @@ impl Source<'_> {
         let [file] = self.files else {
             return Err(ImportError::Files { expected: "one file", found: self.files.len().to_string() });
         };
-        let mut input = Input::open(file, progress)?;
+        let mut input = Input::open(file, self.hints.encoding, progress)?;
         if !self.spec.columns.is_empty()
             && workbook::looks_like(input.peek()?)
             && let Some((table, taken_out)) = workbook::as_table(file, progress, self.spec.columns)?

@@ -26,7 +26,7 @@ pub(crate) struct Table<'a> {
 impl<'a> Table<'a> {
     /// Reads up to the first row after the header.
     pub(crate) fn open(input: Input, layout: &'a Layout) -> Result<Self, ImportError> {
-        let rows = Rows::open(input, layout.separator, layout.code_page).with_columns(layout.columns.len());
+        let rows = Rows::open(input, layout.separator).with_columns(layout.columns.len());
         let mut table = Self { rows, layout, above: Vec::new() };
         while table.above.len() < layout.rows_above && table.rows.advance()? {
             let cells = table.rows.texts().map(|(_, cell)| filled(&cell).unwrap_or_default().to_owned()).collect();
@@ -54,7 +54,6 @@ impl<'a> Table<'a> {
     /// The next row that is not blank, or `None` at the end. Rows with more cells than the header or with an unclosed quote are left out,
     /// because their cells cannot be assigned to columns.
     pub(crate) fn next_row(&mut self, sink: &mut Sink<'_>) -> Result<Option<Element>, ImportError> {
-        sink.read_as(self.layout.guessed);
         while self.rows.advance()? {
             self.rows
                 .take_unclosed()

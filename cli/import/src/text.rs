@@ -1,77 +1,43 @@
 //! Converts people's files and typed text into one form, whatever program saved them. Every file from a person is read here.
 //!
-//! Files do not declare their encoding, and editors, spreadsheets and web pages add invisible characters. The encoding is detected from
-//! the bytes. If that is not possible, the file is refused with the line's number. It is never guessed.
+//! Editors, spreadsheets and web pages add invisible characters. An encoding is never guessed.
 
-mod code_page;
+mod decoding;
+mod encoding;
 mod entities;
 mod unicode;
 
 use std::borrow::Cow;
+use std::io::Read as _;
 
 pub(crate) use comity_core::subject::typed_number::whole_number;
 use comity_core::subject::typed_number::{exact_number, is_digits};
 pub use comity_core::subject::typed_number::{number_as_issued, plain_digits};
-use comity_core::unicode::{Form, form_of};
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
-pub(crate) use self::code_page::Recognition;
-pub use self::code_page::{CodePage, UnknownCodePage};
+pub(crate) use self::decoding::Decoding;
+pub use self::decoding::NotText;
+pub use self::encoding::{Encoding, UnknownEncoding};
 pub(crate) use self::entities::without_entities;
 pub use self::unicode::{clean, code, is_invisible, restored, title, without_invisible, word};
 pub(crate) use self::unicode::{hyphened, make_clean, received};
 
-/// The encoding of a file cannot be detected.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}: not UTF-8 text, and no other encoding fits it: save the file as UTF-8")]
-pub struct NotText {
-    /// The first line that cannot be decoded, from 1.
-    pub line: usize,
-}
-
-/// The text of a whole file, without a byte order mark.
+/// The text of a whole file in UTF-8, or in UTF-16 with a byte order mark.
 ///
 /// # Errors
-/// The file is not UTF-8, and no other encoding gives plausible words.
+/// It is in another encoding.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
-    if is_utf_32(bytes) {
-        return Err(NotText { line: 1 });
+    let (encoding, mark_bytes) = marked_encoding(bytes).unwrap_or((Encoding::UTF_8, 0));
+    let mut text = String::new();
+    let read = Decoding::new(bytes.get(mark_bytes..).unwrap_or_default(), encoding).read_to_string(&mut text);
+    match read.err().as_ref().and_then(NotText::of) {
+        Some(error) => Err(error),
+        None => Ok(text.split('\n').map(restored).collect::<Vec<_>>().join("\n")),
     }
-    if let Some((encoding, mark_bytes)) = unicode_of(bytes) {
-        return Ok(encoding.decode_without_bom_handling(bytes.get(mark_bytes..).unwrap_or_default()).0.into_owned());
-    }
-    let error = match std::str::from_utf8(bytes) {
-        Ok(text) => return Ok(text.split('\n').map(restored).collect::<Vec<_>>().join("\n")),
-        Err(error) => error,
-    };
-    let mut recognition = Recognition::default();
-    bytes.split(|byte| *byte == b'\n').for_each(|line| recognition.add(line));
-    let good = bytes.get(..error.valid_up_to()).unwrap_or_default();
-    let line = 1 + good.iter().filter(|byte| **byte == b'\n').count();
-    let page = recognition.finish().ok_or(NotText { line })?;
-    let lines: Vec<Cow<'_, str>> = bytes.split(|byte| *byte == b'\n').map(|line| page.read(line)).collect();
-    Ok(lines.join("\n"))
 }
 
-/// Whether a file begins with the byte order mark of UTF-32, which begins like that of UTF-16. Few programs read or
-/// write it.
-pub(crate) fn is_utf_32(start: &[u8]) -> bool {
-    [[0xFF, 0xFE, 0, 0], [0, 0, 0xFE, 0xFF]].iter().any(|mark| start.starts_with(mark))
-}
-
-/// The encoding that the first bytes of a file show, if it is a form of Unicode, and the length of its byte order mark.
-pub(crate) fn unicode_of(start: &[u8]) -> Option<(&'static Encoding, usize)> {
-    let (form, mark_bytes) = form_of(start)?;
-    let encoding = match form {
-        Form::Utf8 => UTF_8,
-        Form::Utf16LittleEndian => UTF_16LE,
-        Form::Utf16BigEndian => UTF_16BE,
-    };
-    Some((encoding, mark_bytes))
-}
-
-pub(crate) fn is_utf_8(encoding: &'static Encoding) -> bool {
-    encoding == UTF_8
+/// The encoding that a byte order mark says, and the length of that mark.
+pub(crate) fn marked_encoding(start: &[u8]) -> Option<(Encoding, usize)> {
+    encoding_rs::Encoding::for_bom(start).map(|(encoding, mark_bytes)| (Encoding::Web(encoding), mark_bytes))
 }
 
 /// Removes a spreadsheet's formatting from a record's number: `910,001`, `910.001`, `9.10001E+05`. Use it only for ids

@@ -73,6 +73,9 @@ fn designation(source: &Source<'_>, record: &Element, kind: SubjectKind, id: &st
     for birth in record.children("INDIVIDUAL_DATE_OF_BIRTH") {
         subject.birth_dates.extend(birth_date(birth, &mut subject.notes));
     }
+    for text in record.children("INDIVIDUAL_ALIAS").filter_map(|alias| alias.child_text("DATE_OF_BIRTH")) {
+        subject.birth_dates.extend(date_or_note(text, &mut subject.notes));
+    }
     subject.birth_places = record.children("INDIVIDUAL_PLACE_OF_BIRTH").filter_map(place).collect();
     let addresses = record.children("INDIVIDUAL_ADDRESS").chain(record.children("ENTITY_ADDRESS"));
     subject.addresses = addresses.filter_map(address).collect();
@@ -132,16 +135,21 @@ fn birth_date(birth: &Element, notes: &mut Vec<String>) -> Option<DateRange> {
     let kind = birth.child_text("TYPE_OF_DATE");
     let circa = if kind == Some("APPROXIMATELY") { "circa " } else { "" };
     let text = match (birth.child_text("FROM_YEAR"), birth.child_text("TO_YEAR")) {
-        (Some(from), Some(to)) => format!("{from} to {to}"),
-        _ => birth.child_text("DATE").or_else(|| birth.child_text("YEAR"))?.to_owned(),
+        (None, None) => birth.child_text("DATE").or_else(|| birth.child_text("YEAR"))?.to_owned(),
+        (from, to) => format!("{} to {}", from.unwrap_or("?"), to.unwrap_or("?")),
     };
-    let date = dates::parse(&format!("{circa}{text}"));
-    if date.is_none() {
-        notes.push(format!("date of birth: {circa}{text}"));
-    }
+    let date = date_or_note(&format!("{circa}{text}"), notes);
     // A range cannot have the type APPROXIMATELY, so its note says that.
     let remark = birth.child("NOTE").and_then(Element::peek).unwrap_or_default();
     date.map(|date| dates::with_remark(date, remark))
+}
+
+fn date_or_note(text: &str, notes: &mut Vec<String>) -> Option<DateRange> {
+    let date = dates::parse(text);
+    if date.is_none() {
+        notes.push(format!("date of birth: {text}"));
+    }
+    date
 }
 
 fn place(element: &Element) -> Option<String> {
@@ -189,4 +197,21 @@ fn documents(element: &Element, notes: &mut Vec<String>) -> Vec<Identifier> {
         Some(Identifier { kind: kind.parse().ok()?, value: value.to_owned(), country, scheme: scheme.clone() })
     };
     found.into_iter().filter_map(identifier).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::testing::import_one;
+
+    #[test]
+    fn the_date_of_an_alias_is_one_of_birth_and_no_date_is_lost() {
+        let list = "<CONSOLIDATED_LIST><INDIVIDUALS><INDIVIDUAL><FIRST_NAME>Oskar Dravenne</FIRST_NAME>
+            <REFERENCE_NUMBER>QDi.901</REFERENCE_NUMBER>
+            <INDIVIDUAL_ALIAS><ALIAS_NAME>Ivo Halden</ALIAS_NAME><DATE_OF_BIRTH>1979-10-23</DATE_OF_BIRTH></INDIVIDUAL_ALIAS>
+            <INDIVIDUAL_DATE_OF_BIRTH><FROM_YEAR>1961</FROM_YEAR></INDIVIDUAL_DATE_OF_BIRTH>
+            </INDIVIDUAL></INDIVIDUALS></CONSOLIDATED_LIST>";
+        let subject = import_one("un-xml", list).subject;
+        assert_eq!(subject.birth_dates, ["1979-10-23".parse().unwrap()]);
+        assert_eq!(subject.notes, ["date of birth: 1961 to ?"]);
+    }
 }

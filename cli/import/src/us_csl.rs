@@ -19,10 +19,11 @@ use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::layout::{Columns, Layout, has_columns};
 use crate::ofac::{self, Listed};
+use crate::rows::text_of;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::table::Table;
-use crate::text::{CodePage, hyphened, record_number, unguarded};
+use crate::text::{hyphened, record_number, unguarded};
 
 pub(crate) const SPEC: Spec = Spec {
     name: "us-csl",
@@ -90,7 +91,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
             }
         }
         let mut records = json::open(source.open_only()?);
-        let mut subjects = Subjects::new(source, records.file(), "id", names.finish(CodePage::default()));
+        let mut subjects = Subjects::new(source, records.file(), "id", names.listed);
         while let Some(record) = records.next_record()? {
             subjects.add(&json::row(&record), sink)?;
         }
@@ -107,7 +108,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         }
     })?;
     let mut table = Table::open(source.open_only()?, &layout)?;
-    let mut subjects = Subjects::new(source, table.file(), id_column, names.finish(layout.code_page));
+    let mut subjects = Subjects::new(source, table.file(), id_column, names.listed);
     while let Some(row) = table.next_row(sink)? {
         subjects.add(&row, sink)?;
     }
@@ -183,41 +184,18 @@ const ENTRY_MAX_BYTES: usize = 16 * 1024 * 1024;
 struct Names {
     listed: Listed,
     before: Option<u64>,
-    /// Names that cannot be decoded until the code page of the file is known.
-    waiting: Vec<(u64, Vec<u8>)>,
-    waiting_bytes: usize,
 }
 
 impl Names {
-    /// Many times the size of the names of the largest list.
-    const WAITING_MAX_BYTES: usize = 16 * 1024 * 1024;
-
     fn add(&mut self, number: &[u8], name: &[u8]) {
-        let number = CodePage::default().read(number);
-        let uid = filled(&unguarded(number)).and_then(|uid| record_number(uid).parse().ok());
+        let uid = filled(&unguarded(text_of(number))).and_then(|uid| record_number(uid).parse().ok());
         // The rows of a subject are consecutive.
-        if let Some(uid) = uid.filter(|uid| self.before != Some(*uid)) {
-            if std::str::from_utf8(name).is_ok() {
-                self.take(uid, name, CodePage::default());
-            } else if self.waiting_bytes < Self::WAITING_MAX_BYTES {
-                self.waiting_bytes += name.len();
-                self.waiting.push((uid, name.to_vec()));
-            }
-        }
-        self.before = uid;
-    }
-
-    fn take(&mut self, uid: u64, name: &[u8], code_page: CodePage) {
-        if let Some(name) = filled(&code_page.read(name)) {
+        if let Some(uid) = uid.filter(|uid| self.before != Some(*uid))
+            && let Some(name) = filled(&text_of(name))
+        {
             self.listed.add(name, uid);
         }
-    }
-
-    fn finish(mut self, code_page: CodePage) -> Listed {
-        for (uid, name) in std::mem::take(&mut self.waiting) {
-            self.take(uid, &name, code_page);
-        }
-        self.listed
+        self.before = uid;
     }
 }
 

@@ -79,7 +79,8 @@ pub(crate) fn as_table(
     table.flush().map_err(failed)?;
     let mut file = table.into_inner().map_err(|error| failed(io::Error::other(error.to_string())))?;
     file.rewind().map_err(failed)?;
-    Input::from_workbook(path, file, sheet.rows.is_from_1904()).and_then(|input| Ok(Some((input, sheet.finish(path)?))))
+    let input = Input::from_workbook(path, file, sheet.rows.is_from_1904());
+    Ok(Some((input, sheet.finish(path)?)))
 }
 
 /// The sheet of an official list. What is hidden or struck out in it is read, too: an authority does not delist in that way.
@@ -188,14 +189,14 @@ impl Sheet {
 
 /// The rows of a workbook. `None` if the file is not a workbook.
 pub(crate) fn rows(path: &Path, progress: &Progress) -> Result<Option<Box<dyn Rows>>, ImportError> {
-    if compound::looks_like(Input::open(path, &Progress::default())?.peek()?) {
+    if compound::looks_like(Input::open(path, None, &Progress::default())?.peek()?) {
         return Ok(Some(Box::new(Xls::open(path, progress)?)));
     }
     let archive = Archive::open(path, progress)?;
     if let Some(workbook) = Input::part(&archive, xlsx::WORKBOOK)? {
         return Ok(Some(Box::new(Xlsx::open(path, archive, workbook)?)));
     }
-    if Input::part(&archive, "xl/workbook.bin")?.is_some() {
+    if archive.part("xl/workbook.bin")?.is_some() {
         return Err(malformed(path, 1, "a binary workbook (.xlsb): save it as .xlsx or CSV"));
     }
     match Input::part(&archive, ods::CONTENT)? {

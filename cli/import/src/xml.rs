@@ -1,20 +1,18 @@
 //! Reads XML record by record, with only one in memory. Limits its size, depth and entities.
 
-mod encoding;
-
 use std::borrow::Cow;
 use std::io::{self, BufRead};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use quick_xml::XmlVersion;
-use quick_xml::encoding::DecodingReader;
 use quick_xml::escape::resolve_predefined_entity;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::reader::Reader;
 
 use crate::element::Element;
-use crate::error::ImportError;
+use crate::error::{EncodingProblem, ImportError};
 use crate::input::{Input, Metered};
+use crate::text::NotText;
 
 /// The largest record: real ones stay below 1 MiB.
 const RECORD_MAX_BYTES: u64 = 8 * 1024 * 1024;
@@ -33,7 +31,7 @@ const CUT_SHORT: &str = "the file ends in the middle of a record: it is cut shor
 /// A document that is read element by element.
 pub(crate) struct Document {
     file: PathBuf,
-    reader: Reader<Metered<DecodingReader<Box<dyn BufRead>>>>,
+    reader: Reader<Metered<Box<dyn BufRead>>>,
     buffer: Vec<u8>,
     /// The root, without its contents.
     root: Element,
@@ -48,8 +46,7 @@ impl Document {
     /// Reads up to the root element.
     pub(crate) fn open(input: Input) -> Result<Self, ImportError> {
         let file = input.path().to_owned();
-        let decoding = encoding::decode(input)?;
-        let mut reader = Reader::from_reader(Metered::new(decoding));
+        let mut reader = Reader::from_reader(Metered::new(input.into_reader()));
         reader.config_mut().expand_empty_elements = true;
         let mut document = Self {
             file,
@@ -91,7 +88,7 @@ impl Document {
         &self.root
     }
 
-    pub(crate) fn file(&self) -> &std::path::Path {
+    pub(crate) fn file(&self) -> &Path {
         &self.file
     }
 
@@ -181,10 +178,7 @@ impl Document {
                 Ok(Event::End(_)) => open -= 1,
                 Ok(Event::Eof) => return Err(self.malformed(CUT_SHORT)),
                 Ok(_) => {}
-                Err(error) => {
-                    let problem = describe(&error);
-                    return Err(ImportError::Malformed { file: self.file.clone(), line, record: None, problem });
-                }
+                Err(error) => return Err(failure(&self.file, line, &error)),
             }
         }
         Ok(())
@@ -201,10 +195,7 @@ impl Document {
             let line = self.reader.get_mut().line();
             let event = match self.reader.read_event_into(&mut self.buffer) {
                 Ok(event) => event,
-                Err(error) => {
-                    let problem = describe(&error);
-                    return Err(ImportError::Malformed { file: self.file.clone(), line, record: None, problem });
-                }
+                Err(error) => return Err(failure(&self.file, line, &error)),
             };
             let problem = match event {
                 Event::Start(start) => match element(&start, line) {
@@ -286,13 +277,17 @@ fn element(start: &BytesStart<'_>, line: u64) -> Result<Element, String> {
     Ok(element)
 }
 
-fn describe(error: &quick_xml::Error) -> String {
-    match error {
+fn failure(file: &Path, line: u64, error: &quick_xml::Error) -> ImportError {
+    let problem = match error {
+        quick_xml::Error::Io(source) if let Some(problem) = NotText::of(source) => {
+            return ImportError::Encoding { file: file.to_owned(), problem: EncodingProblem::NotText(problem) };
+        }
         quick_xml::Error::Io(source) if source.kind() == io::ErrorKind::FileTooLarge => {
             format!("a record of more than {RECORD_MAX_BYTES} bytes: no list has one")
         }
         other => format!("{other}: not well-formed XML, or cut short; download it again"),
-    }
+    };
+    ImportError::Malformed { file: file.to_owned(), line, record: None, problem }
 }
 
 #[cfg(test)]

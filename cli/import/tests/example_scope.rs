@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use comity_core::designation::Designation;
 use comity_core::same_subject::{Groups, Profile};
 use comity_core::scope::Scope;
-use comity_import::{Format, Progress, read};
-use comity_testkit::{Need, need};
+use comity_import::{Format, Hints, Progress, read_with};
+use comity_testkit::{Need, list_encoding, need};
 
 const EXAMPLE: &str = include_str!("../../src/gaps/scope.toml");
 const LISTS: &[(&str, &str)] = &[
@@ -29,7 +29,9 @@ fn the_example_scope_finds_the_network_of_the_ssrc() {
             designations.push(designation);
             Ok(())
         };
-        read(format, format.list_in(&files).parse().unwrap(), &files, &Progress::default(), &mut take).unwrap();
+        let hints = Hints { encoding: list_encoding(format.name()).parse().ok(), ..Hints::default() };
+        let list = format.list_in(&files, None).parse().unwrap();
+        read_with(&hints, format, list, &files, &Progress::default(), &mut take).unwrap();
     }
     let groups = Groups::new(designations.iter().map(Profile::of).collect(), &[]);
     let scope: Scope = toml::from_str(EXAMPLE).unwrap();

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use calamine::{Data, Reader as _, Xlsx, open_workbook};
 use comity_core::designation::Designation;
 use comity_core::subject::NameQuality;
-use comity_import::{Format, Progress, Tally, read};
-use comity_testkit::{Need, need};
+use comity_import::{Format, Hints, Progress, Tally, read_with};
+use comity_testkit::{Need, list_encoding, need};
 
 /// The files of a list.
 fn official(files: &[&str]) -> Vec<PathBuf> {
@@ -25,7 +25,9 @@ fn whole(format: &str, files: &[PathBuf]) -> (Vec<Designation>, Tally) {
         all.push(designation);
         Ok(())
     };
-    let tally = read(format, format.list_in(files).parse().unwrap(), files, &Progress::default(), &mut take).unwrap();
+    let hints = Hints { encoding: list_encoding(format.name()).parse().ok(), ..Hints::default() };
+    let list = format.list_in(files, None).parse().unwrap();
+    let tally = read_with(&hints, format, list, files, &Progress::default(), &mut take).unwrap();
     (all, tally)
 }
 
@@ -289,7 +291,8 @@ fn published_samples_are_read() {
     let files = official(&["ch/seco-example-amendment-2024.xml"]);
     let format: Format = "ch-xml".parse().unwrap();
     let refused =
-        read(format, format.list().parse().unwrap(), &files, &Progress::default(), &mut |_| Ok(())).unwrap_err();
+        comity_import::read(format, format.list().parse().unwrap(), &files, &Progress::default(), &mut |_| Ok(()))
+            .unwrap_err();
     assert!(refused.to_string().contains("amendments alone"), "{refused}");
     let mut as_list = tempfile::NamedTempFile::new().unwrap();
     let text =

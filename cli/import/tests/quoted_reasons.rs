@@ -12,8 +12,8 @@ use comity_core::gaps::draft;
 use comity_core::marking::Marking;
 use comity_core::same_subject::{Groups, Profile};
 use comity_core::scope::Scope;
-use comity_import::{Format, Progress, read};
-use comity_testkit::{Need, need};
+use comity_import::{Format, Hints, Progress, read_with};
+use comity_testkit::{Need, list_encoding, need};
 
 const EXAMPLE: &str = include_str!("../../src/gaps/scope.toml");
 /// Each list, and whether all of it is drafted: the EU's sample has nobody in scope. Switzerland's has only an amendment.
@@ -36,7 +36,9 @@ fn a_draft_quotes_every_record_of_its_subject() {
             designations.push((designation, *is_sample));
             Ok(())
         };
-        read(format, format.list_in(&files).parse().unwrap(), &files, &Progress::default(), &mut take).unwrap();
+        let hints = Hints { encoding: list_encoding(format.name()).parse().ok(), ..Hints::default() };
+        let list = format.list_in(&files, None).parse().unwrap();
+        read_with(&hints, format, list, &files, &Progress::default(), &mut take).unwrap();
     }
     let groups = Groups::new(designations.iter().map(|(designation, _)| Profile::of(designation)).collect(), &[]);
     let scope: Scope = toml::from_str(EXAMPLE).unwrap();

@@ -18,6 +18,9 @@ pub fn read_map<Map: DeserializeOwned>(file: &Path) -> Result<Map, Failure> {
 pub fn unreadable(error: ImportError) -> Failure {
     match &error {
         ImportError::Unclear { options, .. } => Failure::error(&error).next(format!("repeat this with {options}")),
+        ImportError::Encoding { problem, .. } => {
+            Failure::error(&error).next(problem.advice(|name| format!("--encoding {name}")))
+        }
         _ => Failure::error(error),
     }
 }

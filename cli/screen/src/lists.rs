@@ -3,7 +3,8 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::fmt;
+use std::path::PathBuf;
 use std::str::FromStr;
 
 use comity_core::canonical::{self, Hex32};
@@ -14,7 +15,9 @@ use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::whole_text::WholeText;
 use comity_core::{MemberId, Timestamp};
+use comity_import::text::{Encoding, UnknownEncoding};
 use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};
+use comity_names::OtherBirths;
 use comity_publish::Proven;
 use serde::Serialize;
 
@@ -93,6 +96,8 @@ pub struct Entry {
     /// A digest of what the list says besides the indexed subject: the statement of case, or the reasons and remarks.
     #[serde(skip)]
     pub(crate) other_text: Hex32,
+    #[serde(skip)]
+    pub(crate) other_births: OtherBirths,
 }
 
 /// A measure that has not ended.
@@ -115,27 +120,45 @@ pub enum ListFormat {
     Spreadsheet,
 }
 
-/// A list as `FORMAT:PATH`.
+impl fmt::Display for ListFormat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Official(format) => format.fmt(f),
+            Self::Spreadsheet => f.write_str(ListFile::SPREADSHEET),
+        }
+    }
+}
+
+/// A list as `FORMAT:PATH` or `FORMAT@ENCODING:PATH`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ListFile {
     pub format: ListFormat,
+    pub encoding: Option<Encoding>,
     pub path: PathBuf,
 }
 
 #[derive(Debug, thiserror::Error)]
-#[error("expected FORMAT:PATH, such as un-xml:un.xml or spreadsheet:own.xlsx. As an official format, {0}")]
-pub struct InvalidListFile(#[from] UnknownFormat);
+pub enum InvalidListFile {
+    #[error("expected FORMAT:PATH, such as un-xml:un.xml or spreadsheet:own.xlsx. As an official format, {0}")]
+    Format(#[from] UnknownFormat),
+    #[error("after the @, {0}")]
+    Encoding(#[from] UnknownEncoding),
+}
 
 impl FromStr for ListFile {
     type Err = InvalidListFile;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let (format, path) = text.split_once(':').ok_or(UnknownFormat)?;
+        let (before, path) = text.split_once(':').ok_or(UnknownFormat)?;
+        let (format, encoding) = match before.split_once('@') {
+            Some((format, encoding)) => (format, Some(encoding.parse()?)),
+            None => (before, None),
+        };
         let format = match format.trim().to_lowercase().as_str() {
             Self::SPREADSHEET => ListFormat::Spreadsheet,
             official => ListFormat::Official(official.parse()?),
         };
-        Ok(Self { format, path: path.into() })
+        Ok(Self { format, encoding, path: path.into() })
     }
 }
 
@@ -224,15 +247,17 @@ impl List {
     ///
     /// # Errors
     /// Those of [`comity_import::read`].
-    pub(crate) fn official(format: Format, path: &Path, now: Timestamp) -> Result<Self, ImportError> {
+    pub(crate) fn official(format: Format, file: &ListFile, now: Timestamp) -> Result<Self, ImportError> {
+        let ListFile { path, encoding, .. } = file;
         let files = &[path.to_owned()];
         let all_files = format.files_at(path);
         let before = FileTimes::of(&all_files);
-        let name = format.list_in(files);
+        let name = format.list_in(files, *encoding);
         let slug = name.parse().map_err(|_| ImportError::Files { expected: "a known list", found: name.to_owned() })?;
         let mut entries = Vec::new();
         // Not the clock: a receipt is verified as of its own day.
-        let hints = Hints { as_of: now.to_jiff().strftime("%F").to_string().parse().ok(), ..Hints::default() };
+        let as_of = now.to_jiff().strftime("%F").to_string().parse().ok();
+        let hints = Hints { as_of, encoding: *encoding, ..Hints::default() };
         let tally = comity_import::read_with(&hints, format, slug, files, &Progress::default(), &mut |designation| {
             let entry = Entry::official(&designation, format, now);
             let mut subject = designation.subject;
@@ -281,7 +306,9 @@ impl Entry {
         let former = entry.status != PublishedStatus::Listed;
         let primary_name = text.subject.primary_name().to_owned();
         let other_text = digest(text.voted());
-        Self { list, record, primary_name, former, measures: measures.collect(), merged: Vec::new(), other_text }
+        let other_births = OtherBirths::of(&text.subject, &[]);
+        let measures = measures.collect();
+        Self { list, record, primary_name, former, measures, merged: Vec::new(), other_text, other_births }
     }
 
     fn official(designation: &Designation, format: Format, now: Timestamp) -> Self {
@@ -292,11 +319,16 @@ impl Entry {
         let SourceRecord { list, id: record } = designation.record.clone();
         let primary_name = designation.subject.primary_name().to_owned();
         // Alerts that 0.4.0 made for a `LegalEntity` do not cover this note, and their dismissals must stay valid.
-        let is_covered = |note: &&String| format.name() != "ftm" || *note != Designation::KIND_NOT_SAID;
-        let notes = Vec::from_iter(designation.subject.notes.iter().filter(is_covered));
-        let (measures, other_text) =
-            (Vec::from_iter((!former).then_some(measure)), digest(&(&designation.reasons, notes)));
-        Self { list, record, primary_name, former, measures, merged: Vec::new(), other_text }
+        let is_ftm = format.name() == "ftm";
+        let is_covered = |note: &&String| !is_ftm || *note != Designation::KIND_NOT_SAID;
+        let Designation { subject, reasons, .. } = designation;
+        let notes = Vec::from_iter(subject.notes.iter().filter(is_covered));
+        let other_text = digest(&(reasons, notes));
+        let measures = Vec::from_iter((!former).then_some(measure));
+        let in_texts = OtherBirths::of(subject, reasons);
+        // FollowTheMoney cannot tell a range from alternatives.
+        let other_births = if is_ftm { in_texts.with_span(&subject.birth_dates) } else { in_texts };
+        Self { list, record, primary_name, former, measures, merged: Vec::new(), other_text, other_births }
     }
 }
 

@@ -7,12 +7,20 @@ use comity_core::subject::{Address, Identifier, Name, NameKind, NameQuality, Slu
 use comity_core::{Timestamp, counted};
 use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, SpreadsheetError};
 use comity_import::{Hints, ImportError, Progress};
-use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, Screener, UNDECLARED_DATES, joint_parties};
+use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, OtherBirths, Screener, joint_parties};
 
 use crate::answer::Unchecked;
+use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError};
 use crate::list_version::{Content, FileTimes};
 use crate::lists::{Entry, List, ListFile, ListFormat, ListInfo, StateMeasure, digest};
+
+/// One party in a row.
+struct OwnRecord {
+    id: Option<String>,
+    subject: Subject,
+    other_births: OtherBirths,
+}
 
 impl List {
     /// Reads an official list, or a firm's own.
@@ -21,7 +29,7 @@ impl List {
     /// Those of [`comity_import::read`], or a spreadsheet has no names.
     pub fn read(file: &ListFile, now: Timestamp) -> Result<Self, CustomersError> {
         match file.format {
-            ListFormat::Official(format) => Ok(Self::official(format, &file.path, now)?),
+            ListFormat::Official(format) => Ok(Self::official(format, file, now)?),
             ListFormat::Spreadsheet => own(file, now),
         }
     }
@@ -29,7 +37,8 @@ impl List {
 
 fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let before = FileTimes::of(&file.files());
-    let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &Hints::default(), &Progress::default())?;
+    let hints = Hints { encoding: file.encoding, ..Hints::default() };
+    let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &hints, &Progress::default())?;
     let (mut subjects, mut problems, mut left_out) = (Vec::new(), BTreeMap::new(), 0);
     let without_lists = Screener::new(Vec::new());
     for row in rows.by_ref() {
@@ -66,7 +75,9 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
             listed.aliases.extend(joint);
             let is_empty = listed.name.is_empty() && listed.aliases.is_empty() && listed.identifiers.is_empty();
             if cause != Some(NotChecked::TooLong) && !is_empty {
-                subjects.push((id.clone(), subject(listed)?));
+                let has_other_dates = listed.shares_dates || unread.contains(&CustomerField::BirthDate);
+                let other_births = if has_other_dates { OtherBirths::Unknown } else { OtherBirths::default() };
+                subjects.push(OwnRecord { id: id.clone(), subject: subject(listed)?, other_births });
             }
         }
     }
@@ -91,24 +102,30 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
 }
 
 /// A record without an id of its own gets one from its data, so that sorting the file changes no alert.
-fn entries(subjects: Vec<(Option<String>, Subject)>) -> Result<Vec<(Entry, Subject)>, ImportError> {
-    let (list, mut ids) = (slug(ListInfo::OWN)?, BTreeSet::new());
-    let repeated =
-        BTreeSet::from_iter(subjects.iter().filter_map(|it| it.0.clone()).filter(|id| !ids.insert(id.clone())));
-    let by_record = BTreeMap::from_iter(subjects.into_iter().map(|(id, subject)| match id {
-        Some(id) if !repeated.contains(&id) => (id, subject),
-        id => (format!("{}{:.16}", id.map(|id| id + "-").unwrap_or_default(), digest(&subject).to_string()), subject),
-    }));
-    let entry = |record, subject: &Subject| Entry {
-        list: list.clone(),
-        record,
-        primary_name: subject.primary_name().to_owned(),
-        former: false,
-        measures: vec![StateMeasure { state: None, imposes: Vec::new(), begins: None, legal_act: None }],
-        merged: Vec::new(),
-        other_text: digest(&()),
-    };
-    Ok(by_record.into_iter().map(|(record, subject)| (entry(record, &subject), subject)).collect())
+fn entries(records: Vec<OwnRecord>) -> Result<Vec<(Entry, Subject)>, ImportError> {
+    let list = slug(ListInfo::OWN)?;
+    let mut seen = BTreeSet::new();
+    let ids = records.iter().filter_map(|record| record.id.clone());
+    let repeated: BTreeSet<String> = ids.filter(|id| !seen.insert(id.clone())).collect();
+    let mut by_record = BTreeMap::new();
+    for OwnRecord { id, subject, other_births } in records {
+        let record = match id {
+            Some(id) if !repeated.contains(&id) => id,
+            id => format!("{}{:.16}", id.map(|id| id + "-").unwrap_or_default(), digest(&subject).to_string()),
+        };
+        let entry = Entry {
+            list: list.clone(),
+            record: record.clone(),
+            primary_name: subject.primary_name().to_owned(),
+            former: false,
+            measures: vec![StateMeasure { state: None, imposes: Vec::new(), begins: None, legal_act: None }],
+            merged: Vec::new(),
+            other_text: digest(&()),
+            other_births,
+        };
+        by_record.insert(record, (entry, subject));
+    }
+    Ok(by_record.into_values().collect())
 }
 
 fn likely_kind(listed: &Customer) -> Option<SubjectKind> {
@@ -117,7 +134,7 @@ fn likely_kind(listed: &Customer) -> Option<SubjectKind> {
 
 fn subject(listed: Customer) -> Result<Subject, ImportError> {
     let (likely, number) = (likely_kind(&listed), slug("identifier")?);
-    let Customer { name, aliases, kind, mut birth_dates, shares_dates, countries, identifiers, .. } = listed;
+    let Customer { name, aliases, kind, mut birth_dates, countries, identifiers, .. } = listed;
     // The two readings of 04/03/1961 must not make a hit certain.
     if birth_dates.len() > 1 {
         for date in birth_dates.iter_mut().filter(|it| it.span().0 == it.span().1) {
@@ -128,13 +145,12 @@ fn subject(listed: Customer) -> Result<Subject, ImportError> {
     let named = |full, kind| Name { full, kind, quality: NameQuality::Strong, script: None, language: None };
     let aliases = aliases.into_iter().map(|alias| named(alias, NameKind::Alias));
     let identifier = |value| Identifier { kind: number.clone(), value, country: None, scheme: None };
-    let notes = [kind.is_none().then_some(ANY_KIND), shares_dates.then_some(UNDECLARED_DATES)];
     Ok(Subject {
         names: [named(name, NameKind::Primary)].into_iter().chain(aliases).collect(),
         birth_dates,
         identifiers: identifiers.into_iter().map(identifier).collect(),
         addresses: countries.into_iter().map(|it| Address { country: Some(it), ..Address::default() }).collect(),
-        notes: notes.into_iter().flatten().map(str::to_owned).collect(),
+        notes: Vec::from_iter(kind.is_none().then(|| ANY_KIND.to_owned())),
         ..Subject::new(likely.unwrap_or(SubjectKind::Organization))
     })
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
 use comity_import::ImportError;
-use comity_names::{Customer, Hit, Namesake, NotChecked, Screener, Verdict};
+use comity_names::{Customer, Hit, ListedSubject, Namesake, NotChecked, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
@@ -57,7 +57,11 @@ impl Screening {
         for list in read {
             lists.push(list.info);
             for (entry, subject) in list.entries {
-                subjects.push((subject, entry.former));
+                subjects.push(ListedSubject {
+                    subject,
+                    is_former: entry.former,
+                    other_births: entry.other_births.clone(),
+                });
                 entries.push(entry);
             }
         }

@@ -274,7 +274,7 @@ fn reason(reason: &Reason) -> String {
         Reason::NearBirthDate { listed } => format!("date of birth is close to {}", listed.in_words()),
         Reason::OtherBirthDate { listed } => format!("listed with another date of birth: {}", listed.in_words()),
         Reason::SharedBirthDate { listed } => {
-            format!("listed as born {}, but one of the two dates may be somebody else's", listed.in_words())
+            format!("listed as born {}, but the dates leave room for doubt", listed.in_words())
         }
         Reason::SameCountry { country } => format!("same country: {}", country_name(country)),
         Reason::OtherCountry { listed } => {

@@ -28,7 +28,7 @@ fn the_built_in_counts_of_words_are_those_of_five_lists() {
     let folder = need(Need::Data("data/lists"));
     let lists = [
         "us-csl:us-csl/consolidated-2022-05-16.csv.gz",
-        "uk-ofsi-csv:uk/ofsi-sanctionsconlist-2018-04-13.csv",
+        "uk-ofsi-csv@windows-1252:uk/ofsi-sanctionsconlist-2018-04-13.csv",
         "ca-xml:ca/sema-lmes-2025-05.xml",
         UN,
         AU,

@@ -7,9 +7,9 @@ use std::path::PathBuf;
 
 use comity_core::designation::Designation;
 use comity_core::same_subject::{Candidate, Decision, Group, Groups, Profile};
-use comity_import::{Format, Progress, read};
+use comity_import::{Format, Hints, Progress, read_with};
 use comity_names::{IndexedList, KeptPairs, NameIndex};
-use comity_testkit::{Need, need};
+use comity_testkit::{Need, list_encoding, need};
 
 /// The complete lists that states published.
 const LISTS: &[(&str, &str)] = &[
@@ -33,7 +33,9 @@ fn designations() -> Vec<Designation> {
             all.push(designation);
             Ok(())
         };
-        read(format, format.list_in(&files).parse().unwrap(), &files, &Progress::default(), &mut take).unwrap();
+        let hints = Hints { encoding: list_encoding(format.name()).parse().ok(), ..Hints::default() };
+        let list = format.list_in(&files, None).parse().unwrap();
+        read_with(&hints, format, list, &files, &Progress::default(), &mut take).unwrap();
     }
     all
 }

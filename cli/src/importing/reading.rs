@@ -88,6 +88,7 @@ impl Reading {
                     "check where the file came from; if it is a list, unpack it or save it as CSV, and import that"
                         .to_owned()
                 }
+                ImportError::Encoding { problem, .. } => problem.advice(|name| format!("--encoding {name}")),
                 ImportError::Unclear { options, .. } => format!("repeat this with {options}"),
                 ImportError::Files { .. } | ImportError::OtherFormat { .. } => "comity import --help".to_owned(),
                 _ => "download the list again, then repeat this".to_owned(),

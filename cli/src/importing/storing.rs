@@ -9,7 +9,7 @@ use comity_core::counted;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
-use comity_import::text::CodePage;
+use comity_import::text::Encoding;
 use comity_import::{DayOrder, Format, Hints, Tally};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
@@ -54,9 +54,9 @@ pub(crate) struct ListOptions {
     /// again
     #[arg(long, value_name = "ORDER")]
     dates: Option<DayOrder>,
-    /// The encoding of a table that is not in Unicode, such as windows-1251 [default: guessed from its letters]
+    /// The encoding of files without a byte order mark, such as windows-1252 [default: what XML declares, or UTF-8]
     #[arg(long, value_name = "NAME")]
-    encoding: Option<CodePage>,
+    encoding: Option<Encoding>,
     /// Import the list even if it is older than the newest snapshot, is the same as an earlier one, lacks more than
     /// half of its records or one of its sources, or is limited to other programmes
     #[arg(long, alias = "anyway", conflicts_with = "record")]
@@ -82,8 +82,10 @@ impl ListOptions {
 
     fn settings(&self, format: Format) -> Result<(ImportSettings, Hints), Failure> {
         let list = match self.list.clone() {
-            Some(list) => format.check_list(&list, &self.files).map(|()| list).map_err(Failure::error)?,
-            None => format.list_in(&self.files).parse().map_err(|_| {
+            Some(list) => {
+                format.check_list(&list, &self.files, self.encoding).map(|()| list).map_err(Failure::error)?
+            }
+            None => format.list_in(&self.files, self.encoding).parse().map_err(|_| {
                 Failure::usage(format!("{format}: several authorities use this format: name the list with --list NAME"))
             })?,
         };
@@ -97,7 +99,7 @@ impl ListOptions {
             imposes: self.imposes.iter().cloned().map(crate::typed::measure_kind).collect(),
             list,
         };
-        Ok((what, Hints { code_page: self.encoding, day_order: self.dates, as_of, only_official_columns: true }))
+        Ok((what, Hints { encoding: self.encoding, day_order: self.dates, as_of, only_official_columns: true }))
     }
 }
 
@@ -286,11 +288,6 @@ fn report(
     })?;
     report_skipped(session, &view.tally);
     view.tally.taken_out.notes("read, too", "read, too").iter().for_each(|note| session.output.note(note));
-    if let Some(encoding) = &view.tally.guessed_encoding {
-        session.output.note(&format!(
-            "by its letters the file is in {encoding}: look at a name with accents, and if it is wrong, repeat this with --encoding NAME"
-        ));
-    }
     if let Some(ended) = what.format.ended() {
         session.output.note(&format!("{}: {ended}", view.list));
     }

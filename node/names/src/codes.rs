@@ -65,6 +65,9 @@ fn add_word(word: &str, codes: &mut Vec<String>) {
 /// Returns `false` for an amount or a date.
 fn add_whole(text: &str, codes: &mut Vec<String>) -> bool {
     let text = text.trim_matches(|c: char| !c.is_alphanumeric());
+    if number::is_registration(text) && !text.contains(char::is_lowercase) {
+        codes.push(number::plain(text));
+    }
     if text.len() < number::MIN_CHARS {
         return true;
     }
@@ -134,6 +137,7 @@ mod tests {
             ("IMO 9074729 2026", "9074729"),
             ("9074730,9074729", "9074729"),
             ("9074729.0", "9074729"),
+            ("Lease of EP-ZQH, May", "EPZQH"),
             ("ship 9074729 500 EUR", "9074729"),
             ("Passport N 48-21/77.", "N482177"),
             ("reg. 1027 7000 92661", "1027700092661"),

@@ -20,6 +20,11 @@ pub(crate) fn is_english(letters: &[u8]) -> bool {
     ENGLISH.contains(letters)
 }
 
+/// Whether it is a word in the name of a country, a region or a large city, and no English one.
+pub(crate) fn is_place(letters: &[u8]) -> bool {
+    PLACES.contains(letters)
+}
+
 /// Whether it is a usual word in the names of listed people.
 pub(crate) fn is_of_people(letters: &[u8]) -> bool {
     letters.len() > 2 && Class::Person.counts().is_frequent(letters)

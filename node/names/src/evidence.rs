@@ -1,5 +1,6 @@
 //! Weighs what a customer has in common with one listed subject.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -9,12 +10,10 @@ use comity_core::subject::{Identifier, NameQuality, Subject, SubjectKind};
 use crate::birth::{self, Agreement};
 use crate::comparison::SCORE_AT_ALLOWANCE;
 use crate::customer::Customer;
-use crate::holders;
+use crate::listed_subject::ListedSubject;
 use crate::name::Class;
 use crate::verdict::{Hit, Namesake, Reason, Verdict};
-
-/// The note of a subject whose dates of birth can confirm a hit, but exclude nobody.
-pub const UNDECLARED_DATES: &str = "Its dates of birth may be somebody else's.";
+use crate::{holders, number};
 
 /// The lowest score of a name that the day of birth makes certain.
 const CERTAIN_MIN_SCORE: u8 = 90;
@@ -34,7 +33,7 @@ const OTHER_KIND: i8 = -10;
 #[derive(Default)]
 pub(crate) struct Evidence {
     names: BTreeMap<Whose, Vec<NameMatch>>,
-    /// Positions among the subject's.
+    /// Positions among the subject's [numbers](number::of_subject).
     identifiers: Vec<usize>,
     /// Whether one of them is given as the customer's, and does not only stand in a text.
     has_own_identifier: bool,
@@ -68,6 +67,8 @@ struct Pair<'a> {
     customer: &'a Customer,
     subject: &'a Subject,
     is_former: bool,
+    /// Whether the customer's date of birth may be the subject's, although it is not among the subject's own.
+    may_be_born_then: bool,
     /// Those of the subject's that the customer has, too.
     identifiers: Vec<&'a Identifier>,
     has_own_identifier: bool,
@@ -91,15 +92,18 @@ impl Evidence {
         mut self,
         customer: &Customer,
         at: usize,
-        (subject, is_former): &(Subject, bool),
+        ListedSubject { subject, is_former, other_births }: &ListedSubject,
         min_score: u8,
     ) -> (Vec<Hit>, Option<Namesake>) {
-        let identifiers = self.identifiers.iter().filter_map(|at| subject.identifiers.get(*at)).collect();
+        let numbers = if self.identifiers.is_empty() { Cow::default() } else { number::of_subject(subject) };
+        let identifiers = self.identifiers.iter().filter_map(|at| numbers.get(*at)).collect();
         // A company is founded, registered and renamed on different days.
         let birth =
             birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
         let has_own_identifier = self.has_own_identifier;
-        let pair = Pair { customer, subject, is_former: *is_former, identifiers, has_own_identifier, birth };
+        let may_be_born_then = other_births.allow(&customer.birth_dates);
+        let is_former = *is_former;
+        let pair = Pair { customer, subject, is_former, may_be_born_then, identifiers, has_own_identifier, birth };
         let is_whole = self.names.entry(Whose::Customer).or_default().iter().any(|name| name.score >= WHOLE_MIN_SCORE);
         let mut found = Vec::new();
         for (whose, names) in &self.names {
@@ -148,8 +152,7 @@ impl Pair<'_> {
             Whose::Holder(holder) => (Some(holder), false),
             Whose::Run(run, has_other_party) | Whose::Glued(run, has_other_party) => (Some(run), !has_other_party),
         };
-        let has_own_dates =
-            is_alone && !customer.shares_dates && !subject.notes.iter().any(|note| note == UNDECLARED_DATES);
+        let has_own_dates = is_alone && !customer.shares_dates && !self.may_be_born_then;
         if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
             return None;
         }

@@ -1,5 +1,8 @@
 //! Recognises a name whose letters were lost or changed in a wrong encoding.
 
+use encoding_rs::{Encoding, MACINTOSH, WINDOWS_1250, WINDOWS_1251};
+use unicode_script::UnicodeScript as _;
+
 use crate::letters::{Script, tokens};
 
 /// Whether letters are missing, or stand for others: `J?rgen`, `J#rgen`, `JÃ¼rgen`, `J&uuml;rgen`, `Èâàíîâ`.
@@ -26,10 +29,49 @@ fn has_wrong_encoding(text: &str) -> bool {
     };
     // The first byte of a letter in UTF-8, and a second one.
     let mut pairs = text.chars().zip(text.chars().skip(1));
-    !text.is_ascii()
-        && (text.contains(is_lost)
-            || text.split_whitespace().any(is_other_alphabet)
-            || pairs.any(|pair| matches!(pair, ('Ã' | 'Ð' | 'Ñ' | 'Ø' | 'Ù', '¡'..='¿'))))
+    has_escape(text)
+        || !text.is_ascii()
+            && (text.contains(is_lost)
+                || text.split_whitespace().any(|word| is_other_alphabet(word) || is_misread_utf_8(word))
+                || pairs.any(|pair| matches!(pair, ('Ã' | 'Ð' | 'Ñ' | 'Ø' | 'Ù', '¡'..='¿'))))
+}
+
+/// Whether a text has what R or a terminal writes for a letter or a byte: `<U+00FC>`, `<f6>`.
+fn has_escape(text: &str) -> bool {
+    let is_hex = |digits: &str| digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let mut bracketed = text.split('<').skip(1).filter_map(|rest| Some(rest.split_once('>')?.0));
+    bracketed.any(|code| match code.strip_prefix("U+") {
+        Some(digits) => digits.len() >= 4 && is_hex(digits),
+        None => code.len() == 2 && u8::from_str_radix(code, 16).is_ok_and(|byte| !byte.is_ascii()),
+    })
+}
+
+/// Whether a word is UTF-8 that a program has read in a code page: `J√ºrgen`, `MĂĽller`. A text is tested word by word,
+/// because the second byte of some letters reads as a space.
+fn is_misread_utf_8(word: &str) -> bool {
+    const CODE_PAGES: [&Encoding; 3] = [WINDOWS_1250, WINDOWS_1251, MACINTOSH];
+    // That is what remains of `Š`. Two letters alone can be a Ukrainian syllable, such as `Сі`.
+    if word.is_ascii() || word.chars().count() <= 2 {
+        return word == "Ĺ";
+    }
+    CODE_PAGES.iter().any(|code_page| {
+        let (bytes, _, has_other_letter) = code_page.encode(word);
+        !has_other_letter && str::from_utf8(&bytes).is_ok_and(may_be_word)
+    })
+}
+
+/// Ordinary words can be valid UTF-8 by chance, as `SPÓŁKA` and `L’école` are. They then have a letter of another script
+/// among Latin ones, or a phonetic sign.
+fn may_be_word(word: &str) -> bool {
+    let has_latin = word.contains(|c: char| c.is_ascii_alphabetic());
+    word.chars().filter(|c| !c.is_ascii()).all(|c| match c {
+        'Ə' | 'ə' | 'Ơ' | 'ơ' | 'Ư' | 'ư' | 'Ș'..='ț' | 'ʻ' | 'ʼ' | '\u{300}'..='\u{308}' | '\u{30c}' | '\u{327}' => {
+            true
+        }
+        '\u{180}'..='\u{36f}' | '\u{3400}'..='\u{4dbf}' => false,
+        '«' | '»' | '®' | '°' | '\u{a0}' | '‐'..='…' | '№' => true,
+        _ => c.is_alphabetic() && (!has_latin || c.script() == unicode_script::Script::Latin),
+    })
 }
 
 fn has_sign(word: &str, has_spaces: bool) -> bool {
@@ -58,12 +100,14 @@ mod tests {
     #[test]
     fn wrong_encodings_are_told_from_unusual_names() {
         let garbled = "J#rgen Lind;J#RGEN LIND;Ren# Lind;#zil Lind;J***n Lind;J}rgen Lind;J_rgen Lind;M³ller;J„rgen;\
-            JÃ¼rgen;RenÃ© Lind;Èâàí Èâàíîâ;Ð˜Ð²Ð°Ð½;J\u{81}rgen;╚трэют";
+            JÃ¼rgen;RenÃ© Lind;Èâàí Èâàíîâ;Ð˜Ð²Ð°Ð½;J\u{81}rgen;╚трэют;J√ºrgen Lind;MĂĽller;MГјller;РРІР°РЅ РџРµС‚СЂРѕРІ;–ò–≤–∞–Ω;\
+            Ĺ ime Horvat;J<U+00FC>rgen;<U+041E><U+0441>;K<f6>hler";
         for name in garbled.split(';').chain(["J&uuml;rgen", "J&#252;rgen"]) {
             assert!(is_garbled(name), "{name}");
         }
         let usual = "Þórður Jääskeläinen;Conceição Ñañez;Mª José;O´Neill;AT&T Inc.;Shop #12;Tern® Ltd;ООО «Волна»;\
-            „Tern“ GmbH;Ivo_Halden;Ivo Halden*;C# Tools;100% Tern;Col·legi N° 5;Иван Иванов;Nguyễn Đức Ý";
+            „Tern“ GmbH;Ivo_Halden;Ivo Halden*;C# Tools;100% Tern;Col·legi N° 5;Иван Иванов;Nguyễn Đức Ý;\
+            SPÓŁKA AKCYJNA;CZĘŚCI;RŮŽE;TĚŠÍN;L’école;Сі Цзіньпін;Tern <no> Ltd;Ivo <ivo@example.org>";
         for name in usual.split(';') {
             assert!(!is_garbled(name), "{name}");
         }

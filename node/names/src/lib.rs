@@ -9,6 +9,7 @@
 //! among its `phrases`, with the `inflection` of a sentence, or `glued` to it, and identifiers among its `codes`.
 //! A `search` and the `pairs` of records that may be one subject use the same index.
 
+mod american;
 mod arabic;
 mod birth;
 mod codes;
@@ -17,6 +18,7 @@ mod customer;
 mod dictionary;
 mod distance;
 mod evidence;
+mod further_names;
 mod garbled;
 mod glued;
 mod holders;
@@ -27,6 +29,7 @@ mod kept_pairs;
 mod letters;
 pub mod list_age;
 mod listed;
+mod listed_subject;
 mod minor_words;
 mod name;
 mod number;
@@ -48,11 +51,11 @@ mod word_counts;
 mod word_set;
 
 pub use self::customer::Customer;
-pub use self::evidence::UNDECLARED_DATES;
 pub use self::garbled::is_unreadable;
 pub use self::kept_pairs::{IndexedList, KeptPairs};
 pub use self::letters::without_accents;
 pub use self::listed::{ANY_KIND, NameIndex};
+pub use self::listed_subject::{ListedSubject, OtherBirths};
 pub use self::pairs::candidates;
 pub use self::prose::{Fit, ProseSearch};
 pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, TEXT_MAX_CHARS, joint_parties};

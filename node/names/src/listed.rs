@@ -11,6 +11,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::subject::{NameKind, Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
+use crate::further_names::further_names;
 use crate::glued::GluedNames;
 use crate::index::Index;
 use crate::letters::{Letters, Token, tokens};
@@ -65,7 +66,7 @@ struct Text {
 /// What is known of a name beside its words.
 #[derive(Clone, Copy, Default)]
 struct Form {
-    /// Whether it is the name without its remarks, or under another class than the subject's.
+    /// Whether it is a part of the name, or the name under another class than the subject's.
     is_derived: bool,
     is_primary: bool,
     has_remark: bool,
@@ -92,10 +93,16 @@ pub const ANY_KIND: &str = "It may be a person, an organisation, a ship or an ai
 impl NameIndex {
     /// Adds the next subject.
     pub fn add(&mut self, subject: &Subject) {
-        for (identifier, position) in subject.identifiers.iter().zip(0..) {
+        let class = Class::of(subject.kind);
+        let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);
+        let may_be_craft = class == Class::Craft || is_of_any_kind;
+        let is_compared =
+            |value| number::comparable(value).or_else(|| number::of_craft(value).filter(|_| may_be_craft));
+        let numbers = number::of_subject(subject);
+        for (identifier, position) in numbers.iter().zip(0..) {
             // Many firms have the same code of a tax office or an industry.
             let is_own = identifier.kind.as_str() != "classification_code";
-            let position = (is_own && number::comparable(&identifier.value).is_some()).then_some(position);
+            let position = (is_own && is_compared(&identifier.value).is_some()).then_some(position);
             self.numbers.insert((number::plain(&identifier.value).into(), self.subjects, position));
             let written = number::with_zeros(&identifier.value);
             if written.starts_with('0') && written.len() >= codes::DIGITS_MIN && position.is_some() {
@@ -104,9 +111,7 @@ impl NameIndex {
         }
         self.birthdays.extend(birth::days(&subject.birth_dates).map(|day| (day, self.subjects)));
         let may_be_person = subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID);
-        let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);
         self.without_kind.extend((may_be_person || is_of_any_kind).then_some(self.subjects as usize));
-        let class = Class::of(subject.kind);
         let mut listed = Vec::new();
         for (name, position) in subject.names.iter().zip(0..) {
             let plain = remarks::names_in(&name.full);
@@ -117,7 +122,13 @@ impl NameIndex {
                 }
             }
             plain.iter().for_each(|plain| self.add_text(class, plain, position, derived));
-            for text in plain.iter().chain([&name.full]).filter(|text| may_be_person && may_be_of_person(text)) {
+            let further = further_names(&name.full, class);
+            for text in further.iter().filter(|text| !plain.contains(text)) {
+                self.add_text(class, text, position, Form { is_primary: false, ..derived });
+            }
+            for text in
+                plain.iter().chain(&further).chain([&name.full]).filter(|text| may_be_person && may_be_of_person(text))
+            {
                 self.add_text(Class::Person, text, position, derived);
             }
             listed.push((&name.full, Form { is_derived: false, has_remark: !plain.is_empty(), ..derived }));

@@ -1,7 +1,9 @@
 //! The form in which identifiers are compared.
 
+use std::borrow::Cow;
+
 use comity_core::subject::typed_number::{is_digits, number_as_issued};
-use comity_core::subject::{is_country_code, is_filler, is_rounded};
+use comity_core::subject::{Identifier, Subject, SubjectKind, is_country_code, is_filler, is_rounded};
 
 use crate::letters::as_latin;
 
@@ -9,6 +11,39 @@ use crate::letters::as_latin;
 pub(crate) const MIN_CHARS: usize = 5;
 /// A shorter word of a longer text is no number of its own.
 const WORD_MIN_BYTES: usize = 7;
+
+/// The identifiers of a subject, and then what else identifies a craft: its call sign, and a name that is the
+/// registration of an aircraft.
+pub(crate) fn of_subject(subject: &Subject) -> Cow<'_, [Identifier]> {
+    let call_sign = subject.craft.iter().filter_map(|craft| Some(("call_sign", craft.call_sign.as_ref()?)));
+    let is_number = |name: &&String| is_registration(name) || (!name.contains(' ') && name.contains(char::is_numeric));
+    let names = subject.names.iter().map(|name| &name.full).filter(|_| subject.kind == SubjectKind::Aircraft);
+    let mut all = Cow::from(&subject.identifiers);
+    for (kind, value) in call_sign.chain(names.filter(is_number).map(|name| ("tail_number", name))) {
+        if let Ok(kind) = kind.parse()
+            && !all.iter().any(|known| plain(&known.value) == plain(value))
+        {
+            all.to_mut().push(Identifier { kind, value: value.clone(), country: None, scheme: None });
+        }
+    }
+    all
+}
+
+/// Whether a text has the form of an aircraft's registration: `EP-MMH`, `P-532`.
+pub(crate) fn is_registration(text: &str) -> bool {
+    let is_part = |part: &str| part.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    let Some((state, mark)) = text.split_once('-') else { return false };
+    let has_lengths = matches!((state.len(), mark.len()), (1 | 2, 3..=5));
+    has_lengths && is_part(state) && is_part(mark) && state.contains(char::is_alphabetic)
+}
+
+/// [`plain`], if it may be a registration or a call sign. These are short and need no digit, so only a craft has one.
+pub(crate) fn of_craft(identifier: &str) -> Option<String> {
+    let all = with_zeros(identifier);
+    let is_call_sign = matches!(all.len(), 4 | 5) && all.is_ascii() && !is_digits(&all);
+    let is_word = identifier.chars().all(char::is_alphabetic) && identifier != all;
+    (is_registration(identifier) || (is_call_sign && !is_word && !is_filler(identifier))).then(|| plain(identifier))
+}
 
 /// An identifier's letters and digits, without `IMO`, the `XXX` of a bank's head office, and the leading zeros, which
 /// spreadsheets remove.
@@ -35,6 +70,7 @@ pub(crate) fn readings(text: &str) -> Vec<String> {
         let issued = number_as_issued(typed);
         let forms = [Some(typed), Some(&*issued), without_zero_decimals(&issued)];
         readings.extend(forms.into_iter().flatten().filter_map(comparable));
+        readings.extend(of_craft(typed));
     }
     readings.sort_unstable();
     readings.dedup();

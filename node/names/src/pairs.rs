@@ -8,6 +8,7 @@ use comity_core::same_subject::{Candidate, Candidates, Group, Groups, NamePair, 
 use comity_core::subject::SubjectKind;
 
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
+use crate::further_names::abbreviates;
 use crate::index::SearchedWords;
 use crate::letters::{Letters, Script, tokens};
 use crate::listed::{NameIndex, Names};
@@ -105,9 +106,7 @@ fn forms<'a>(written: &'a str, class: Class, words: &mut ReadWords) -> Vec<Form<
         let is_name = |part: &&str| part.len() < written.len() && part.split_whitespace().count() > 2;
         forms.extend(written.split('/').filter(is_name).map(str::trim));
         if let Some((before, (short, _))) = written.split_once('(').and_then(|it| Some((it.0, it.1.split_once(')')?))) {
-            let before = before.to_uppercase();
-            let initials = short.chars().filter(|c| before.split([' ', '-']).any(|word| word.starts_with(*c))).count();
-            forms.extend((initials > 2 && initials + 1 >= short.chars().count()).then_some(short));
+            forms.extend(abbreviates(short, before).then_some(short));
         }
     }
     let mut word = |letters: &[u8], script, is_korean| {

@@ -29,21 +29,11 @@ pub(crate) fn names_in(text: &str) -> Vec<String> {
     if !text.contains(' ') {
         return Vec::new();
     }
-    let (mut outside, mut inside, mut depth) = (String::new(), String::new(), 0_u32);
-    for c in text.chars() {
-        match c {
-            '(' | '[' => depth += 1,
-            ')' | ']' => {
-                depth = depth.saturating_sub(1);
-                inside.push(if depth == 0 { '\n' } else { ' ' });
-            }
-            _ if depth > 0 => inside.push(c),
-            _ => outside.push(c),
-        }
-    }
-    let others = inside.lines().flat_map(|bracketed| pieces(bracketed).into_iter().skip(1));
-    let (mut names, others) = (pieces(&outside), Vec::from_iter(others));
-    if names.len() == 1 && others.is_empty() && inside.split_whitespace().count() < BRACKETED_WORDS_MIN {
+    let Bracketed { outside, inside } = Bracketed::of(text);
+    let others: Vec<String> = inside.iter().flat_map(|bracketed| pieces(bracketed).into_iter().skip(1)).collect();
+    let mut names = pieces(&outside);
+    let bracketed_words = inside.iter().flat_map(|bracketed| bracketed.split_whitespace()).count();
+    if names.len() == 1 && others.is_empty() && bracketed_words < BRACKETED_WORDS_MIN {
         return Vec::new();
     }
     names.extend(others);
@@ -51,8 +41,34 @@ pub(crate) fn names_in(text: &str) -> Vec<String> {
     names
 }
 
+/// A text, divided at its outermost brackets. Those within them become ends of lines.
+pub(crate) struct Bracketed {
+    pub(crate) outside: String,
+    pub(crate) inside: Vec<String>,
+}
+
+impl Bracketed {
+    pub(crate) fn of(text: &str) -> Self {
+        let mut outside = String::new();
+        let mut inside: Vec<String> = Vec::new();
+        let mut depth = 0_u32;
+        for c in text.chars() {
+            let is_opening = matches!(c, '(' | '[' | '（');
+            let is_closing = matches!(c, ')' | ']' | '）');
+            match inside.last_mut().filter(|_| depth > 0) {
+                Some(open) => open.push(if is_opening || is_closing { '\n' } else { c }),
+                None if is_opening => inside.push(String::new()),
+                None if is_closing => {}
+                None => outside.push(c),
+            }
+            depth = (depth + u32::from(is_opening)).saturating_sub(is_closing.into());
+        }
+        Self { outside, inside }
+    }
+}
+
 /// The texts between remarks. There is one more than there are remarks, even if it is empty.
-fn pieces(text: &str) -> Vec<String> {
+pub(crate) fn pieces(text: &str) -> Vec<String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let (mut pieces, mut piece, mut rest) = (Vec::new(), Vec::new(), words.as_slice());
     while let [word, after @ ..] = rest {

@@ -15,6 +15,7 @@ use crate::holders::{self, Asked};
 use crate::inside::{SHORT_TEXT_WORDS, Sort, TEXT_LETTERS_MIN};
 use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
+use crate::listed_subject::ListedSubject;
 use crate::minor_words::is_title;
 use crate::name::{Class, Name, WORDS_MAX, merged};
 use crate::verdict::{Finding, Hit, NotChecked, Reason};
@@ -31,8 +32,7 @@ pub const TEXT_MAX_CHARS: usize = 2_000;
 
 /// Listed subjects, indexed for screening.
 pub struct Screener {
-    /// Each subject, with whether it is that of a former entry.
-    subjects: Vec<(Subject, bool)>,
+    subjects: Vec<ListedSubject>,
     index: NameIndex,
 }
 
@@ -44,18 +44,18 @@ pub struct Leads {
 }
 
 impl Screener {
-    /// Takes each subject with whether it is a former entry.
-    pub fn new(subjects: Vec<(Subject, bool)>) -> Self {
+    /// Indexes the subjects.
+    pub fn new(subjects: Vec<ListedSubject>) -> Self {
         let mut index = NameIndex::default();
         index.keeps_names = true;
-        subjects.iter().for_each(|(subject, _)| index.add(subject));
+        subjects.iter().for_each(|listed| index.add(&listed.subject));
         index.prepare();
         Self { subjects, index }
     }
 
     /// The subject of a hit.
     pub fn subject(&self, position: usize) -> Option<&Subject> {
-        self.subjects.get(position).map(|(subject, _)| subject)
+        self.subjects.get(position).map(|listed| &listed.subject)
     }
 
     /// Whether an identifier is long enough to be compared, and neither rounded nor typed only to fill a field.
@@ -291,12 +291,8 @@ impl Leads {
         self.found.keys().copied().collect()
     }
 
-    /// `subject_at` gives each as it was indexed, with whether it is a former entry, or leaves it out.
-    pub fn finding<'a>(
-        self,
-        customer: &Customer,
-        subject_at: impl Fn(usize) -> Option<&'a (Subject, bool)>,
-    ) -> Finding {
+    /// `subject_at` gives each as it was indexed, or leaves it out.
+    pub fn finding<'a>(self, customer: &Customer, subject_at: impl Fn(usize) -> Option<&'a ListedSubject>) -> Finding {
         let (mut hits, mut namesakes) = (Vec::new(), Vec::new());
         for (at, evidence) in self.found {
             let Some(subject) = subject_at(at) else { continue };

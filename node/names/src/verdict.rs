@@ -124,7 +124,7 @@ pub enum Reason {
     OtherBirthDate {
         listed: DateRange,
     },
-    /// The customer's date is another, but it may be that of another party.
+    /// The customer's date is another. But it may be that of another party, or the record allows for further dates.
     SharedBirthDate {
         listed: DateRange,
     },

@@ -2,6 +2,7 @@
 
 use smallvec::SmallVec;
 
+use crate::american;
 use crate::arabic::{self, Fit};
 use crate::distance::{self, TYPO, one_edit};
 use crate::letters::{ARTICLE, Letters, Script};
@@ -301,6 +302,9 @@ fn readings(letters: &[u8], script: Script, is_korean: bool, is_frequent_syllabl
         return sounds;
     }
     add(letters, Reading::English);
+    if let Some(american) = american::spelling(letters) {
+        add(&american, Reading::English);
+    }
     if is_korean {
         add(letters, Reading::Korean);
     } else if script == Script::Latin && letters.len() > 2 && !is_frequent_syllable {

@@ -8,7 +8,7 @@ use comity_bench::command_line::Options;
 use comity_bench::measure::micros;
 use comity_bench::process::cpu_seconds;
 use comity_bench::report::{Row, note, percentile};
-use comity_import::{Format, Progress, read};
+use comity_import::{Format, Hints, Progress, read_with};
 use comity_tests::Problem;
 use comity_tests::memory::peak_rss_mib;
 
@@ -104,7 +104,8 @@ fn import(format: Format, files: &[PathBuf]) -> Result<u64, Problem> {
         std::hint::black_box(designation);
         Ok(())
     };
-    Ok(read(format, format.list_in(files).parse()?, files, &Progress::default(), &mut take)?.records)
+    let hints = Hints { encoding: comity_testkit::list_encoding(format.name()).parse().ok(), ..Hints::default() };
+    Ok(read_with(&hints, format, format.list_in(files, None).parse()?, files, &Progress::default(), &mut take)?.records)
 }
 
 fn is_plain(file: &Path) -> bool {

@@ -104,7 +104,8 @@ fn paths(name: &str) -> Result<(Format, Vec<PathBuf>), Problem> {
 }
 
 async fn import(federation: &Federation, format: &str, paths: &[PathBuf]) -> Result<(), Problem> {
-    let arguments = ["import", format].into_iter().chain(paths.iter().filter_map(|path| path.to_str()));
+    let arguments = ["import", format, "--encoding", comity_testkit::list_encoding(format)];
+    let arguments = arguments.into_iter().chain(paths.iter().filter_map(|path| path.to_str()));
     comity(federation, &Vec::from_iter(arguments)).await.map(drop)
 }
 

@@ -18,6 +18,11 @@ pub fn test_data(name: &str) -> Result<PathBuf, String> {
     path.ok_or_else(|| format!("this needs {}", describe(name)))
 }
 
+/// The name of the encoding that the official list of this format has in the outside test data.
+pub fn list_encoding(format: &str) -> &'static str {
+    if format == "uk-ofsi-csv" { "windows-1252" } else { "utf-8" }
+}
+
 pub(crate) fn describe(name: &str) -> String {
     format!("{name} in the folder that COMITY_TEST_DATA names (see \"Outside test data\" in tests/README.md)")
 }

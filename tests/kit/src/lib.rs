@@ -9,7 +9,7 @@ mod need;
 mod seed;
 mod wait;
 
-pub use data::test_data;
+pub use data::{list_encoding, test_data};
 pub use generated::assert_generated;
 pub use need::{LAST_RELEASE, Need, need};
 pub use seed::{SEED_VARIABLE, seed};

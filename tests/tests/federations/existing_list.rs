@@ -166,7 +166,8 @@ impl<'a> Ministry<'a> {
     }
 
     fn import(&self, folder: &str, list: &OfficialList) {
-        self.run(Operator, &["import", list.format, &format!("{folder}/{}", list.file)]);
+        let encoding = comity_testkit::list_encoding(list.format);
+        self.run(Operator, &["import", list.format, &format!("{folder}/{}", list.file), "--encoding", encoding]);
     }
 
     /// Returns how many items were done. None may be left out.

@@ -215,7 +215,8 @@ async fn the_official_lists_show_what_the_present_list_misses() {
     let ca = ["ca-xml", &at("ca/sema-lmes-2025-05.xml")];
     let setup = Setup::start(&["FR", "AU", "CA"], "quorum(2/3)").await;
     for (member, [format, files]) in [("FR", us), ("FR", gb), ("FR", au), ("FR", ca), ("AU", au), ("CA", ca)] {
-        let imported = setup.ok(member, Operator, &["import", format, files]).await;
+        let encoding = comity_testkit::list_encoding(format);
+        let imported = setup.ok(member, Operator, &["import", format, files, "--encoding", encoding]).await;
         assert_eq!(imported["tally"]["records"], imported["snapshot"]["records"], "{imported}");
     }
     let scope = "[[include]]\nlinked_to = \"us-ofac-sdn:9352\"\nbecause = \"works for the research centre\"\n";

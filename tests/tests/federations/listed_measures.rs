@@ -31,7 +31,12 @@ fn measures(format: &str, file: PathBuf) -> Vec<(Designation, Measure)> {
         found.push((designation, measure));
         Ok(())
     };
-    comity_import::read(
+    let hints = comity_import::Hints {
+        encoding: comity_testkit::list_encoding(format.name()).parse().ok(),
+        ..comity_import::Hints::default()
+    };
+    comity_import::read_with(
+        &hints,
         format,
         list.unwrap_or(format.list()).parse().unwrap(),
         &[file],

@@ -51,7 +51,7 @@ impl Index {
     /// Reads a file once. Entities that cannot be read are left out.
     pub(super) fn of(input: Input, sink: &mut Sink<'_>) -> Result<Self, ImportError> {
         let path = input.path().to_owned();
-        let read = |source| ImportError::Read { file: path.clone(), source };
+        let read = |source| ImportError::unreadable(&path, source);
         // Entities refer to one another and are read in any order, so a compressed or re-encoded file is first written out as plain text.
         let (file, begins, reader) = match input.text_begins() {
             Some(begins) => (File::open(&path).map_err(read)?, begins, input.into_reader()),
@@ -83,7 +83,7 @@ impl Index {
                 io::ErrorKind::FileTooLarge => {
                     malformed(&index.path, line + 1, "", &"a line of more than 8 MiB: no entity is so long")
                 }
-                _ => ImportError::Read { file: index.path.clone(), source: error },
+                _ => ImportError::unreadable(&index.path, error),
             })?;
             if taken == 0 {
                 break;

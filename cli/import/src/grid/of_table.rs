@@ -1,16 +1,14 @@
-//! Finds the encoding, the separator and the header of CSV, and reads its rows.
+//! Finds the separator and the header of CSV, and reads its rows.
 
 use std::collections::BTreeSet;
-use std::io::{BufRead as _, Read as _};
 use std::path::Path;
 
 use super::part::{COLUMNS_MAX, GridRow, HEADER_MAX_ROWS, NO_TABLE, Part, malformed};
 use crate::error::ImportError;
 use crate::hints::Hints;
-use crate::input::{Input, Progress};
+use crate::input::{Input, Progress, ensure_text};
 use crate::layout::{ENDS, SEPARATORS};
 use crate::rows::{Rows, UNCLOSED_QUOTE};
-use crate::text::{CodePage, Recognition};
 
 /// The rows from the beginning of the file, the position of the header among them, and its number of columns.
 pub(super) fn open(
@@ -19,8 +17,12 @@ pub(super) fn open(
     is_known: &dyn Fn(&str) -> bool,
     progress: &Progress,
 ) -> Result<(Rows, usize, usize), ImportError> {
-    let code_page = hints.code_page.map_or_else(|| code_page(path), Ok)?;
-    let open = |separator| Input::open(path, &Progress::default()).map(|input| Rows::open(input, separator, code_page));
+    let input = |progress: &Progress| Input::open(path, hints.encoding, progress);
+    if !input(&Progress::default())?.is_text() {
+        return Err(malformed(path, 1, NO_TABLE));
+    }
+    ensure_text(path, hints.encoding)?;
+    let open = |separator| input(&Progress::default()).map(|input| Rows::open(input, separator));
     let (mut best, mut header) = ((0, 0), None);
     let mut well_quoted = BTreeSet::new();
     let mut too_wide = None;
@@ -51,7 +53,7 @@ pub(super) fn open(
         return Err(error);
     }
     let (separator, header_at, columns) = header.ok_or_else(|| malformed(path, 1, NO_TABLE))?;
-    Ok((Rows::open(Input::open(path, progress)?, separator, code_page), header_at, columns))
+    Ok((Rows::open(input(progress)?, separator), header_at, columns))
 }
 
 pub(super) fn read(path: &Path, hints: &Hints, is_known: &dyn Fn(&str) -> bool) -> Result<Part, ImportError> {
@@ -94,29 +96,4 @@ pub(super) fn next_row(rows: &mut Rows, number: &mut u64) -> Result<Option<GridR
         }
     }
     Ok(None)
-}
-
-fn code_page(path: &Path) -> Result<CodePage, ImportError> {
-    const LINE_MAX_BYTES: u64 = 1024 * 1024;
-    let failed = |source| ImportError::Read { file: path.to_owned(), source };
-    let mut input = Input::open(path, &Progress::default())?;
-    let start = input.peek()?;
-    // Text has few of these, if any.
-    let controls = start.iter().filter(|byte| byte.is_ascii_control() && !byte.is_ascii_whitespace()).count();
-    if start.starts_with(b"%PDF") || (start.contains(&0) && controls * 20 > start.len()) {
-        return Err(malformed(path, 1, NO_TABLE));
-    }
-    let (mut reader, mut line, mut recognition) = (input.into_reader(), Vec::new(), Recognition::default());
-    while reader.by_ref().take(LINE_MAX_BYTES).read_until(b'\n', &mut line).map_err(failed)? > 0 {
-        if std::str::from_utf8(&line).is_err() {
-            line.split(|byte| matches!(byte, b'\n' | b',' | b';' | b'\t')).for_each(|cell| recognition.add(cell));
-        }
-        line.clear();
-    }
-    recognition.finish().ok_or_else(|| ImportError::Unclear {
-        file: path.to_owned(),
-        line: 1,
-        problem: "not UTF-8 text, and its encoding cannot be detected: save the file as UTF-8".to_owned(),
-        options: "--encoding windows-1252, or another",
-    })
 }

@@ -88,7 +88,7 @@ impl<H: Headers> Tables<H> {
         progress: &Progress,
     ) -> Result<Self, ImportError> {
         let mut ready = VecDeque::new();
-        let source = if workbook::looks_like(Input::open(path, &Progress::default())?.peek()?) {
+        let source = if workbook::looks_like(Input::open(path, hints.encoding, &Progress::default())?.peek()?) {
             let open =
                 |progress: &Progress| workbook::rows(path, progress)?.ok_or_else(|| malformed(path, 1, NO_TABLE));
             if !sheets.is_empty() {

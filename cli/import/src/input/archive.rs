@@ -46,7 +46,7 @@ impl Archive {
     }
 
     /// The unpacked part with this name, if it exists.
-    pub(super) fn part(&self, name: &str) -> Result<Option<Box<dyn BufRead>>, ImportError> {
+    pub(crate) fn part(&self, name: &str) -> Result<Option<Box<dyn BufRead>>, ImportError> {
         self.parts().find(|part| part.name_raw() == name.as_bytes()).map(|part| self.unpack(part)).transpose()
     }
 

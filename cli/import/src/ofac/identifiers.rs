@@ -194,7 +194,7 @@ pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<Found> {
     let (scheme, has_validity) = (if is_false { Some(FALSE_SCHEME.to_owned()) } else { scheme }, has_dates || is_false);
     let (value, stated) = strip_country(value);
     // A sentence that happens to begin like an identifier has no digits, or is long.
-    if !value.bytes().any(|b| b.is_ascii_digit()) && kind != "swift_bic" && kind != "security_code" {
+    if !value.bytes().any(|b| b.is_ascii_digit()) && !matches!(kind, "swift_bic" | "security_code" | "tail_number") {
         return None;
     }
     Some(Found { identifier: bare(kind, value, scheme, stated.or(country))?, has_validity })
@@ -316,6 +316,7 @@ mod tests {
             ("SWIFT/BIC HAVIGBXL", "swift_bic|HAVIGBXL|--|"),
             ("Vessel Registration Identification IMO 9187655", "imo_number|9187655|--|"),
             ("Company Number IMO 5466371", "imo_company_number|5466371|--|"),
+            ("Aircraft Tail Number EP-ZQH", "tail_number|EP-ZQH|--|"),
             ("Digital Currency Address - XBT 1EfMVk", "digital_currency_address|1EfMVk|--|XBT"),
             ("Pilot License Number PL00825 (Barbados)", "other_id|PL00825|BB|Pilot License Number"),
             (

@@ -15,7 +15,7 @@ pub(crate) fn read_files(format: &str, files: &[PathBuf]) -> Result<(Vec<Designa
         all.push(designation);
         Ok(())
     };
-    let list = format.list_in(files).parse().unwrap();
+    let list = format.list_in(files, None).parse().unwrap();
     let tally = read(format, list, files, &Progress::default(), &mut take)?;
     Ok((all, tally))
 }

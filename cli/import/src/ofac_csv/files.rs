@@ -90,7 +90,7 @@ fn listed(given: &[PathBuf]) -> Result<Vec<PathBuf>, ImportError> {
 /// If no file belongs to a set, the list may be in another format.
 fn other_format(source: &Source<'_>, files: &[PathBuf]) -> ImportError {
     let other = files.iter().find_map(|file| {
-        let mut input = Input::open(file, &Progress::default()).ok()?;
+        let mut input = Input::open(file, source.hints.encoding, &Progress::default()).ok()?;
         let start = input.peek().ok()?;
         if let Err(error) = other_file::refuse(file, start) {
             return Some(error);
@@ -103,7 +103,7 @@ fn other_format(source: &Source<'_>, files: &[PathBuf]) -> ImportError {
 
 /// Opens a file of the set, and checks that it is not in another format.
 pub(super) fn open(source: &Source<'_>, file: &Path) -> Result<Input, ImportError> {
-    let mut input = Input::open(file, source.progress)?;
+    let mut input = Input::open(file, source.hints.encoding, source.progress)?;
     let start = input.peek()?;
     if source.other(start).is_some() || start.trim_ascii_start().starts_with(b"<") {
         return Err(source.other_format(file, start));

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use crate::error::ImportError;
 use crate::input::Input;
 use crate::rows::Rows;
-use crate::text::{CodePage, record_number};
+use crate::text::record_number;
 
 const END_MARK: u8 = 0x1A;
 
@@ -35,7 +35,7 @@ impl Table {
     /// Opens a file of rows of that many columns.
     pub(super) fn open(mut input: Input, columns: usize) -> Result<Self, ImportError> {
         let separator = separator(input.peek()?).unwrap_or(b',');
-        let rows = Rows::open(input, separator, CodePage::default());
+        let rows = Rows::open(input, separator);
         let left_out = Vec::new();
         Ok(Self {
             rows,

@@ -153,7 +153,7 @@ fn invalid_lists_are_refused_with_file_line_and_record() {
         ),
         ("alt.csv", b"900001,2\r\n".to_vec(), "DIR/alt.csv: line 1: expected 5 columns, found 2"),
         ("alt.csv", late.into(), "DIR/alt.csv: line 2: uid 900001 after 900002"),
-        ("add.csv", b"PK\x05\x06\xFF\xFE".to_vec(), "DIR/add.csv: line 1: expected a uid"),
+        ("add.csv", b"PK\x05\x06\xFF\xFE".to_vec(), "DIR/add.csv: line 1: not UTF-8 text"),
         ("sdn.csv", Vec::new(), "DIR/alt.csv: line 1: uid 900001 is not in the list itself"),
         (
             "alt.csv",
@@ -263,7 +263,7 @@ fn a_missing_file_is_named() {
 fn old_files_are_read_too() {
     let dir = sample();
     let row =
-        b"7,\"JOS\xC9, \"\"El\"\"\",\"individual\",\"SDNT\",-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,\"DOB 1961.\"\n\x1a";
+        b"7,\"JOS\xC3\x89, \"\"El\"\"\",\"individual\",\"SDNT\",-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,\"DOB 1961.\"\n\x1a";
     std::fs::write(dir.path().join("sdn.csv"), row).unwrap();
     std::fs::write(dir.path().join("add.csv"), "7,1,-0- ,-0- ,-0- ,-0\x1a").unwrap();
     std::fs::remove_file(dir.path().join("sdn_comments.csv")).unwrap();

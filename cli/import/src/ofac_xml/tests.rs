@@ -166,7 +166,7 @@ fn the_records_say_which_list_a_file_is_and_else_its_name() {
         );
         let entries: String = (1..=200).map(|id| format!("<sdnEntry><uid>{id}</uid>{entry}</sdnEntry>")).collect();
         std::fs::write(&files[0], format!("<sdnList>{entries}</sdnList>")).unwrap();
-        assert_eq!(format.list_in(&files), list, "{programme}");
-        assert_eq!(format.check_list(&"us-ofac-sdn".parse().unwrap(), &files).is_ok(), list == "us-ofac-sdn");
+        assert_eq!(format.list_in(&files, None), list, "{programme}");
+        assert_eq!(format.check_list(&"us-ofac-sdn".parse().unwrap(), &files, None).is_ok(), list == "us-ofac-sdn");
     }
 }

@@ -70,13 +70,13 @@ fn every_way_of_saving_gives_the_same_draft() {
     let cell = |text: &String| format!("<c t=\"inlineStr\"><is><t>{text}</t></is></c>");
     let row = |row: &Vec<String>| format!("<row>{}</row>", row.iter().map(cell).collect::<String>());
     let utf_16 = [0xFEFF].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
-    let windows = encoding_rs::WINDOWS_1252.encode(&text.replace('\t', ";")).0.into_owned();
+    let with_semicolons = text.replace('\t', ";").into_bytes();
     let xlsx = workbook(
         &format!("<worksheet><sheetData>{}</sheetData></worksheet>", rows.iter().map(row).collect::<String>()),
         "<sst/>",
         "",
     );
-    for (at, file) in [ods_of(&rows), xls_of(&rows), xlsx, utf_16, windows].into_iter().enumerate() {
+    for (at, file) in [ods_of(&rows), xls_of(&rows), xlsx, utf_16, with_semicolons].into_iter().enumerate() {
         assert_eq!(usual(file).unwrap(), expected, "{at}");
     }
 }

@@ -19,7 +19,7 @@ const COLUMNS: Columns = Columns {
 fn read(bytes: &[u8], hints: &Hints) -> Result<(Vec<Element>, Tally), ImportError> {
     let mut file = tempfile::NamedTempFile::new().unwrap();
     file.write_all(bytes).unwrap();
-    let input = || Input::open(file.path(), &Progress::default());
+    let input = || Input::open(file.path(), hints.encoding, &Progress::default());
     let layout = Layout::of(input()?, &COLUMNS, hints)?;
     let mut table = Table::open(input()?, &layout)?;
     let mut nobody = |_| Ok(());
@@ -44,9 +44,6 @@ fn cells(bytes: &[u8], column: &str) -> Vec<String> {
 fn a_table_is_the_same_however_it_was_saved() {
     let clean = "Id,Name,Born\n1,José Orlo,02/07/1961\n2,Ann Vek,25/12/1960\n";
     let utf_16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
-    let in_page = |text: &str, byte| {
-        text.replace('é', "\u{1}").into_bytes().into_iter().map(|b| if b == 1 { byte } else { b }).collect()
-    };
     for saved in [
         clean.as_bytes().to_vec(),
         clean.replace(',', ";").into_bytes(),
@@ -58,11 +55,7 @@ fn a_table_is_the_same_however_it_was_saved() {
         clean.replace("Id,Name,Born", "Id,Name,Born,,").into_bytes(),
         clean.replace("1,José", "1.0,  José\u{A0}").into_bytes(),
         clean.replace("José", "JosÃ©").into_bytes(),
-        clean.replace("José Orlo", "José Orlo\0\0").into_bytes(),
-        utf_16(clean),
-        in_page(clean, 0xE9),
-        in_page(clean, 0x8E),
-        in_page(clean, 0x82),
+        utf_16(&format!("\u{feff}{clean}")),
         clean.replace("02/07/1961", "07/02/1961").replace("25/12/1960", "12/25/1960").into_bytes(),
         clean.replace("02/07/1961", "2.7.1961").replace("25/12/1960", "25.12.1960").into_bytes(),
         clean.replace("02/07/1961", "1961-07-02 00:00:00").replace("25/12/1960", "22275").into_bytes(),
@@ -80,7 +73,7 @@ fn a_table_is_the_same_however_it_was_saved() {
 }
 
 #[test]
-fn names_in_other_scripts_are_read_in_their_code_page() {
+fn names_in_other_scripts_are_read_in_the_named_encoding_and_in_no_other() {
     for (label, name) in [
         ("windows-1251", "Мира Орланте, Химический завод"),
         ("koi8-r", "Мира Орланте, Химический завод"),
@@ -95,26 +88,9 @@ fn names_in_other_scripts_are_read_in_their_code_page() {
         let encoding = encoding_rs::Encoding::for_label(label.as_bytes()).unwrap();
         let (bytes, _, _) = encoding.encode(name);
         let saved = [b"Id,Name\n1,\"".as_slice(), &bytes, b"\"\n"].concat();
-        let (rows, tally) = read(&saved, &Hints::default()).unwrap();
-        assert_eq!(rows[0].child_text("Name"), Some(name), "{label}");
-        assert!(tally.guessed_encoding.is_some(), "{label}: nobody is told that it was guessed");
-        let hints = Hints { code_page: Some(label.parse().unwrap()), ..Hints::default() };
-        let (rows, tally) = read(&saved, &hints).unwrap();
-        assert_eq!((rows[0].child_text("Name"), tally.guessed_encoding), (Some(name), None), "{label}, said");
-    }
-}
-
-#[test]
-fn ms_dos_code_pages_are_detected() {
-    for (name, expected) in [
-        (b"Jos\x82 Mu\xA4oz-M\x81ller".as_slice(), "José Muñoz-Müller"),
-        (b"J\x94rg M\x9ALLER".as_slice(), "Jörg MÜLLER"),
-        (b"M\x81ller J\x84ger K\x94hler Gr\x94\xE1e", "Müller Jäger Köhler Größe"),
-        (b"H\x82l\x8Ane Fran\x87ois No\x89l", "Hélène François Noël"),
-        (b"\x9Dukasz \xBD\xA2\x88\x86\xE4ski", "Łukasz Żółćński"),
-    ] {
-        let saved = [b"Id,Name\n1,".as_slice(), name, b"\n"].concat();
-        assert_eq!(cells(&saved, "Name"), [expected]);
+        assert!(matches!(rows(&saved), Err(ImportError::Encoding { .. })), "{label}");
+        let hints = Hints { encoding: Some(label.parse().unwrap()), ..Hints::default() };
+        assert_eq!(read(&saved, &hints).unwrap().0[0].child_text("Name"), Some(name), "{label}");
     }
 }
 
@@ -179,18 +155,14 @@ fn cells_are_children_named_as_their_columns() {
 }
 
 #[test]
-fn all_supported_encodings_are_read() {
+fn a_header_is_found_after_any_byte_order_mark() {
     let utf_16 = |text: &str| -> Vec<u8> {
         [0xFF, 0xFE].into_iter().chain(text.encode_utf16().flat_map(u16::to_le_bytes)).collect()
     };
-    for bytes in [
-        b"Id,Name\n1,Jos\xE9 \x93X\x94\n".to_vec(),
-        "\u{FEFF}Id,Name\n1,José “X”\n".as_bytes().to_vec(),
-        utf_16("Id,Name\n1,José “X”\n"),
-    ] {
+    for bytes in ["\u{FEFF}Id,Name\n1,José “X”\n".as_bytes().to_vec(), utf_16("Id,Name\n1,José “X”\n")] {
         let mut file = tempfile::NamedTempFile::new().unwrap();
         file.write_all(&bytes).unwrap();
-        let mut input = Input::open(file.path(), &Progress::default()).unwrap();
+        let mut input = Input::open(file.path(), None, &Progress::default()).unwrap();
         assert!(has_columns(input.peek().unwrap(), &["Name", "Id"]));
         assert_eq!(rows(&bytes).unwrap()[0].child_text("Name"), Some("José “X”"));
     }

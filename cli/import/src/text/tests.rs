@@ -3,24 +3,20 @@ use proptest::prelude::*;
 use super::*;
 
 #[test]
-fn all_encodings_give_the_same_text() {
+fn all_forms_of_unicode_give_the_same_text() {
     let text = "title: José Orlo\nplace: “Homs” – Syria\n";
     let utf_16 = |to_bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(to_bytes).collect::<Vec<u8>>();
-    let (windows, _, _) = encoding_rs::WINDOWS_1252.encode(text);
     for bytes in [
         text.as_bytes().to_vec(),
         format!("\u{FEFF}{text}").into_bytes(),
-        utf_16(u16::to_le_bytes),
-        utf_16(u16::to_be_bytes),
         [vec![0xFF, 0xFE], utf_16(u16::to_le_bytes)].concat(),
         [vec![0xFE, 0xFF], utf_16(u16::to_be_bytes)].concat(),
-        windows.into_owned(),
         text.replace("José", "JosÃ©").into_bytes(),
     ] {
         assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:?}");
     }
-    assert_eq!(decode(b"a\nb\xC9b\xC9b"), Err(NotText { line: 2 }));
-    assert_eq!(decode(b"\xFF\xFE\0\0a\0\0\0"), Err(NotText { line: 1 }));
+    assert_eq!(decode(b"a\nJos\xE9").unwrap_err().line, 2);
+    assert_eq!(decode(&utf_16(u16::to_le_bytes)).unwrap_err().line, 1);
 }
 
 #[test]
@@ -70,7 +66,7 @@ proptest! {
         text in prop::collection::vec(prop::sample::select(vec![0_u8, b'a', 0xD8, 0xDC, 0xFE, 0xFF]), 0..12),
     ) {
         let bytes = [&mark[..], &text[..]].concat();
-        let expected = UTF_8.decode(&bytes).0.into_owned();
+        let expected = encoding_rs::UTF_8.decode(&bytes).0.into_owned();
         prop_assert_eq!(comity_core::unicode::in_utf_8(bytes), expected.into_bytes());
     }
 

@@ -125,10 +125,10 @@ fn addresses_regimes_and_days_are_merged_from_all_rows() {
 }
 
 #[test]
-fn the_file_may_be_windows_1252() {
+fn a_file_in_windows_1252_is_not_read_by_a_guess() {
     let row: &[(&str, &str)] = &[("Name 6", "CAF\u{E9} \u{93}"), ("Alias Type", "Prime Alias")];
     let bytes: Vec<u8> = list(COLUMNS_2018, &[row]).chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
-    assert_eq!(import_one(FORMAT, bytes).subject.primary_name(), "CAFé “");
+    assert!(import(FORMAT, bytes).unwrap_err().starts_with("line 3: not UTF-8 text"));
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::layout::{Columns, Layout};
 use crate::sink::Sink;
 use crate::source::Source;
 use crate::table::{Groups, Table};
+use crate::tidy::once;
 
 pub(super) const COLUMNS: Columns = Columns {
     needed: &["Unique ID", "Regime Name", "Designation Type"],
@@ -162,7 +163,7 @@ const LISTS: &[List] = &[
     (&["EntityDetails", "Entity", "Subsidiaries"], &[("Subsidiaries", "Subsidiary")]),
 ];
 
-/// A ship has one of each, and its rows repeat them.
+/// The details of a ship, which its rows repeat.
 const SHIP: &[(&str, &str, &str)] = &[
     ("IMO number", "IMONumbers", "IMONumber"),
     ("Type of ship", "TypeOfShipDetails", "TypeOfShip"),
@@ -221,10 +222,10 @@ fn record(rows: &[Element]) -> Element {
     let ship: Vec<Element> = SHIP
         .iter()
         .filter_map(|(column, list, name)| {
-            let mut texts = rows.iter().filter_map(|row| row.child_text(column));
-            let first = texts.next()?;
-            texts.for_each(drop);
-            Some(within(&[list], line, vec![leaf(name, line, Some(first))]))
+            let mut texts: Vec<&str> = rows.iter().filter_map(|row| row.child_text(column)).collect();
+            once(&mut texts);
+            let leaves: Vec<Element> = texts.into_iter().map(|text| leaf(name, line, Some(text))).collect();
+            (!leaves.is_empty()).then(|| within(&[list], line, leaves))
         })
         .collect();
     if !ship.is_empty() {

@@ -136,3 +136,11 @@ fn invalid_lists_are_refused_with_the_line() {
         assert!(error.contains(expected), "{expected}: {error}");
     }
 }
+
+#[test]
+fn every_imo_number_in_the_rows_of_a_ship_is_kept() {
+    let table = "Unique ID,Name 6,Name type,Regime Name,Designation Type,IMO number\n\
+        DPR0901,REED STAR,Primary Name,DPRK,Ship,IMO9074729\nDPR0901,REED STAR,Primary Name,DPRK,Ship,IMO9176187\n\
+        DPR0901,REED MOON,Alias,DPRK,Ship,IMO9074729\n";
+    assert_eq!(identifiers(&import_one(FORMAT, table)), ["imo_number 9074729 -", "imo_number 9176187 -"]);
+}

@@ -12,8 +12,7 @@ pub(super) struct Table(crate::rows::Rows);
 impl Table {
     /// Opens a table; its header is read next.
     pub(super) fn open(input: Input, layout: &Layout) -> Result<Self, ImportError> {
-        let mut rows =
-            crate::rows::Rows::open(input, layout.separator, layout.code_page).with_columns(layout.columns.len());
+        let mut rows = crate::rows::Rows::open(input, layout.separator).with_columns(layout.columns.len());
         for _ in 1..layout.rows_above {
             rows.advance()?;
         }

@@ -72,7 +72,7 @@ impl Xls {
     /// Reads the list of sheets and their shared data.
     pub(super) fn open(path: &Path, progress: &Progress) -> Result<Self, ImportError> {
         let mut file = Vec::new();
-        let read = Input::open(path, progress)?.into_reader().take(MAX_BYTES + 1).read_to_end(&mut file);
+        let read = Input::open(path, None, progress)?.into_reader().take(MAX_BYTES + 1).read_to_end(&mut file);
         read.map_err(|source| ImportError::Read { file: path.to_owned(), source })?;
         if file.len() as u64 > MAX_BYTES {
             return Err(ImportError::Read { file: path.to_owned(), source: io::ErrorKind::FileTooLarge.into() });

@@ -6,7 +6,7 @@ use clap::{ArgGroup, Args};
 use comity_core::canonical::Hex32;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, SubjectKind};
-use comity_import::text::CodePage;
+use comity_import::text::Encoding;
 use comity_import::{DayOrder, Hints, Progress, spreadsheet};
 use comity_screen::{
     Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, ReceiptWriter, Screening,
@@ -87,9 +87,9 @@ pub(super) struct FileOptions {
     /// How to read dates such as 07/02/1961, day-first or month-first [default: as the file shows it, or in both ways]
     #[arg(long, value_name = "ORDER")]
     dates: Option<DayOrder>,
-    /// The encoding of CSV that is not in Unicode, such as windows-1251 [default: guessed from its letters]
+    /// The encoding of CSV without a byte order mark, such as windows-1252 or cp850 [default: UTF-8]
     #[arg(long, value_name = "NAME")]
-    encoding: Option<CodePage>,
+    encoding: Option<Encoding>,
 }
 
 impl FileOptions {
@@ -99,7 +99,7 @@ impl FileOptions {
             sheet: self.sheet.first().cloned(),
             further_sheets: self.sheet.iter().skip(1).cloned().collect(),
             dates: self.dates.map(|order| order.to_string()),
-            encoding: self.encoding.map(|code_page| code_page.to_string()),
+            encoding: self.encoding.map(|encoding| encoding.to_string()),
         })
     }
 }
@@ -151,9 +151,10 @@ pub(super) fn open_file(
     let FileSettings { map, sheet, further_sheets, dates, encoding } = settings;
     let sheets: Vec<String> = sheet.iter().chain(further_sheets).cloned().collect();
     let map = map.clone().map(Into::into).unwrap_or_default();
-    let code_page = encoding.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
+    let encoding = encoding.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
     let day_order = dates.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
-    let (hints, progress) = (Hints { code_page, day_order, ..Hints::default() }, Progress::default());
+    let hints = Hints { encoding, day_order, ..Hints::default() };
+    let progress = Progress::default();
     output.working("reading the customers");
     let mut file = CustomerFile::open(path, &sheets, &map, &hints, &progress).map_err(|error| refusal(path, error))?;
     if let Some(rows) = rows {

@@ -29,7 +29,8 @@ pub(super) struct ListOptions {
     genesis: Option<PathBuf>,
     #[command(flatten)]
     compared: ComparedOption,
-    /// An official list as it was downloaded, such as un-xml:un.xml, or your own as spreadsheet:PATH; may be repeated
+    /// An official list as it was downloaded, such as un-xml:un.xml, or your own as spreadsheet:PATH; may be repeated.
+    /// If it is not in UTF-8, name its encoding, as in uk-ofsi-csv@windows-1252:PATH
     #[arg(long, value_name = "FORMAT:PATH", group = "lists")]
     list: Vec<ListFile>,
 }
@@ -88,6 +89,9 @@ pub(super) fn read(file: &ListFile, now: Timestamp) -> Result<List, Failure> {
             return Failure::error(format!("{}: {error}", file.path.display())).next(SPREADSHEET_ADVICE);
         };
         let next = match &error {
+            ImportError::Encoding { problem, .. } => problem.advice(|name| {
+                format!("--list {}", in_shell(&format!("{}@{name}:{}", file.format, file.path.display())))
+            }),
             _ if file.format == ListFormat::Spreadsheet => SPREADSHEET_ADVICE.to_owned(),
             ImportError::OtherFormat { file, found: Some(found), .. } => {
                 format!("repeat this with --list {}", in_shell(&format!("{found}:{}", file.display())))

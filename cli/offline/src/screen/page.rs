@@ -16,13 +16,14 @@ use axum::response::{Html, IntoResponse as _, Redirect, Response};
 use axum::routing::get;
 use comity_core::canonical::Hex32;
 use comity_import::spreadsheet::parse_map;
+use comity_import::{ImportError, ensure_text};
 use comity_screen::html::{self, FormPage, ReportLinks};
 use comity_screen::{Documents, FileSettings, Heading, Interface, SPREADSHEET_ADVICE, TypedCustomer};
 use indicatif::ProgressBar;
 use tempfile::NamedTempFile;
 use tokio::sync::{Semaphore, watch};
 
-use self::form::{FILE_MAX_MB, Form};
+use self::form::{ENCODING, FILE_MAX_MB, Form};
 use self::kept_reports::{KeptReport, KeptReports};
 use super::customers::{Customers, open_file};
 use super::receipts::Receipts;
@@ -138,15 +139,21 @@ impl Page {
         let parse = |(name, bytes): &(String, Vec<u8>)| {
             parse_map(bytes).map_err(|error| Failure::error(format!("{name}: {error}.")))
         };
-        let settings = FileSettings { map: form.map.as_ref().map(parse).transpose()?, ..FileSettings::default() };
+        let without_map = FileSettings { encoding: form.typed.get(ENCODING).cloned(), ..FileSettings::default() };
+        let settings = FileSettings { map: form.map.as_ref().map(parse).transpose()?, ..without_map.clone() };
         // The readers open a file several times. Only this user can read it, and it is deleted on return.
         let file = NamedTempFile::new().and_then(|mut file| file.write_all(bytes).map(|()| file));
         let file = file.map_err(Failure::unwritable(&std::env::temp_dir()))?;
         let open = |settings: &FileSettings| open_file(file.path(), settings, None, &mut Output::captured().0);
+        let with_name = |message: &str| message.replace(&file.path().display().to_string(), name);
+        let encoding = settings.encoding.as_deref().map(str::parse).transpose().map_err(Failure::usage)?;
+        if let Err(error @ ImportError::Encoding { .. }) = ensure_text(file.path(), encoding) {
+            return Err(Refused { problem: format!("{} below.", with_name(&error.to_string())), map: None });
+        }
         let refused = |failure: Failure| {
-            let problem = failure.message().replace(&file.path().display().to_string(), name);
+            let problem = with_name(failure.message());
             let advice = if form.map.is_some() { "correct the map or the file" } else { SPREADSHEET_ADVICE };
-            let map = open(&FileSettings::default()).and_then(Customers::propose_map).ok();
+            let map = open(&without_map).and_then(Customers::propose_map).ok();
             Refused { problem: format!("{problem}. Please {advice}."), map }
         };
         let customers = open(&settings).and_then(Customers::ensure_names).and_then(|()| open(&settings));

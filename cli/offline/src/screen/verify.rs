@@ -7,8 +7,9 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_core::counted;
 use comity_core::export::Older;
+use comity_import::text::Encoding;
 use comity_screen::{
-    Answer, Difference, InvalidReceipt, LeftOut, List, Receipt, ReceiptFolder, ReceiptKey, Run, Screening,
+    Answer, Difference, FileSettings, InvalidReceipt, LeftOut, List, Receipt, ReceiptFolder, ReceiptKey, Run, Screening,
 };
 use serde::Serialize;
 
@@ -37,6 +38,9 @@ pub(super) struct VerifyOptions {
     /// The key with which it was made
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
+    /// The encoding of the customers' file, if an earlier version has guessed it [default: as in the receipt]
+    #[arg(long, value_name = "NAME", requires = "customers")]
+    encoding: Option<Encoding>,
     #[command(flatten)]
     lists: ListOptions,
     #[command(flatten)]
@@ -64,7 +68,8 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     if run.has_decisions() {
         check_decisions(path, &run, key, session.output)?;
     }
-    let customers = options.customers.open(&run.file, None, session.output)?;
+    let encoding = options.encoding.map(|named| named.to_string()).or_else(|| run.file.encoding.clone());
+    let customers = options.customers.open(&FileSettings { encoding, ..run.file.clone() }, None, session.output)?;
     session.output.working("reading the lists");
     // The folder may be older than what this machine has verified since, so it is not compared with later editions.
     let mut older_list = None;

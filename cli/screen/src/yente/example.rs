@@ -21,9 +21,9 @@ const NAME_PARTS: [&str; 6] = ["firstName", "secondName", "middleName", "fatherN
 const ALIASES: [&str; 4] = ["alias", "previousName", "weakAlias", "abbreviation"];
 const COUNTRIES: [&str; 7] =
     ["country", "nationality", "citizenship", "birthCountry", "jurisdiction", "mainCountry", "flag"];
-const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
+const WALLETS: [&str; 4] = ["publicKey", "cryptoAddress", "cryptoWallets", "accountId"];
 /// Each says whom a query means, also without a name.
-const SURE_NUMBERS: [&str; 4] = ["publicKey", "cryptoWallets", "imoNumber", "swiftBic"];
+const SURE_NUMBERS: [&str; 5] = ["publicKey", "cryptoAddress", "cryptoWallets", "imoNumber", "swiftBic"];
 /// `text` is comity's own.
 const OTHERS: [&str; 4] = ["name", "birthDate", "text", ADDRESS];
 const ADDRESS: &str = "address";
@@ -115,16 +115,24 @@ impl Example {
         let row = |party| CustomerRow { parties: vec![party], unread: unread.clone(), ..CustomerRow::default() };
         let mut rows = Vec::from_iter(parties.into_iter().map(|(party, weight)| (row(party), weight)));
         if let Some((first, _)) = rows.first_mut() {
-            first.cells = self.addresses();
+            first.cells = self.further_cells();
         }
         Ok(rows)
     }
 
-    /// They are searched like the further cells of a file.
-    fn addresses(&self) -> Vec<FurtherCell> {
-        let column = Arc::new(ColumnName { column: String::new(), header: ADDRESS.to_owned() });
-        let cell = |text| FurtherCell::new(text, Arc::clone(&column), Reading::Text);
-        self.texts([ADDRESS]).into_iter().map(cell).collect()
+    /// The addresses, and the numbers that cannot be read as one. yente's client does not show what was left out.
+    fn further_cells(&self) -> Vec<FurtherCell> {
+        let mut cells = Vec::new();
+        for property in self.properties.keys().filter(|it| *it == ADDRESS || is_number(it)) {
+            let column = Arc::new(ColumnName { column: String::new(), header: property.clone() });
+            let mut texts = self.texts([property.as_str()]);
+            if property != ADDRESS {
+                // A number with a label or a remark can be read, and still be compared wrongly as a whole.
+                texts.retain(|text| identifier(text).is_none() || text.contains([' ', '/', ':']));
+            }
+            cells.extend(texts.into_iter().map(|text| FurtherCell::new(text, Arc::clone(&column), Reading::Text)));
+        }
+        cells
     }
 
     /// The properties that are not compared, or not wholly.

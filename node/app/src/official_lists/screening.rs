@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_core::list::EntryStatus;
-use comity_core::subject::{Slug, SourceRecord, Subject};
-use comity_names::{Customer, DEFAULT_MIN_SCORE, Hit, Leads, NotChecked};
+use comity_core::subject::{Slug, SourceRecord};
+use comity_names::{Customer, DEFAULT_MIN_SCORE, Hit, Leads, ListedSubject, NotChecked, OtherBirths};
 
 use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
@@ -40,8 +40,8 @@ pub struct ScreenedHit {
     pub hit: Hit,
 }
 
-/// By their positions in an index, each with whether it has left its list.
-type Listed = BTreeMap<usize, (SourceRecord, (Subject, bool))>;
+/// By their positions in an index.
+type Listed = BTreeMap<usize, (SourceRecord, ListedSubject)>;
 
 impl OfficialLists {
     /// What `comity screen` finds in the agreed list and in the newest file of each list that is not retired.
@@ -79,7 +79,8 @@ impl OfficialLists {
                 && !matches!(entry.status, EntryStatus::Merged { .. })
                 && let Some(subject) = entry.subject(&self.consensus).await?
             {
-                listed.insert(at, (SourceRecord::of_entry(&entry.id), (subject, entry.status != EntryStatus::Listed)));
+                let subject = ListedSubject::new(subject, entry.status != EntryStatus::Listed);
+                listed.insert(at, (SourceRecord::of_entry(&entry.id), subject));
             }
         }
         Ok(listed)
@@ -95,7 +96,10 @@ impl OfficialLists {
                 && let Some(found) = lists.designation(profile.record()).await.map_err(InternalError::Store)?
             {
                 let is_former = found.is_delisted(now);
-                listed.insert(at, (found.record, (found.subject, is_former)));
+                // The store does not know a list's format, so any two dates may be the ends of a range.
+                let other_births =
+                    OtherBirths::of(&found.subject, &found.reasons).with_span(&found.subject.birth_dates);
+                listed.insert(at, (found.record, ListedSubject { subject: found.subject, is_former, other_births }));
             }
         }
         Ok(listed)
@@ -108,7 +112,7 @@ impl Screened {
         self.not_checked = self.not_checked.or(finding.not_checked);
         self.namesakes += finding.namesakes.len();
         self.hits.extend(finding.hits.into_iter().filter_map(|hit| {
-            let (record, (subject, is_former)) = listed.get(&hit.subject)?;
+            let (record, ListedSubject { subject, is_former, .. }) = listed.get(&hit.subject)?;
             let primary_name = subject.primary_name().to_owned();
             Some(ScreenedHit { record: record.clone(), primary_name, is_former: *is_former, hit })
         }));

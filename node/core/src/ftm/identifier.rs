@@ -31,6 +31,39 @@ const PROPERTIES: &[(&str, &str, &[SubjectKind])] = &[
     ("serial_number", "serialNumber", &[SubjectKind::Aircraft]),
 ];
 
+/// The other properties of subjects that FtM marks as matchable. They are read, and never written.
+const ONLY_READ: &[&str] = &[
+    "bikCode",
+    "brightQueryId",
+    "bvdId",
+    "cageCode",
+    "callSign",
+    "cikCode",
+    "crsNumber",
+    "giiNumber",
+    "irsCode",
+    "isinCode",
+    "jibCode",
+    "mbsCode",
+    "npiCode",
+    "permId",
+    "pfrNumber",
+    "ricCode",
+    "sayariId",
+    "ticker",
+    "uniqueEntityId",
+    "uscCode",
+    "voenCode",
+    "wikidataId",
+];
+
+/// What the values of a property become.
+pub(super) struct Reading {
+    pub(super) property: &'static str,
+    pub(super) kind: &'static str,
+    pub(super) scheme: Option<&'static str>,
+}
+
 /// FtM's tools check the values of these properties and discard those that fail. So these numbers are only written into separate entities
 /// for documents.
 const CHECKED: &[&str] = &["leiCode", "swiftBic", "innCode", "ogrnCode", "socialSecurityNumber"];
@@ -46,16 +79,17 @@ pub(super) fn property_of(identifier: &Identifier, subject: SubjectKind) -> Opti
     fits.then_some(property)
 }
 
-/// The kind of identifier in a property.
-pub(super) fn kind_in(property: &str, subject: SubjectKind) -> Option<&'static str> {
-    PROPERTIES.iter().find(|(_, p, of)| *p == property && of.contains(&subject)).map(|(kind, ..)| *kind)
-}
-
-pub(super) fn properties() -> impl Iterator<Item = &'static str> {
-    PROPERTIES.iter().map(|(_, property, _)| *property)
+/// `None` if the property has no identifiers. One that the subject's schema lacks is read all the same.
+pub(super) fn reading_of(property: &str, subject: SubjectKind) -> Option<Reading> {
+    let rows = || PROPERTIES.iter().filter(|(_, known, _)| *known == property);
+    if let Some((kind, property, _)) = rows().find(|(.., of)| of.contains(&subject)).or_else(|| rows().next()) {
+        return Some(Reading { property, kind, scheme: None });
+    }
+    let property = ONLY_READ.iter().find(|known| **known == property)?;
+    Some(Reading { property, kind: "other_id", scheme: Some(property) })
 }
 
 /// Whether a property contains the number of a passport, a registration or the like.
 pub fn is_identifier(property: &str) -> bool {
-    properties().any(|known| known == property)
+    reading_of(property, SubjectKind::Person).is_some()
 }

@@ -192,14 +192,16 @@ impl Reader<'_> {
         self.found.subject.birth_places = fields.take_all(&["birthPlace"]);
         self.found.subject.positions = fields.take_all(&["position", "title"]);
         self.found.subject.notes = fields.take_all(&["notes", "description", "summary"]);
-        for property in self.main.properties.keys() {
-            let Some(kind) = identifier::kind_in(property, kind) else { continue };
-            for value in self.main.values(property) {
-                self.identifier(kind, value, None, None);
+        restore_noted_dates(&mut self.found.subject, dates);
+        let is_craft = matches!(kind, SubjectKind::Vessel | SubjectKind::Aircraft);
+        let call_sign = is_craft.then(|| fields.take_only("callSign")).flatten();
+        for (property, values) in &self.main.properties {
+            let Some(read) = identifier::reading_of(property, kind) else { continue };
+            if !fields.read.contains(&read.property) {
+                values.iter().for_each(|value| self.identifier(read.kind, value, None, read.scheme.map(str::to_owned)));
+                fields.read.push(read.property);
             }
         }
-        let identifiers = |property: &&'static str| identifier::kind_in(property, kind).is_some();
-        fields.read.extend(identifier::properties().filter(identifiers));
         fields.take("addressEntity");
         for whole in fields.take("address") {
             if !self.found.subject.addresses.iter().any(|address| address.one_line() == *whole) {
@@ -224,9 +226,9 @@ impl Reader<'_> {
                 None => self.unread(self.main, "referents", referent),
             }
         }
-        if matches!(kind, SubjectKind::Vessel | SubjectKind::Aircraft) {
+        if is_craft {
             let craft = Craft {
-                call_sign: fields.take_only("callSign"),
+                call_sign,
                 craft_type: fields.take_only("type"),
                 tonnage: fields.take_only("deadweightTonnage").or_else(|| fields.take_only("tonnage")),
                 gross_tonnage: fields.take_only("grossRegisteredTonnage"),
@@ -328,7 +330,7 @@ impl Reader<'_> {
         let issuer = fields.take_as("country", country);
         let (numbers, default, scheme) = match &*fields.entity.schema {
             "CryptoWallet" => (
-                fields.take_all(&["publicKey", "cryptoAddress"]),
+                fields.take_all(&["publicKey", "cryptoAddress", "accountId"]),
                 "digital_currency_address",
                 fields.take_only("currency"),
             ),
@@ -379,6 +381,25 @@ impl Reader<'_> {
         // The key of a published attack says nothing new, so it needs no note.
         fields.take_as("recordId", |id| (id == crate::attack::key(&mention)).then_some(()));
         self.found.incidents.push(mention);
+    }
+}
+
+/// comity writes a range or an approximate date as its plain ends, and as it is into a note. This reverses that.
+fn restore_noted_dates(subject: &mut Subject, property: &str) {
+    let plain = |date: PartialDate| PartialDate::new(date.year(), date.month(), date.day(), false).ok();
+    let written = subject.birth_dates.clone();
+    for note in std::mem::take(&mut subject.notes) {
+        let text = note.strip_prefix(property).and_then(|rest| rest.strip_prefix(": "));
+        let noted: Option<DateRange> = text.and_then(|text| text.parse().ok());
+        let ends = noted.iter().flat_map(|date| [date.from].into_iter().chain(date.to));
+        let ends: Vec<DateRange> = ends.filter_map(plain).map(DateRange::single).collect();
+        match noted.filter(|_| ends.iter().all(|end| written.contains(end))) {
+            Some(noted) => {
+                subject.birth_dates.retain(|date| !ends.contains(date));
+                subject.birth_dates.push(noted);
+            }
+            None => subject.notes.push(note),
+        }
     }
 }
 

@@ -94,3 +94,25 @@ fn an_entity_that_is_not_a_subject_is_named() {
     assert!(read(&entity("Security"), &[]).unwrap_err().to_string().starts_with("`Security` is no subject"));
     assert_eq!(read(&entity("Person"), &[]).unwrap_err(), NotASubject::NoName);
 }
+
+#[test]
+fn a_range_and_an_approximate_date_are_read_back() {
+    let birth_dates = ["1940-03-04", "1955/1965", "1962~"].map(|date| date.parse().unwrap()).into();
+    let subject = Subject { birth_dates, ..example() };
+    let entities = super::subject("CW-2026-0001", &subject, ForgedDocuments::Marked);
+    let (main, around) = entities.split_first().unwrap();
+    assert_eq!(read(main, &around.iter().collect::<Vec<_>>()).unwrap().subject, subject);
+}
+
+#[test]
+fn every_matchable_identifier_is_read() {
+    let entity: Entity = serde_json::from_value(serde_json::json!({
+        "id": "v", "schema": "Vessel",
+        "properties": {"name": ["Grey Marlin"], "callSign": ["9HZQ7", "HMZF"], "wikidataId": ["Q4711"]},
+    }))
+    .unwrap();
+    let found = read(&entity, &[]).unwrap();
+    let numbers: Vec<&str> = found.subject.identifiers.iter().map(|it| it.value.as_str()).collect();
+    assert_eq!(numbers, ["9HZQ7", "HMZF", "Q4711"]);
+    assert_eq!(found.unread, []);
+}

@@ -44,8 +44,13 @@ fn customer(name: &str, born: &str, identifier: &str) -> Customer {
     }
 }
 
+/// Each subject comes with whether it is a former entry.
+fn screener_of(subjects: Vec<(Subject, bool)>) -> Screener {
+    Screener::new(subjects.into_iter().map(|(subject, is_former)| ListedSubject::new(subject, is_former)).collect())
+}
+
 fn screen(subject: Subject, customer: &Customer) -> Finding {
-    Screener::new(vec![(subject, false)]).screen(customer, DEFAULT_MIN_SCORE)
+    screener_of(vec![(subject, false)]).screen(customer, DEFAULT_MIN_SCORE)
 }
 
 #[test]
@@ -129,7 +134,7 @@ fn a_date_or_kind_excludes_only_its_own_party() {
 
 #[test]
 fn a_whole_listed_name_is_found_inside_a_longer_text() {
-    let screener = Screener::new(vec![
+    let screener = screener_of(vec![
         (oskar("1961-03-04"), false),
         (
             listed(
@@ -294,7 +299,7 @@ fn one_or_two_common_words_are_a_hit_unless_they_may_be_there_by_chance() {
 
 #[test]
 fn a_name_is_found_in_a_text_with_a_case_ending_or_an_attached_preposition() {
-    let screener = Screener::new(vec![
+    let screener = screener_of(vec![
         (listed(SubjectKind::Person, &["DRAVENOV, Tolan"]), false),
         (listed(SubjectKind::Person, &["AL-QASRELI, Bahur"]), false),
         (listed(SubjectKind::Person, &["AL-ASAD, Bashar"]), false),
@@ -338,7 +343,7 @@ fn each_declension_is_found_in_each_case() {
         ("VERITSKAYA, Maria", "Марии Верицкой|Марии Верицкой|Марию Верицкую|Марией Верицкой|Марии Верицкой"),
         ("TERNENKO, Petro", "Петра Терненка|Петрові Терненку|Петра Терненка|Петром Терненком|Петрові Терненкові"),
     ] {
-        let screener = Screener::new(vec![(listed(SubjectKind::Person, &[name]), false)]);
+        let screener = screener_of(vec![(listed(SubjectKind::Person, &[name]), false)]);
         for (inflected, form) in
             cases.split('|').flat_map(|it| ["{}", "Аванс {}", "ЗАЕМ {} БЕЗ НДС"].map(|form| (it, form)))
         {
@@ -469,7 +474,7 @@ fn a_surname_with_initials_is_found_beside_any_words() {
         ("TABRANE, Abdul Salam Mahdi", "A.S.M. Tabrane|Tabrane A.S.M."),
         ("DRAVENOV, Yury", "Ю. Дравенов|С Ю. ДРАВЕНОВЫМ|Дравенов, Ю."),
     ] {
-        let screener = Screener::new(vec![(listed(SubjectKind::Person, &[name]), false)]);
+        let screener = screener_of(vec![(listed(SubjectKind::Person, &[name]), false)]);
         let beside = Vec::from_iter(before.iter().flat_map(|before| after.map(|after| (before, after))));
         for (written, (before, after)) in spellings.split('|').flat_map(|it| beside.iter().map(move |by| (it, by))) {
             let text = Customer { name: format!("{before} {written} {after}"), is_text: true, ..Customer::default() };
@@ -580,7 +585,7 @@ fn a_firm_of_ordinary_words_is_found_by_its_legal_form() {
 
 #[test]
 fn a_whole_name_is_found_whatever_is_glued_to_it() {
-    let screener = Screener::new(vec![
+    let screener = screener_of(vec![
         (oskar("1961-03-04"), false),
         (listed(SubjectKind::Person, &["Tolan Emir al-Verikadze", "IVANOV, Nikolay", "TERN, Ada"]), false),
         (listed(SubjectKind::Person, &["بهور أحمد القصريلي", "~Bram Quillon Orlante"]), false),
@@ -612,7 +617,7 @@ fn a_whole_name_is_found_whatever_is_glued_to_it() {
 #[test]
 fn another_country_orders_hits_and_lowers_no_score() {
     let local = Subject { nationalities: vec!["MT".parse().unwrap()], ..oskar("1961") };
-    let screener = Screener::new(vec![(oskar("1961"), false), (local, false)]);
+    let screener = screener_of(vec![(oskar("1961"), false), (local, false)]);
     let hits = screener.screen(&customer("O. Dravene", "", ""), DEFAULT_MIN_SCORE).hits;
     assert_eq!(Vec::from_iter(hits.iter().map(|hit| hit.subject)), [1, 0]);
     assert_eq!(hits[0].score, hits[1].score);
@@ -711,7 +716,7 @@ fn half_of_a_name_is_not_certain_on_its_day_of_birth() {
 
 #[test]
 fn a_former_entry_is_never_certain() {
-    let screener = Screener::new(vec![(oskar("1961-03-04"), true), (oskar("1961-03-04"), false)]);
+    let screener = screener_of(vec![(oskar("1961-03-04"), true), (oskar("1961-03-04"), false)]);
     let hits = screener.screen(&customer("Oskar Dravenne", "1961-03-04", "N482177"), DEFAULT_MIN_SCORE).hits;
     let verdicts: Vec<_> = hits.iter().map(|hit| (hit.subject, hit.verdict)).collect();
     assert_eq!(verdicts, [(1, Verdict::Certain), (0, Verdict::Possible)]);
@@ -731,7 +736,7 @@ fn a_sole_trader_is_found_and_under_any_kind_an_equal_name() {
 #[test]
 fn a_name_that_cannot_be_compared_is_not_cleared() {
     let firm = listed(SubjectKind::Organization, &["Halden Trading Company", "M Trading Co"]);
-    let screener = Screener::new(vec![(oskar("1961"), false), (firm, false)]);
+    let screener = screener_of(vec![(oskar("1961"), false), (firm, false)]);
     for (name, not_checked) in [
         ("", Some(NotChecked::NoName)),
         ("X", Some(NotChecked::NoName)),
@@ -824,4 +829,40 @@ fn the_day_of_birth_with_most_of_a_name_is_a_possible_hit() {
             Subject { birth_dates: vec!["1961-03-04".parse().unwrap()], ..listed(SubjectKind::Person, &[full]) };
         assert_eq!(screen(subject, &customer(name, born, "")).verdict(), verdict, "{name} {born}");
     }
+}
+
+#[test]
+fn a_date_that_the_record_allows_for_excludes_nobody_and_confirms_nothing() {
+    let verdict = |other_births, born| {
+        let listed = ListedSubject { other_births, ..ListedSubject::new(oskar("1955-03-04"), false) };
+        Screener::new(vec![listed]).screen(&customer("Oscar Dravene", born, ""), DEFAULT_MIN_SCORE).verdict()
+    };
+    let span = || crate::OtherBirths::Within(vec![1955..=1965]);
+    assert_eq!(verdict(span(), "1960-05-06"), Verdict::Possible);
+    assert_eq!(verdict(span(), "1990-05-06"), Verdict::None);
+    assert_eq!(verdict(crate::OtherBirths::Unknown, "1990-05-06"), Verdict::Possible);
+}
+
+#[test]
+fn each_of_two_names_in_a_field_is_found() {
+    let body = listed(SubjectKind::Organization, &["Velsk Institute of Solvents (VISOL)/Institut Velsk des solvants"]);
+    for name in ["Velsk Institute of Solvents", "Institut Velsk des solvants", "VISOL"] {
+        assert_eq!(screen(body.clone(), &customer(name, "", "")).verdict(), Verdict::Possible, "{name}");
+    }
+}
+
+#[test]
+fn a_registration_or_call_sign_needs_no_digit_if_it_is_that_of_a_craft() {
+    let with_call_sign = |kind, name| Subject {
+        craft: Some(subject::Craft { call_sign: Some("HMZF".to_owned()), ..subject::Craft::default() }),
+        ..listed(kind, &[name])
+    };
+    let aircraft = with_call_sign(SubjectKind::Aircraft, "EP-ZQH");
+    let is_hit =
+        |subject: &Subject, number| !screen(subject.clone(), &customer("Tern Air", "", number)).hits.is_empty();
+    for number in ["EP-ZQH", "ep-zqh", "EPZQH", "EP ZQH", "HMZF"] {
+        assert!(is_hit(&aircraft, number), "{number}");
+    }
+    assert!(!is_hit(&aircraft, "EP-ZQJ"));
+    assert!(!is_hit(&with_call_sign(SubjectKind::Organization, "EP-ZQH"), "HMZF"));
 }

@@ -169,8 +169,12 @@ fn records_of(folder: &str) -> Records {
             records.insert(record.record.clone(), record);
             Ok(())
         };
-        comity_import::read(format, format.list_in(&files).parse().unwrap(), &files, &Progress::default(), &mut take)
-            .unwrap();
+        let hints = comity_import::Hints {
+            encoding: comity_testkit::list_encoding(format.name()).parse().ok(),
+            ..comity_import::Hints::default()
+        };
+        let list = format.list_in(&files, None).parse().unwrap();
+        comity_import::read_with(&hints, format, list, &files, &Progress::default(), &mut take).unwrap();
     }
     records
 }

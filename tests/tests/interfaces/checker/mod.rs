@@ -189,12 +189,20 @@ fn neither_the_page_nor_a_worker_reaches_a_server() {
 
 #[test]
 #[ignore = "slow; needs chromium, zstd, the checker"]
-fn a_changed_file_and_a_trap_read_as_not_checked() {
+fn a_changed_file_another_encoding_and_a_trap_read_as_not_checked() {
     let page = &mut Page::start();
     page.open_with(&["today/proof.json", "genesis.json", "customers.csv"]);
     page.write("customers.csv", "id,name\nK2,Anna Weber\n");
     page.press("Screen customers.csv");
     assert!(page.text("#result").starts_with("NOT CHECKED"), "{}", page.text("#result"));
+
+    page.write("dos.csv", b"id,name\nK2,J\x81rgen Lind\n");
+    page.open_with(&["today/proof.json", "genesis.json", "dos.csv"]);
+    assert!(page.text("#rows").contains("NOT CHECKED: line 2: not UTF-8 text"), "{}", page.text("#rows"));
+    page.browser.find("document.querySelector('#rows select').value = 'cp850'").unwrap();
+    page.press("Read it in this encoding");
+    page.press("Screen dos.csv");
+    assert!(page.save("Save the CSV", "csv").contains("Jürgen Lind"));
 
     // A module whose start function is `unreachable`, which is what a panic and a failed allocation run.
     let trap = b"\0asm\x01\0\0\0\x01\x04\x01\x60\0\0\x03\x02\x01\0\x08\x01\0\x0a\x05\x01\x03\0\0\x0b";

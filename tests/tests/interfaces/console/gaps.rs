@@ -147,7 +147,8 @@ async fn a_correction_and_201_removals_from_a_real_list_are_handled_in_the_brows
     let (mut desk, lists) = (Desk::alone().await, need(Need::Data("data/lists")));
     let ofac = format!("{lists}/us-ofac-sdn-2021-07");
     desk.run(&["import", "ofac-csv", &ofac]).await;
-    desk.run(&["import", "uk-ofsi-csv", &format!("{lists}/uk/ofsi-sanctionsconlist-2018-04-13.csv")]).await;
+    let ofsi = format!("{lists}/uk/ofsi-sanctionsconlist-2018-04-13.csv");
+    desk.run(&["import", "uk-ofsi-csv", &ofsi, "--encoding", "windows-1252"]).await;
     let scope = desk.setup.file("scope.toml", include_str!("../../../../cli/src/gaps/scope.toml"));
     desk.run(&["gaps", "scope", "apply", &scope]).await;
     desk.open("/scope").look("real-scope").open("/matches/pair").look("real-pair");

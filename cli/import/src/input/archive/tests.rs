@@ -11,7 +11,7 @@ fn opened(bytes: &[u8]) -> Result<String, String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
     let mut text = String::new();
-    let input = Input::open(file.path(), &Progress::default()).map_err(|error| error.to_string())?;
+    let input = Input::open(file.path(), None, &Progress::default()).map_err(|error| error.to_string())?;
     input.into_reader().read_to_string(&mut text).map_err(|error| error.to_string())?;
     Ok(text)
 }
@@ -29,7 +29,7 @@ fn an_archive_of_several_files_is_not_unpacked() {
     let archive = zip(&[("a", b"1"), ("b", b"2")], false);
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, &archive).unwrap();
-    let mut input = Input::open(file.path(), &Progress::default()).unwrap();
+    let mut input = Input::open(file.path(), None, &Progress::default()).unwrap();
     assert_eq!(input.peek().unwrap(), archive);
     let parts = Archive::open(file.path(), &Progress::default()).unwrap();
     assert_eq!(parts.part("b").unwrap().unwrap().fill_buf().unwrap(), b"2");

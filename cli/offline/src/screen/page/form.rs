@@ -11,7 +11,8 @@ use multer::{Constraints, Multipart, SizeLimit};
 pub(super) const FILE_MAX_MB: usize = 10;
 const FILE: &str = "customers";
 const MAP: &str = "map";
-const FIELDS: [&str; 8] = [FILE, MAP, "name", "kind", "birth_date", "country", "identifier", "id"];
+pub(super) const ENCODING: &str = "encoding";
+const FIELDS: [&str; 9] = [FILE, MAP, ENCODING, "name", "kind", "birth_date", "country", "identifier", "id"];
 const TEXT_MAX_BYTES: u64 = 8 << 10;
 /// A file that is too large is read up to this size. A browser may not show an answer that comes before its end.
 const READ_MAX_BYTES: u64 = 100 << 20;
@@ -76,7 +77,9 @@ impl Form {
                 continue;
             }
             // One of two names or files would go unscreened.
-            if form.file.is_some() || form.typed.contains_key(&field) || (field == FILE && !form.typed.is_empty()) {
+            let has_file = form.file.is_some() && field != ENCODING;
+            let has_name = field == FILE && form.typed.keys().any(|typed| typed != ENCODING);
+            if has_file || has_name || form.typed.contains_key(&field) {
                 return Err(FormError::Incomplete);
             }
             if field == FILE {

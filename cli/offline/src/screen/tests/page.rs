@@ -53,6 +53,8 @@ async fn a_form_gets_a_report_with_the_decisions_of_the_moment_or_the_cause_of_i
             (&[("customers", "a,b\n1,Oskar Dravenne\n"), ("map", "b = 'name'")], 200, "1 customer to review"),
             (&[("customers", TWO), ("map", "")], 200, "1 dismissed"),
             (&[("customers", TWO), ("map", "b = 'boss'")], 422, "line 1: unknown field: expected one of id, name"),
+            (&[("customers", "name\nZoé Tern"), ("encoding", "cp850")], 422, "ours.csv: it is in UTF-8"),
+            (&[("customers", "n\0a\0m\0e\0\n\0A\0l\0 \0V\0e\0k\0"), ("encoding", "utf-16le")], 200, "1 customer"),
             (&[("customers", TWO), ("customers", TWO)], 400, "Nobody was screened"),
             (&[("customers", &"a".repeat((10 << 20) + 1))], 413, "more than 10 MB"),
         ] {

@@ -232,3 +232,22 @@ async fn an_earlier_receipt_is_verified_if_its_rows_read_the_same_and_else_names
         assert!((said.out() + &said.err()).contains(words), "{file}: {}", said.err());
     }
 }
+
+#[tokio::test]
+async fn a_file_in_a_code_page_is_screened_and_verified_only_once_that_is_named() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let in_utf_8 = "id,name\nK1,Zoé Müller\n";
+    let results = with_receipt(&home, in_utf_8, "").await.1;
+    fs::write(home.path().join("dos.csv"), b"id,name\nK1,Zo\x82 M\x81ller\n").unwrap();
+    let verify = format!("verify {} --key ~/key --customers ~/dos.csv {FOLDER}", results["receipt"].as_str().unwrap());
+    let (exit, said) = comity(&home, &verify).await;
+    assert_eq!(exit, Exit::Error);
+    assert!(said.err().contains("line 2: not UTF-8 text"), "{}", said.err());
+    assert_eq!(comity(&home, &format!("{verify} --encoding cp850")).await.0, Exit::Ok);
+
+    let (exit, said) = screen(&home, in_utf_8, "--list spreadsheet:~/dos.csv").await;
+    assert_eq!(exit, Exit::Error);
+    assert!(said.err().contains("--list spreadsheet@windows-1252:"), "{}", said.err());
+    assert_eq!(screen(&home, in_utf_8, "--list spreadsheet@cp850:~/dos.csv").await.0, Exit::Hit);
+}

@@ -212,3 +212,19 @@ async fn yentes_own_client_matches_and_fetches() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn a_number_is_found_under_any_matchable_property_also_with_a_remark() {
+    let home = published();
+    let listed = json!({"name": ["Qorvex Reagents"], "uscCode": ["91310115MA1K4XQ27B"]});
+    let entity = json!({"id": "q", "schema": "Company", "target": true, "properties": listed});
+    fs::write(home.path().join("list.json"), entity.to_string()).unwrap();
+    serving(&home, "--list ftm:~/list.json", async |address, _| {
+        for (property, number) in [("bvdId", "91310115MA1K4XQ27B"), ("taxNumber", "old/91310115MA1K4XQ27B")] {
+            let asked = query("Company", json!({"name": "Bright Harbour Logistics", property: number}));
+            let answer = ask(address, "POST /match/default", &asked).await.1;
+            assert_eq!(answer["responses"]["q"]["total"]["value"], 1, "{answer}");
+        }
+    })
+    .await;
+}

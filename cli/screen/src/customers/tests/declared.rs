@@ -125,7 +125,7 @@ fn a_ship_is_found_under_a_header_for_ships_also_with_its_voyage() {
     let mut ship = comity_core::subject::Subject::new(SubjectKind::Vessel);
     let names = ["Meridian", "Argo I"].map(|name| serde_json::json!({ "full": name, "kind": "alias" }));
     ship.names = names.map(|name| serde_json::from_value(name).unwrap()).into();
-    let screener = comity_names::Screener::new(vec![(ship, false)]);
+    let screener = comity_names::Screener::new(vec![comity_names::ListedSubject::new(ship, false)]);
     for (header, cell, expected) in [
         ("Ocean Vessel", "MERIDIAN", 1),
         ("Vessel / Voyage", "MERIDIAN / 012W", 1),

@@ -56,8 +56,8 @@ texts! { struct Words {
     date_fits: "the date of birth fits: {}", "date de naissance compatible : {}";
     date_near: "the date of birth is close: {}", "date de naissance proche : {}";
     other_date: "listed with another date of birth: {}", "inscrit avec une autre date de naissance : {}";
-    shared_date: "listed as born {}, but the date that you entered may be another person’s",
-        "inscrit avec la date de naissance {}, mais la date saisie peut être celle d’une autre personne";
+    shared_date: "listed as born {}, but the dates leave room for doubt",
+        "inscrit avec la date de naissance {}, mais les dates laissent place au doute";
     same_country: "same country: {}", "même pays : {}";
     other_country: "listed with another country: {}", "inscrit avec un autre pays : {}";
     same_number: "same number: {} {}", "même numéro : {} {}";
