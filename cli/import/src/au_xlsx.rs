@@ -194,7 +194,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
             }
         }
     }
-    source.taken_out.replace(sheet.finish(file)?);
+    source.taken_out.replace(sheet.finish()?);
     sheet.take_unclosed().into_iter().for_each(|line| sink.leave_out(line, None, UNCLOSED_QUOTE.to_owned()));
     let orders = orders(&subjects, &columns, source.hints).map_err(|problem| {
         let options = DayOrder::OPTIONS;

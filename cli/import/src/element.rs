@@ -67,6 +67,21 @@ impl Element {
         stated(&item.value)
     }
 
+    /// Whether it has the attribute, even an empty one.
+    pub(crate) fn has_attribute(&self, name: &str) -> bool {
+        self.attributes.iter().any(|item| item.name == name)
+    }
+
+    /// Whether it has this name, or an element at any depth within it has.
+    pub(crate) fn is_or_has(&self, name: &str) -> bool {
+        self.name == name || self.children.iter().any(|child| child.is_or_has(name))
+    }
+
+    /// Its own text and that of all elements within it, with spaces between them.
+    pub(crate) fn all_text(&self) -> String {
+        self.children.iter().fold(self.text.clone(), |text, child| text + " " + &child.all_text())
+    }
+
     /// An attribute of XML Schema's type `boolean`, which is also written `1` or `0`.
     pub(crate) fn flag(&self, name: &str) -> Option<bool> {
         match self.attribute(name)? {

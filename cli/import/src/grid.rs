@@ -21,7 +21,7 @@ use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
 use crate::text::whole_number;
-use crate::workbook::{self, TakenOut};
+use crate::workbook::{self, TakenOut, Unread};
 
 /// The cells of one sheet, as they are shown. It also has those that are hidden or struck out.
 #[derive(Debug, Clone, Default)]
@@ -30,6 +30,8 @@ pub struct Grid {
     pub above: Vec<Vec<String>>,
     /// Empty for a column that has cells and no header.
     pub header: Vec<String>,
+    /// The columns whose header is not read.
+    pub unread_headers: Vec<(usize, Unread)>,
     /// The rows below the header that are not blank, each as wide as the header.
     pub rows: Vec<GridRow>,
     /// The names of the sheets that have rows and were not read, for people: `2023 (hidden)`.
@@ -78,13 +80,24 @@ impl Grid {
             taken_out.add_row(row.number, row.is_hidden && row.number != header.number, row.partly_struck());
         }
         let struck_columns = header.partly_struck().filter(|column| header.is_struck(*column)).collect();
+        let unread_headers = header.unread().collect();
         let (mut header, Part { other_sheets, hidden_columns, is_from_1904, .. }) = (header.cells, part);
         let width = rows.iter().map(|row| row.cells.len()).fold(header.len(), usize::max);
         header.resize(width, String::new());
         rows.iter_mut().for_each(|row| row.cells.resize(width, String::new()));
         let above = above.into_iter().map(|row| row.cells).collect();
         hidden_columns.range(..width).for_each(|column| taken_out.add_hidden_column(*column));
-        Self { above, header, rows, other_sheets, hidden_columns, struck_columns, taken_out, is_from_1904 }
+        Self {
+            above,
+            header,
+            unread_headers,
+            rows,
+            other_sheets,
+            hidden_columns,
+            struck_columns,
+            taken_out,
+            is_from_1904,
+        }
     }
 
     /// Whether a column is neither hidden, nor has a header that is struck out.

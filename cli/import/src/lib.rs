@@ -69,7 +69,7 @@ pub use self::hints::Hints;
 pub use self::input::{Progress, ensure_text};
 pub use self::record_id::record_id;
 pub use self::sink::{LeftOut, PossibleCut, Stopped, Tally};
-pub use self::workbook::{TakenOut, Unclear, letters};
+pub use self::workbook::{TakenOut, Unclear, Unread, letters};
 
 /// Reads a list, and passes each designation to `take` in the order of the files. `list` is the list that the records' ids belong to:
 /// [`Format::list_in`], unless the same format carries another list.

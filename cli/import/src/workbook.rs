@@ -3,9 +3,11 @@
 //!
 //! Existing libraries keep a sheet in memory as a rectangle, so two cells far apart can exhaust the memory, and they panic on damaged
 //! files. So each format has its own reader here.
+//!
+//! INVARIANT: within rows and cells, and in the list of sheets, no reader passes over what it does not know. Such
+//! content makes its cell [`Unread`], and a cell or sheet without a place makes the file refused.
 
 mod cells;
-mod compound;
 mod number_format;
 mod ods;
 mod sheet;
@@ -16,13 +18,13 @@ mod xls;
 mod xlsx;
 
 use std::io::{self, Seek as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use comity_core::edtf::PartialDate;
 use comity_system::fs::temporary_file;
 
 pub(crate) use self::cells::Cell;
-pub use self::cells::Unclear;
+pub use self::cells::{Unclear, Unread};
 use self::ods::Ods;
 pub(crate) use self::sheet::Rows;
 pub use self::sheet::letters;
@@ -39,7 +41,7 @@ use crate::layout::{Layout, is_column};
 
 /// Whether a file with these first bytes can be a workbook.
 pub(crate) fn looks_like(start: &[u8]) -> bool {
-    xlsx::looks_like(start) || ods::looks_like(start) || compound::looks_like(start)
+    xlsx::looks_like(start) || ods::looks_like(start) || xls::looks_like(start)
 }
 
 /// The header is within this many rows: people put titles above it.
@@ -80,11 +82,12 @@ pub(crate) fn as_table(
     let mut file = table.into_inner().map_err(|error| failed(io::Error::other(error.to_string())))?;
     file.rewind().map_err(failed)?;
     let input = Input::from_workbook(path, file, sheet.rows.is_from_1904());
-    Ok(Some((input, sheet.finish(path)?)))
+    Ok(Some((input, sheet.finish()?)))
 }
 
 /// The sheet of an official list. What is hidden or struck out in it is read, too: an authority does not delist in that way.
 pub(crate) struct Sheet {
+    file: PathBuf,
     rows: Box<dyn Rows>,
     /// The rows above the header.
     above: Vec<Row>,
@@ -95,8 +98,10 @@ pub(crate) struct Sheet {
 }
 
 impl Sheet {
-    fn new(rows: Box<dyn Rows>, above: Vec<Row>, header: Row) -> (Self, Row) {
-        (Self { rows, above, header: header.clone(), last: 0, taken_out: TakenOut::default() }, header)
+    fn new(path: &Path, rows: Box<dyn Rows>, above: Vec<Row>, header: Row) -> Result<(Self, Row), ImportError> {
+        ensure_read(path, &header)?;
+        let file = path.to_owned();
+        Ok((Self { file, rows, above, header: header.clone(), last: 0, taken_out: TakenOut::default() }, header))
     }
 
     /// Opens the first visible sheet that has a header with these columns, and returns the header. People put notes on earlier sheets, and titles
@@ -122,7 +127,7 @@ impl Sheet {
             {
                 let has = |column: &&str| row.cells.iter().any(|(_, cell)| is_column(column, cell.text()));
                 if columns.iter().all(has) {
-                    return Ok(Ok(Self::new(rows, above, row)));
+                    return Self::new(path, rows, above, row).map(Ok);
                 }
                 if above.is_empty() {
                     let cells: Vec<String> =
@@ -144,7 +149,7 @@ impl Sheet {
         let path = input.path().to_owned();
         let mut table = Table::open(input, layout)?;
         let header = table.next_row()?.ok_or_else(|| malformed(&path, 1, "no row in it"))?;
-        Ok(Self::new(Box::new(table), Vec::new(), header))
+        Self::new(&path, Box::new(table), Vec::new(), header)
     }
 
     /// The day on which the workbook was last saved, if it records that.
@@ -155,6 +160,7 @@ impl Sheet {
     /// The next row that is not empty, without the formulas that failed. `None` at the end.
     pub(crate) fn next_row(&mut self) -> Result<Option<Row>, ImportError> {
         let Some(mut row) = self.rows.next_row()? else { return Ok(None) };
+        ensure_read(&self.file, &row)?;
         row.cells.retain(|(_, cell)| cell.unclear != Some(Unclear::FormulaError));
         let struck = row.cells.iter().filter(|(_, cell)| cell.unstruck.is_some());
         self.taken_out.add_row(row.number, row.is_hidden, struck.map(|(column, _)| *column));
@@ -163,16 +169,17 @@ impl Sheet {
     }
 
     /// Call it after the last row. Fails if rows were read without the value of a cell that is merged over them.
-    pub(crate) fn finish(&mut self, path: &Path) -> Result<TakenOut, ImportError> {
+    pub(crate) fn finish(&mut self) -> Result<TakenOut, ImportError> {
         let (areas, within) = (self.rows.take_areas(), self.header.number.saturating_add(1)..self.last);
         let is_over_rows = |Area { rows, .. }: &&Area| within.contains(rows.start()) && rows.start() < rows.end();
         if let Some(Area { rows, columns }) = areas.merged.iter().find(is_over_rows) {
             let cell = format!("{}{}", letters(*columns.start()), rows.start());
             let problem = format!("{cell} is merged over several rows: take the list as its authority publishes it");
-            return Err(malformed(path, *rows.start(), &problem));
+            return Err(malformed(&self.file, *rows.start(), &problem));
         }
         let hidden = self.header.cells.iter().filter(|(column, _)| areas.hidden_columns.contains(column));
         hidden.for_each(|(column, _)| self.taken_out.add_hidden_column(*column));
+        self.rows.read_to_end()?;
         Ok(std::mem::take(&mut self.taken_out))
     }
 
@@ -187,16 +194,24 @@ impl Sheet {
     }
 }
 
+/// Refuses a row with a cell that is not read.
+pub(crate) fn ensure_read(path: &Path, row: &Row) -> Result<(), ImportError> {
+    match row.cells.iter().find_map(|(column, cell)| Some((column, cell.unread()?))) {
+        Some((column, why)) => Err(malformed(path, row.number, &format!("{}{} {why}", letters(*column), row.number))),
+        None => Ok(()),
+    }
+}
+
 /// The rows of a workbook. `None` if the file is not a workbook.
 pub(crate) fn rows(path: &Path, progress: &Progress) -> Result<Option<Box<dyn Rows>>, ImportError> {
-    if compound::looks_like(Input::open(path, None, &Progress::default())?.peek()?) {
+    if xls::looks_like(Input::open(path, None, &Progress::default())?.peek()?) {
         return Ok(Some(Box::new(Xls::open(path, progress)?)));
     }
     let archive = Archive::open(path, progress)?;
     if let Some(workbook) = Input::part(&archive, xlsx::WORKBOOK)? {
         return Ok(Some(Box::new(Xlsx::open(path, archive, workbook)?)));
     }
-    if archive.part("xl/workbook.bin")?.is_some() {
+    if archive.has("xl/workbook.bin") {
         return Err(malformed(path, 1, "a binary workbook (.xlsb): save it as .xlsx or CSV"));
     }
     match Input::part(&archive, ods::CONTENT)? {

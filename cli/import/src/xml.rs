@@ -113,6 +113,7 @@ impl Document {
                 Piece::End => {
                     if self.around.as_mut().is_none_or(|around| around.pop().is_none()) {
                         self.around = None;
+                        self.read_to_end()?;
                     }
                 }
                 Piece::Text(_) => {}
@@ -124,6 +125,17 @@ impl Document {
             }
         }
         Ok(None)
+    }
+
+    /// A packed file has its checksum at its end. And of two joined documents, the second must not be lost.
+    fn read_to_end(&mut self) -> Result<(), ImportError> {
+        loop {
+            match self.next()? {
+                Piece::Eof => return Ok(()),
+                Piece::Text(_) => {}
+                Piece::Start(_) | Piece::End => return Err(self.malformed("a second document follows: expected one")),
+            }
+        }
     }
 
     fn rest_of(&mut self, root: Element, wants: fn(&str, &str) -> bool) -> Result<Element, ImportError> {

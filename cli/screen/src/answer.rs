@@ -8,6 +8,7 @@ use std::sync::Arc;
 use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Slug, Subject};
+use comity_import::Unread;
 use comity_names::{NotChecked, Reason, Verdict};
 use serde::{Serialize, Serializer};
 
@@ -176,6 +177,19 @@ pub enum Unchecked {
     BrokenRow,
     /// It is short, has a ditto mark, or has a name where none belongs.
     DoubtfulRow,
+    /// A cell of a workbook has a formula without a result.
+    FormulaNotCalculated,
+    /// A cell of a workbook has content that cannot be read.
+    UnreadCell,
     #[serde(untagged)]
     Name(NotChecked),
+}
+
+impl From<Unread> for Unchecked {
+    fn from(why: Unread) -> Self {
+        match why {
+            Unread::NotCalculated => Self::FormulaNotCalculated,
+            Unread::UnknownContent => Self::UnreadCell,
+        }
+    }
 }

@@ -5,6 +5,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use comity_import::Unread;
 use serde::Serialize;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -42,6 +43,8 @@ pub(crate) enum Reading {
     Name,
     /// Its header says that it is a name, and its letters are unknown or lost.
     UnreadableName,
+    /// It may say more than its text. The cell has another reading, too.
+    Unread(Unread),
     /// It is screened as a party's name already, but only a guess says so, or that the party is a company.
     OfParty,
     /// Its header says that it names a ship or an aircraft.
@@ -57,6 +60,10 @@ pub(crate) enum Reading {
 impl FurtherCell {
     pub(crate) fn new(text: String, column: Arc<ColumnName>, reading: Reading) -> Self {
         Self { text, column, reading, party: None, varies: false }
+    }
+
+    pub(crate) fn unread(&self) -> Option<Unread> {
+        if let Reading::Unread(why) = self.reading { Some(why) } else { None }
     }
 }
 
@@ -87,7 +94,7 @@ impl fmt::Display for ColumnName {
 /// What a row of a file is.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum RowKind {
-    /// A customer's row always gets an answer. Other kinds of row get one only if they have a hit.
+    /// A customer's row always gets an answer. Other kinds of row get one only if they have a hit or an unread cell.
     #[default]
     Customer,
     /// The name of a sheet.

@@ -73,6 +73,7 @@ impl PartyFindings {
         let says_more = has_new_name || !numbers(hit).all(is_known);
         let text = without_spaces(&cell.text);
         match cell.reading {
+            Reading::Unread(_) => false,
             Reading::OfParty => covering().next().is_none(),
             Reading::Ship => covering().next().is_none() && !self.in_texts.contains(&(hit.subject, text)),
             Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Craft => says_more,
@@ -125,6 +126,7 @@ impl CellSearch {
             texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
         };
         let hits = match cell.reading {
+            Reading::Unread(_) => Vec::new(),
             Reading::Craft => screener.screen(&as_name(SubjectKind::Vessel), min_score).hits,
             Reading::Ship => ships(screener, &cell.text, min_score),
             Reading::Neighbours => {

@@ -10,6 +10,7 @@ use comity_import::{Hints, ImportError, Progress};
 use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, OtherBirths, Screener, joint_parties};
 
 use crate::answer::Unchecked;
+use crate::cell::FurtherCell;
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError};
 use crate::list_version::{Content, FileTimes};
@@ -44,11 +45,15 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     for row in rows.by_ref() {
         let row = row?.customer();
         let is_missed = row.may_name_somebody();
-        let CustomerRow { id, reference, sheet, row, parties, unread, doubt, .. } = row;
+        let CustomerRow { id, reference, sheet, row, parties, cells, unread, doubt, .. } = row;
         let id = reference.or(id);
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
         let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
         unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.in_words())));
+        if let Some(why) = cells.iter().find_map(FurtherCell::unread) {
+            note(Unchecked::from(why).in_words());
+            left_out += 1;
+        }
         if is_missed {
             note("not read, because names need a header such as `name`".to_owned());
             left_out += 1;

@@ -128,7 +128,7 @@ impl Screening {
                 column: None,
                 position,
             };
-            unchecked.extend(finding.not_checked.map(|cause| (cause, party(None))));
+            unchecked.extend(finding.not_checked.map(|cause| (Unchecked::Name(cause), party(None))));
             namesakes.extend(finding.namesakes.into_iter().filter_map(|Namesake { subject, born }| {
                 let Entry { list, record, primary_name, .. } = self.entries.get(subject)?;
                 Some(ListNamesake { list, record, primary_name, born })
@@ -151,13 +151,18 @@ impl Screening {
         }
         let mut hits = Vec::from_iter(hits.into_iter().filter_map(|(party, hit)| self.list_hit(party, hit)));
         for (at, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.reading == Reading::UnreadableName) {
-            unchecked.push((NotChecked::UnknownLetters, in_cell(at, cell, None)));
+            unchecked.push((Unchecked::Name(NotChecked::UnknownLetters), in_cell(at, cell, None)));
         }
+        // An unread cell comes first, because it can be the cause of all else.
+        let unread_cells = cells.iter().enumerate().filter_map(|(at, cell)| Some((at, cell, cell.unread()?)));
+        let unread_cells: Vec<_> = unread_cells.map(|(at, cell, why)| (why.into(), in_cell(at, cell, None))).collect();
+        let doubt = doubt.filter(|_| unread_cells.is_empty());
+        unchecked.splice(..0, unread_cells);
         // In a doubtful row, nobody knows which cell is whose name.
         let mut unchecked = unchecked.into_iter().filter(|_| doubt.is_none());
         let (cause, first_party) = unchecked.next().unzip();
-        let not_checked = doubt.or(cause.map(Unchecked::Name));
-        let not_checked_party = first_party.filter(|party| party.position > 0);
+        let not_checked = doubt.or(cause);
+        let not_checked_party = first_party.filter(|party| party.position > 0 || party.column.is_some());
         let also_not_checked = unchecked.map(|(_, party)| party).collect();
         hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
         let verdict = hits.first().map_or(Verdict::None, |hit| hit.verdict);
@@ -245,10 +250,14 @@ impl Screening {
         Ok(summary)
     }
 
-    /// Screens rows of a file on all processors, and keeps their order. A row that is no customer needs a hit.
+    /// Screens rows of a file on all processors, and keeps their order. A row that is no customer needs a hit, or an
+    /// unread cell.
     pub fn answers(&self, rows: &[FileRow]) -> Vec<Answer<'_>> {
         let Ok(mut answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(row.customer())));
-        answers.retain(|answer| answer.kind == RowKind::Customer || !answer.hits.is_empty());
+        answers.retain(|answer| {
+            let has_unread_cell = || answer.cells.iter().any(|cell| cell.unread().is_some());
+            answer.kind == RowKind::Customer || !answer.hits.is_empty() || has_unread_cell()
+        });
         answers
     }
 }

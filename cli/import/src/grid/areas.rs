@@ -19,7 +19,8 @@ pub(super) fn apply(path: &Path, part: &mut Part, areas: Areas) -> Result<(), Im
         let rows = rows_in(&part.rows, area);
         for row in part.rows.get_mut(rows).unwrap_or_default() {
             for column in columns_in(area).take_while(|column| *column < row.cells.len()) {
-                row.details.entry(column).or_default().unclear = Some(Unclear::MaybeStruck);
+                let unclear = &mut row.details.entry(column).or_default().unclear;
+                *unclear = Some(unclear.and_then(Unclear::unread).map_or(Unclear::MaybeStruck, Unclear::Unread));
             }
         }
     }

@@ -39,9 +39,13 @@ pub(super) fn read(path: &Path, wanted: Option<&str>, is_known: &dyn Fn(&str) ->
     let (mut sheets, mut part) = (open()?, Part::with_header_at(header_at));
     while sheets.next_sheet()?.is_some_and(|name| name != sheet) {}
     while let Some(row) = sheets.next_row()? {
+        if part.rows.len() == header_at {
+            workbook::ensure_read(path, &row)?;
+        }
         part.push(path, GridRow::of_workbook(path, &row)?)?;
     }
     areas::apply(path, &mut part, sheets.take_areas())?;
+    sheets.read_to_end()?;
     part.is_from_1904 = sheets.is_from_1904();
     part.other_sheets = names.iter().filter(|name| **name != sheet).map(in_words).collect();
     Ok(part)

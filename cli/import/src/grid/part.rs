@@ -7,7 +7,7 @@ use super::converted::is_formula_error;
 use crate::element::filled;
 use crate::error::ImportError;
 use crate::text::{received, unguarded, without_entities};
-use crate::workbook::{Row, Unclear};
+use crate::workbook::{Row, Unclear, Unread};
 
 /// The header is within this many rows: people put titles above it.
 pub(super) const HEADER_MAX_ROWS: usize = 20;
@@ -99,6 +99,11 @@ impl GridRow {
         let (text, details) = (self.unstruck(column), self.details.get(&column));
         let known = details.and_then(|it| it.unclear.or((it.is_date && !allows_dates).then_some(Unclear::Date)));
         known.or(is_formula_error(text).then_some(Unclear::FormulaError)).filter(|_| !text.is_empty())
+    }
+
+    /// The columns whose cells may say more than their texts.
+    pub fn unread(&self) -> impl Iterator<Item = (usize, Unread)> {
+        self.details.iter().filter_map(|(column, details)| Some((*column, details.unclear?.unread()?)))
     }
 
     /// How likely it is the header: the number of known cells, then that of all. A hidden row counts only if no other is known.

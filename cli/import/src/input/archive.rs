@@ -18,6 +18,8 @@ pub(crate) const START: &[u8] = b"PK\x03\x04";
 /// The most that is read to find and to parse a table of contents: some ten thousand parts.
 const CONTENTS_MAX_BYTES: u64 = 1024 * 1024;
 
+const TWO_OF_ONE_NAME: &str = "has two files of the same name, so programs read it differently: save or pack it again";
+
 /// An archive's table of contents.
 pub(crate) struct Archive {
     path: PathBuf,
@@ -45,9 +47,27 @@ impl Archive {
         }
     }
 
+    /// Whether it has a part with this name.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.parts_named(name).next().is_some()
+    }
+
     /// The unpacked part with this name, if it exists.
-    pub(crate) fn part(&self, name: &str) -> Result<Option<Box<dyn BufRead>>, ImportError> {
-        self.parts().find(|part| part.name_raw() == name.as_bytes()).map(|part| self.unpack(part)).transpose()
+    pub(super) fn part(&self, name: &str) -> Result<Option<Box<dyn BufRead>>, ImportError> {
+        let mut found = self.parts_named(name);
+        match (found.next(), found.next()) {
+            (part, None) => part.map(|part| self.unpack(part)).transpose(),
+            _ => Err(ImportError::Read { file: self.path.clone(), source: unfit(TWO_OF_ONE_NAME) }),
+        }
+    }
+
+    /// Letter case does not count in the names of a workbook's parts, and some programs write them with backslashes.
+    fn parts_named<'a>(&'a self, name: &'a str) -> impl Iterator<Item = ZipFileEntry<'a>> {
+        let plain = |byte: &u8| if *byte == b'\\' { b'/' } else { byte.to_ascii_lowercase() };
+        self.parts().filter(move |part| {
+            let stored = part.name_raw().iter().map(plain).skip_while(|byte| *byte == b'/');
+            stored.eq(name.as_bytes().iter().map(plain))
+        })
     }
 
     pub(super) fn path(&self) -> &Path {
@@ -98,7 +118,7 @@ fn read_contents(path: &Path) -> io::Result<Arc<ZipArchiveMetadata>> {
     let contents = contents.map_err(|_| damaged())?;
     // The library keeps only the last part of a name, and another program may show the first.
     if contents.has_duplicate_names() {
-        return Err(unfit("has two files of the same name, so programs read it differently: save or pack it again"));
+        return Err(unfit(TWO_OF_ONE_NAME));
     }
     Ok(contents)
 }

@@ -52,7 +52,7 @@ impl<'a> Cells<'a> {
                 !allows_dates && looks_like_date(text) && (!has_numbers || text.contains(char::is_alphabetic));
             let unclear = row.unclear(column.at, allows_dates).or(is_date.then_some(Unclear::Date))?;
             // A reference is not stored.
-            (*field != Field::Reference || unclear == Unclear::FormulaError)
+            (*field != Field::Reference || matches!(unclear, Unclear::FormulaError | Unclear::Unread(_)))
                 .then(|| (Some(*column), unclear.to_string()))
         };
         let problems = columns.iter().filter_map(problem).collect();

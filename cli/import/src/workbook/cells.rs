@@ -28,7 +28,9 @@ pub(crate) struct Cell {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[allow(missing_docs, reason = "the messages say it")]
 pub enum Unclear {
-    #[error("is a formula without a result: write the value itself")]
+    #[error(transparent)]
+    Unread(Unread),
+    #[error("is a formula that has failed: write the value itself")]
     FormulaError,
     #[error(
         "is a number that a spreadsheet has rounded, to 15 digits or fewer: format the cell as text, and type it again"
@@ -48,12 +50,32 @@ pub enum Unclear {
     MaybeStruck,
 }
 
+/// Why nobody knows all that a cell says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, thiserror::Error)]
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum Unread {
+    #[error(
+        "is a formula without a result: export values, or recalculate everything and then save. Merely saving may keep \
+         a result of 0"
+    )]
+    NotCalculated,
+    #[error("has content that cannot be read: save the workbook again in a spreadsheet, or as CSV")]
+    UnknownContent,
+}
+
 /// The parts of a date that a format shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DateParts {
     pub(super) year: bool,
     pub(super) month: bool,
     pub(super) day: bool,
+}
+
+impl Unclear {
+    /// Set if more is in doubt than the form of a value.
+    pub fn unread(self) -> Option<Unread> {
+        if let Self::Unread(why) = self { Some(why) } else { None }
+    }
 }
 
 impl DateParts {
@@ -90,7 +112,22 @@ impl Cell {
         Some(Self { date: text.get(..10).and_then(|day| day.parse().ok()), ..Self::of_text(text)? })
     }
 
-    /// A formula that failed, or was never calculated.
+    /// A cell that is not read, with what is known of it. It always has a text, so that no reader takes it for blank.
+    pub(super) fn of_unread(known: &str, why: Unread) -> Self {
+        Self::new(filled(known).unwrap_or("#N/A"), false).with_unclear(Unclear::Unread(why))
+    }
+
+    /// A formula that was never calculated. Names in the formula itself can still be found.
+    pub(super) fn of_formula(formula: &str) -> Self {
+        let text = filled(formula).map(|formula| format!("={formula}"));
+        Self::of_unread(&text.unwrap_or_default(), Unread::NotCalculated)
+    }
+
+    pub(crate) fn unread(&self) -> Option<Unread> {
+        self.unclear.and_then(Unclear::unread)
+    }
+
+    /// A formula that has failed.
     pub(super) fn of_error() -> Self {
         Self::new("#N/A", false).with_unclear(Unclear::FormulaError)
     }
@@ -116,8 +153,9 @@ impl Cell {
         self.text.parse::<f64>().ok().filter(|days| (1.0..3_000_000.0).contains(days)).map(|days| days as i32)
     }
 
+    /// A cell that is not read stays so.
     pub(super) fn with_unclear(&self, why: Unclear) -> Self {
-        Self { unclear: Some(why), ..self.clone() }
+        Self { unclear: Some(self.unread().map_or(why, Unclear::Unread)), ..self.clone() }
     }
 
     pub(super) fn with_text(&self, text: &str) -> Self {

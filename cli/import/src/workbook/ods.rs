@@ -9,8 +9,8 @@ use comity_core::edtf::PartialDate;
 
 use self::styles::Styles;
 use super::cells::Cell;
-use super::sheet::{Area, Areas, COLUMNS_MAX, HAS_PASSWORD, Row, Rows, SheetName, TOO_MUCH_TEXT, malformed};
-use crate::element::Element;
+use super::sheet::{Area, Areas, COLUMNS_MAX, HAS_PASSWORD, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
+use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::input::{Archive, Input};
 use crate::xml::Document;
@@ -33,6 +33,10 @@ const AROUND: &[&str] = &[
     "table-columns",
     "table-column-group",
 ];
+
+/// The elements whose cells are no part of a sheet: what a link to another program last gave, changes, and drawings.
+const COPIES_OF_CELLS: [&str; 3] = ["dde-links", "tracked-changes", "shapes"];
+const CELLS: [&str; 2] = ["table-cell", "covered-table-cell"];
 
 /// Only blank cells and rows are repeated more often than this.
 const REPEATED_MAX: usize = 1_000;
@@ -99,6 +103,9 @@ impl Ods {
                 let name = sheet.attribute("name").unwrap_or_default().to_owned();
                 let is_hidden = self.styles.hides_sheet(sheet.attribute("style-name"));
                 self.next = Some((SheetName { name, is_hidden }, element));
+            } else if element.is_or_has("table-cell") && !COPIES_OF_CELLS.contains(&element.name.as_str()) {
+                let cause = format!("it has cells in an unknown place, in the element `{}`", element.name);
+                return Err(damaged(self.content.file(), self.rows.max(1), &cause));
             } else if !self.styles.add(&element) {
                 return Err(malformed(self.content.file(), 1, TOO_MUCH_TEXT));
             }
@@ -118,7 +125,7 @@ impl Ods {
     /// The cells that are not empty, of a row that stands for `rows` rows. `None` if their copies grow over the limit.
     fn cells(&mut self, row: &Element, number: u64, rows: usize) -> Option<Vec<(usize, Cell)>> {
         let (mut cells, mut next) = (Vec::new(), 0_usize);
-        for element in row.all_children().filter(|child| matches!(&*child.name, "table-cell" | "covered-table-cell")) {
+        for element in row.all_children() {
             let (first, times) = (next, repeated(element, "number-columns-repeated"));
             next = first.saturating_add(times);
             let [below, beside] = ["number-rows-spanned", "number-columns-spanned"].map(|it| repeated(element, it) - 1);
@@ -174,6 +181,9 @@ impl Rows for Ods {
                 continue;
             }
             let (number, times) = (self.rows.saturating_add(1), repeated(&element, "number-rows-repeated"));
+            if filled(element.raw_text()).is_some() || element.all_children().any(|it| !CELLS.contains(&&*it.name)) {
+                return Err(damaged(self.content.file(), number, "this row has something outside of its cells"));
+            }
             let Some(cells) = self.cells(&element, number, times) else {
                 return Err(malformed(self.content.file(), element.line, "more repeated cells than any list has"));
             };

@@ -27,6 +27,12 @@ pub(crate) trait Rows {
     /// The next row of the sheet that is not empty. `None` at its end.
     fn next_row(&mut self) -> Result<Option<Row>, ImportError>;
 
+    /// Passes over the remaining sheets, because damage to the sheet that was read may show only after them.
+    fn read_to_end(&mut self) -> Result<(), ImportError> {
+        while self.next_sheet()?.is_some() {}
+        Ok(())
+    }
+
     /// Call it at the end of the sheet: files have most of this after the rows.
     fn take_areas(&mut self) -> Areas {
         Areas::default()
@@ -79,6 +85,26 @@ pub(crate) struct Area {
     pub(crate) columns: RangeInclusive<usize>,
 }
 
+impl Row {
+    /// Sorts the cells by their columns.
+    ///
+    /// # Errors
+    /// Two different cells have one place, so that programs show either of them.
+    pub(super) fn new(
+        path: &Path,
+        number: u64,
+        mut cells: Vec<(usize, Cell)>,
+        is_hidden: bool,
+    ) -> Result<Self, ImportError> {
+        cells.sort_by_key(|(column, _)| *column);
+        cells.dedup_by(|(column, cell), (before, earlier)| column == before && cell.text() == earlier.text());
+        if let Some([(column, _), _]) = cells.array_windows().find(|[left, right]| left.0 == right.0) {
+            return Err(damaged(path, number, &format!("it has two cells {}{number}", letters(*column))));
+        }
+        Ok(Self { number, cells, is_hidden })
+    }
+}
+
 impl SheetName {
     /// Whether a user means this sheet.
     pub(crate) fn is(&self, typed: &str) -> bool {
@@ -107,6 +133,15 @@ impl Areas {
 pub fn letters(at: usize) -> String {
     let before = (at / 26).checked_sub(1).map(letters).unwrap_or_default();
     before.chars().chain(('A'..='Z').nth(at % 26)).collect()
+}
+
+/// The error for a cell or a sheet that cannot be placed.
+pub(super) fn damaged(path: &Path, row: u64, cause: &str) -> ImportError {
+    malformed(
+        path,
+        row,
+        &format!("the workbook cannot be read whole, because {cause}: export it again, or save it as CSV"),
+    )
 }
 
 pub(super) fn malformed(path: &Path, row: u64, problem: &str) -> ImportError {

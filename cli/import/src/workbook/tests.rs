@@ -1,6 +1,9 @@
 //! Tests with generated workbooks.
 
 pub(crate) mod made;
+mod second_reader;
+mod unknown;
+mod written;
 
 use std::io::Write as _;
 
@@ -156,7 +159,7 @@ fn an_official_list_keeps_hidden_rows_and_is_refused_with_merged_ones() {
         );
         let (mut sheet, _) = opened(&workbook(&sheet, "<sst/>", ""), &[]).unwrap();
         assert_eq!(std::iter::from_fn(|| sheet.next_row().unwrap()).count(), 2);
-        sheet.finish(Path::new("FILE")).map_err(|error| error.to_string())
+        sheet.finish().map_err(|error| error.to_string())
     };
     assert_eq!(finished("A1:B1").unwrap().notes("read", ""), ["hidden or filtered rows are read: 2"]);
     assert!(finished("B2:B3").unwrap_err().contains("B2 is merged over several rows"));

@@ -1,23 +1,26 @@
 //! Office Open XML (ECMA-376), the workbooks of Excel since 2007.
 
-use std::collections::{BTreeSet, HashMap};
+mod cell;
+mod parts;
+
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use comity_core::edtf::PartialDate;
 
-use super::cells::{Cell, RichText, Run};
-use super::sheet::{Area, Areas, Row, Rows, SHEETS_MAX, SheetName, TOO_MANY_SHEETS, TOO_MUCH_TEXT, malformed};
+use self::cell::{Values, rich_text, strikes};
+use self::parts::Parts;
+use super::sheet::{Area, Areas, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
 use super::styles::{Shared, Styles};
-use crate::element::Element;
+use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::input::{Archive, Input};
 use crate::xml::Document;
 
 pub(super) const WORKBOOK: &str = "xl/workbook.xml";
-const RELATIONS: &str = "xl/_rels/workbook.xml.rels";
-const STRINGS: &str = "xl/sharedStrings.xml";
-const STYLES: &str = "xl/styles.xml";
+/// The root elements of the parts that a workbook can name as sheets.
+const SHEET_ROOTS: [&str; 4] = ["worksheet", "chartsheet", "dialogsheet", "macrosheet"];
 const PROPERTIES: &str = "docProps/core.xml";
 
 /// Whether a file with these first bytes can be such a workbook.
@@ -33,91 +36,80 @@ pub(super) struct Xlsx {
     /// The remaining sheets, each with its name and its part in the archive.
     sheets: std::vec::IntoIter<(SheetName, String)>,
     sheet: Option<Document>,
-    strings: Shared,
+    values: Values,
     styles: Styles,
     /// The conditional formats that strike out.
     striking: BTreeSet<u16>,
     areas: Areas,
     saved_on: Option<PartialDate>,
-    /// The row that was read last.
+    /// The row that was read last, and the last one with a cell.
     row: u64,
+    filled_row: u64,
 }
 
 impl Xlsx {
     /// Reads the list of sheets and their shared data.
     pub(super) fn open(path: &Path, archive: Archive, workbook: Input) -> Result<Self, ImportError> {
         let part = |name: &str| Input::part(&archive, name)?.map(Document::open).transpose();
-        let mut workbook = Document::open(workbook)?;
-        let (mut is_from_1904, mut names) = (false, Vec::new());
-        while let Some(element) = workbook.next_element(&["sheets"])? {
-            match element.name.as_str() {
-                "workbookPr" => is_from_1904 = is_true(&element, "date1904"),
-                "sheet" if names.len() == SHEETS_MAX => return Err(malformed(path, 1, TOO_MANY_SHEETS)),
-                "sheet" => {
-                    let relation = element.attribute("id").map(str::to_owned);
-                    let name = element.attribute("name").unwrap_or_default().to_owned();
-                    let is_hidden = matches!(element.attribute("state"), Some("hidden" | "veryHidden"));
-                    names.extend(relation.map(|id| (id, SheetName { name, is_hidden })));
-                }
-                _ => {}
-            }
-        }
-        let mut targets = HashMap::new();
-        if let Some(mut relations) = part(RELATIONS)? {
-            while let Some(element) = relations.next_element(&[])? {
-                if let (Some(id), Some(target)) = (element.attribute("Id"), element.attribute("Target"))
-                    && names.iter().any(|(name, _)| name == id)
-                {
-                    // Relative to the workbook's own folder, or to the archive.
-                    let target = target.strip_prefix('/').map_or_else(|| format!("xl/{target}"), str::to_owned);
-                    // A part that many sheets name would be unpacked for each of them.
-                    if !targets.values().any(|known| *known == target) {
-                        targets.insert(id.to_owned(), target);
-                    }
-                }
-            }
-        }
-        let sheets: Vec<(SheetName, String)> =
-            names.into_iter().filter_map(|(id, name)| Some((name, targets.remove(&id)?))).collect();
-        let strings =
-            part(STRINGS)?.map(|strings| shared(path, strings.keeping_lines())).transpose()?.unwrap_or_default();
-        let (mut styles, striking) = part(STYLES)?.map(styles).transpose()?.unwrap_or_default();
-        styles.is_from_1904 = is_from_1904;
+        let parts = Parts::read(path, &archive, workbook)?;
+        let strings = part(&parts.strings)?.map(|strings| shared(path, strings.keeping_lines())).transpose()?;
+        let (mut styles, striking) = part(&parts.styles)?.map(styles).transpose()?.unwrap_or_default();
+        styles.is_from_1904 = parts.is_from_1904;
         let saved_on = part(PROPERTIES)?.map(saved_on).transpose()?.flatten();
-        let (file, sheets) = (path.to_owned(), sheets.into_iter());
         Ok(Self {
-            file,
+            file: path.to_owned(),
             archive,
-            sheets,
+            sheets: parts.sheets.into_iter(),
             sheet: None,
-            strings,
+            values: Values {
+                strings: strings.unwrap_or_default(),
+                is_calculated_on_loading: parts.is_calculated_on_loading,
+            },
             styles,
             striking,
             areas: Areas::default(),
             saved_on,
             row: 0,
+            filled_row: 0,
         })
     }
 
-    fn cell(&self, cell: &Element) -> Result<Option<Cell>, ImportError> {
-        let value = cell.child_text("v");
-        let value = match cell.attribute("t").unwrap_or("n") {
-            "e" => Some(Cell::of_error().into()),
-            "n" if value.is_none() && cell.child("f").is_some() => Some(Cell::of_error().into()),
-            "n" => value.map(|number| Cell::of_number(number).into()),
-            "s" => {
-                let Some(value) = value else { return Ok(None) };
-                let shared = value.parse().ok().and_then(|at| self.strings.get(at));
-                let missing = || format!("shared text {value} is not in the workbook");
-                Some(shared.ok_or_else(|| malformed(&self.file, self.row, &missing()))?.clone())
+    /// `None` if all its cells are blank.
+    fn read_row(&mut self, element: &Element) -> Result<Option<Row>, ImportError> {
+        // A row without a number has that of its cells, or else the next one.
+        let of_cells = || element.children("c").find_map(|cell| place(cell.attribute("r")?)).map(|(_, row)| row);
+        self.row = number(element, "r").or_else(of_cells).unwrap_or(self.row.saturating_add(1));
+        let refused = |cause: &str| damaged(&self.file, self.row, cause);
+        if filled(element.raw_text()).is_some() {
+            return Err(refused("a row has a text outside of its cells"));
+        }
+        let mut cells = Vec::new();
+        let mut next_column = 0;
+        for cell in element.all_children().filter(|child| child.name != "extLst") {
+            if cell.name != "c" {
+                return Err(refused(&format!("a row has the unknown element `{}`", cell.name)));
             }
-            "inlineStr" => cell.child("is").map(rich_text),
-            "b" => value.map(|value| Cell::of_boolean(matches!(value, "1" | "true")).into()),
-            "d" => value.and_then(Cell::of_date).map(RichText::from),
-            // Formulas that give text.
-            _ => value.map(|text| RichText::of(&[(unescaped(text), None)])),
-        };
-        Ok(value.and_then(|value| self.styles.shown(number(cell, "s").unwrap_or_default(), &value)))
+            let reference = cell.attribute("r");
+            let place = reference.map_or(Some((next_column, self.row)), place);
+            next_column = place.map_or(next_column, |(column, _)| column).saturating_add(1);
+            let missing = |at| malformed(&self.file, self.row, &format!("shared text {at} is not in the workbook"));
+            let value = self.values.of(cell).map_err(missing)?;
+            let style = number(cell, "s").unwrap_or_default();
+            let Some(shown) = value.and_then(|value| self.styles.shown(style, &value)) else { continue };
+            let Some((column, _)) = place.filter(|(_, row)| *row == self.row) else {
+                return Err(refused(&format!("this row has the cell `{}`", reference.unwrap_or_default())));
+            };
+            cells.push((column, shown));
+        }
+        if cells.is_empty() {
+            return Ok(None);
+        }
+        // The cells of one row could otherwise be read as two customers.
+        if self.row <= self.filled_row {
+            return Err(refused(&format!("this row is stored after row {}", self.filled_row)));
+        }
+        self.filled_row = self.row;
+        Row::new(&self.file, self.row, cells, is_hidden(element, "ht")).map(Some)
     }
 
     fn note_area(&mut self, element: &Element) {
@@ -143,14 +135,16 @@ impl Xlsx {
 
 impl Rows for Xlsx {
     fn next_sheet(&mut self) -> Result<Option<SheetName>, ImportError> {
-        for (name, part) in self.sheets.by_ref() {
-            if let Some(sheet) = Input::part(&self.archive, &part)? {
-                (self.sheet, self.row, self.areas) =
-                    (Some(Document::open(sheet)?.keeping_lines()), 0, Areas::default());
-                return Ok(Some(name));
-            }
-        }
-        Ok(None)
+        let Some((name, part)) = self.sheets.next() else { return Ok(None) };
+        let sheet = Input::part(&self.archive, &part)?.map(Document::open).transpose()?;
+        let Some(sheet) = sheet.filter(|sheet| SHEET_ROOTS.contains(&sheet.root().name.as_str())) else {
+            return Err(damaged(&self.file, 1, &format!("something else is stored for the sheet `{}`", name.name)));
+        };
+        self.sheet = Some(sheet.keeping_lines());
+        self.row = 0;
+        self.filled_row = 0;
+        self.areas = Areas::default();
+        Ok(Some(name))
     }
 
     fn next_row(&mut self) -> Result<Option<Row>, ImportError> {
@@ -158,25 +152,17 @@ impl Rows for Xlsx {
         while let Some(element) =
             sheet.next_element(&["sheetData", "cols", "mergeCells", "extLst", "ext", "conditionalFormattings"])?
         {
-            if element.name != "row" {
-                self.note_area(&element);
-                self.areas.check(&self.file, self.row)?;
-                continue;
-            }
-            self.row = number(&element, "r").unwrap_or(self.row.saturating_add(1));
-            let mut cells = Vec::new();
-            let mut next = 0;
-            for cell in element.children("c") {
-                let column = cell.attribute("r").and_then(column).unwrap_or(next);
-                next = column.saturating_add(1);
-                if let Some(value) = self.cell(cell)? {
-                    cells.push((column, value));
-                }
-            }
-            if !cells.is_empty() {
+            if element.name == "row" {
+                let Some(row) = self.read_row(&element)? else { continue };
                 self.sheet = Some(sheet);
-                return Ok(Some(Row { number: self.row, cells, is_hidden: is_hidden(&element, "ht") }));
+                return Ok(Some(row));
             }
+            if sheet.around("sheetData").is_some() || element.is_or_has("c") {
+                let cause = format!("its rows have the unknown element `{}` among them", element.name);
+                return Err(damaged(&self.file, self.row.max(1), &cause));
+            }
+            self.note_area(&element);
+            self.areas.check(&self.file, self.row)?;
         }
         Ok(None)
     }
@@ -197,8 +183,11 @@ impl Rows for Xlsx {
 fn shared(path: &Path, mut document: Document) -> Result<Shared, ImportError> {
     let mut strings = Shared::default();
     while let Some(element) = document.next_element(&[])? {
-        if !strings.push(rich_text(&element)) {
-            return Err(malformed(path, 1, TOO_MUCH_TEXT));
+        match element.name.as_str() {
+            "si" if !strings.push(rich_text(&element)) => return Err(malformed(path, 1, TOO_MUCH_TEXT)),
+            "si" | "extLst" => {}
+            // Cells name their texts by position, so each later one could be another.
+            other => return Err(damaged(path, 1, &format!("its texts have the unknown element `{other}` among them"))),
         }
     }
     Ok(strings)
@@ -220,50 +209,13 @@ fn styles(mut document: Document) -> Result<(Styles, BTreeSet<u16>), ImportError
     Ok((styles, striking))
 }
 
-fn strikes(font: &Element) -> bool {
-    font.child("strike").is_some_and(|strike| strike.attribute("val").is_none() || is_true(strike, "val"))
-}
-
 /// For a row or a column, with the name of its height or width.
 fn is_hidden(element: &Element, size: &str) -> bool {
-    is_true(element, "hidden") || number(element, size) == Some(0.0)
-}
-
-fn is_true(element: &Element, attribute: &str) -> bool {
-    matches!(element.attribute(attribute), Some("1" | "true"))
+    element.flag("hidden") == Some(true) || number(element, size) == Some(0.0)
 }
 
 fn number<T: FromStr>(element: &Element, attribute: &str) -> Option<T> {
     element.attribute(attribute)?.parse().ok()
-}
-
-/// A text that may be in several runs, each formatted in another way.
-fn rich_text(element: &Element) -> RichText {
-    let run = |run: &Element| Some((unescaped(run.child("t")?.raw_text()), run.child("rPr").map(strikes)));
-    RichText::of(&std::iter::once(element).chain(element.children("r")).filter_map(run).collect::<Vec<Run>>())
-}
-
-/// `_x000B_` stands for a unit of UTF-16 (`ST_Xstring`).
-fn unescaped(text: &str) -> String {
-    if !text.contains("_x") {
-        return text.to_owned();
-    }
-    let (mut units, mut rest) = (Vec::new(), text);
-    while let Some((before, after)) = rest.split_once("_x") {
-        units.extend(before.encode_utf16());
-        let escape = after.split_at_checked(4).filter(|(digits, _)| !digits.starts_with('+'));
-        match escape.and_then(|(digits, end)| u16::from_str_radix(digits, 16).ok().zip(end.strip_prefix('_'))) {
-            Some((unit, end)) => {
-                units.push(unit);
-                rest = end;
-            }
-            None => {
-                units.extend("_x".encode_utf16());
-                rest = after;
-            }
-        }
-    }
-    String::from_utf16_lossy(&units) + rest
 }
 
 fn saved_on(mut properties: Document) -> Result<Option<PartialDate>, ImportError> {
@@ -277,8 +229,13 @@ fn saved_on(mut properties: Document) -> Result<Option<PartialDate>, ImportError
 
 /// The column of a reference such as `AB12`, from 0.
 fn column(reference: &str) -> Option<usize> {
-    let letters = reference.bytes().take_while(u8::is_ascii_uppercase).take(4);
-    letters.fold(0, |column, letter| column * 26 + usize::from(letter - b'A') + 1).checked_sub(1)
+    let letters = reference.bytes().take_while(u8::is_ascii_alphabetic).take(4);
+    letters.fold(0, |column, letter| column * 26 + usize::from(letter.to_ascii_uppercase() - b'A') + 1).checked_sub(1)
+}
+
+/// Its column and its row.
+fn place(reference: &str) -> Option<(usize, u64)> {
+    Some((column(reference)?, reference.trim_start_matches(|c: char| c.is_ascii_alphabetic()).parse().ok()?))
 }
 
 /// `C2:C4`, or one cell. Whole rows and columns are `2:4` and `C:D`.

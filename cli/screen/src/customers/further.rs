@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use comity_core::subject::CountryCode;
-use comity_import::is_formula_error;
+use comity_import::{Unread, is_formula_error};
 use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
 use super::layout::{Content, Layout, LayoutColumn};
@@ -33,6 +33,18 @@ pub(super) fn headers(layout: &Layout) -> Vec<FurtherCell> {
         cells.push(cell(&ColumnName::joined(names.iter().map(Arc::as_ref)), headers.join(" ")));
     }
     cells
+}
+
+/// The cells of a row that are not read, unless a map ignores their columns.
+pub(super) fn unread(
+    layout: &Layout,
+    row: &[String],
+    columns: impl Iterator<Item = (usize, Unread)>,
+) -> Vec<FurtherCell> {
+    let cell = |(at, why): (usize, Unread)| {
+        FurtherCell::new(row.get(at).cloned().unwrap_or_default(), layout.column_name(at), Reading::Unread(why))
+    };
+    columns.filter(|(at, _)| layout.content(*at) != Content::Declared(Field::Ignore)).map(cell).collect()
 }
 
 /// Single cells come before joined ones.

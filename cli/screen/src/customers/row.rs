@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use comity_import::{GridRow, Shape};
+use comity_import::{Grid, GridRow, Shape};
 use comity_names::Customer;
 
 use super::table::{RowReading, Table};
@@ -81,12 +81,12 @@ impl FileRow {
                 let cells = row.cells.iter().map(|name| FurtherCell::new(name.clone(), Arc::default(), Reading::Text));
                 CustomerRow { id: Some("sheet".to_owned()), row: None, cells: cells.collect(), ..place }
             }
-            RowKind::Header => CustomerRow {
-                id: Some("header".to_owned()),
-                row: None,
-                cells: further::headers(&table.layout),
-                ..place
-            },
+            RowKind::Header => {
+                let Grid { header, unread_headers, .. } = &table.sample;
+                let mut cells = further::headers(&table.layout);
+                cells.extend(further::unread(&table.layout, header, unread_headers.iter().copied()));
+                CustomerRow { id: Some("header".to_owned()), row: None, cells, ..place }
+            }
             RowKind::Other => self.with_reading(table, RowReading::new(table, row), place),
             RowKind::Customer if self.shape == Shape::Lost => {
                 let no_table = Table::default();
@@ -107,7 +107,8 @@ impl FileRow {
     }
 
     fn with_reading(&self, table: &Table, reading: RowReading<'_>, place: CustomerRow) -> CustomerRow {
-        let cells = further::cells(&table.layout, &self.row.cells, &reading);
+        let mut cells = further::cells(&table.layout, &self.row.cells, &reading);
+        cells.extend(further::unread(&table.layout, &self.row.cells, self.row.unread()));
         let rest = reading.further_cells();
         let RowReading { id, reference, parties, unread, first_unread, .. } = reading;
         CustomerRow { id, reference, parties, cells, rest, unread, first_unread, ..place }

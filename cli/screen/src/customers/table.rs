@@ -48,7 +48,8 @@ impl Table {
         if parties.is_empty() {
             return self.layout.with_field(Field::Text).next().is_some();
         }
-        let has_name = |row: &&GridRow| parties.iter().any(|party| may_be_name(&name(row, party)));
+        let has_unread_name = |row: &GridRow| row.unread().any(|(at, _)| self.layout.names().any(|name| name == at));
+        let has_name = |row: &&GridRow| has_unread_name(row) || parties.iter().any(|it| may_be_name(&name(row, it)));
         let count = self.sample.rows.len();
         parties.iter().flat_map(|party| &party.names).any(|column| column.field != Field::GivenNames)
             && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count)

@@ -2,6 +2,7 @@ mod declared;
 mod every_cell;
 mod more_is_never_less;
 mod proposed_maps;
+mod unread_cells;
 
 use std::collections::BTreeMap;
 

@@ -1,50 +1,116 @@
 //! Reads one cell of an OpenDocument spreadsheet. It has its value, and the text that is shown for it.
 
 use super::styles::Styles;
-use crate::element::Element;
+use crate::element::{Element, filled};
 use crate::text::plain_digits;
-use crate::workbook::cells::{Cell, DateParts, RichText, Run, Unclear};
+use crate::workbook::cells::{Cell, DateParts, RichText, Run, Unclear, Unread};
 
-/// The elements in which texts and other elements alternate.
-pub(super) const MIXED: &[&str] = &["p", "span", "a"];
+/// The elements in which texts and other elements alternate: paragraphs, headings, and what a line is made of.
+pub(super) const MIXED: &[&str] =
+    &["p", "h", "span", "a", "meta", "ruby", "ruby-base", "date", "time", "sheet-name", "title", "file-name"];
+const LISTS: [&str; 4] = ["list", "list-item", "list-header", "numbered-paragraph"];
+/// What is no part of a cell's value: comments, marks, a list's numbers, how a text is pronounced, and drawings.
+const BESIDE_VALUE: &str = "annotation annotation-end bookmark bookmark-start bookmark-end reference-mark \
+    reference-mark-start reference-mark-end soft-page-break detective cell-range-source number ruby-text frame \
+    custom-shape g control connector line polyline polygon regular-polygon path rect circle ellipse caption measure scene";
+const VALUES: [&str; 5] = ["value", "string-value", "date-value", "time-value", "boolean-value"];
+
+/// What a cell shows.
+struct Shown<'a> {
+    styles: &'a Styles,
+    runs: Vec<Run>,
+    has_paragraph: bool,
+    has_unknown_content: bool,
+}
 
 /// `None` if it is blank.
 pub(super) fn read(cell: &Element, style: Option<&str>, styles: &Styles) -> Option<Cell> {
-    let mut runs = Vec::new();
-    for (at, paragraph) in cell.children("p").enumerate() {
-        runs.extend((at > 0).then(|| ("\n".to_owned(), None)));
-        push_runs(paragraph, None, styles, &mut runs);
+    let mut content = Shown { styles, runs: Vec::new(), has_paragraph: false, has_unknown_content: false };
+    content.add_paragraphs(cell);
+    let shown: String = content.runs.iter().map(|(text, _)| text.as_str()).collect();
+    // A program that calculates nothing writes no value or 0, and nothing to show.
+    let has_result = VALUES.iter().any(|name| cell.has_attribute(name)) && cell.attribute("value") != Some("0");
+    if let Some(formula) = cell.attribute("formula").filter(|_| !content.has_paragraph && !has_result) {
+        return Some(Cell::of_formula(formula.split_once('=').map_or(formula, |(_, rest)| rest)));
     }
-    let shown = || runs.iter().map(|(text, _)| text.as_str()).collect::<String>();
-    let is_invisible = || cell.child("p").is_some() && shown().trim().is_empty();
-    let value = match (cell.attribute("value-type"), cell.attribute("string-value")) {
-        (Some("float" | "percentage" | "currency"), _) => Some(number(cell.attribute("value")?, &shown())),
-        (Some("date"), _) => {
-            let value = Cell::of_date(cell.attribute("date-value")?)?;
-            let parts = styles.date_parts(style).unwrap_or_else(|| parts_in(&shown()));
-            Some(value.with_date(value.date, parts))
-        }
-        (Some("time"), _) => Some(Cell::of_text(&shown())?.with_unclear(Unclear::NoYear)),
-        (Some("boolean"), _) => Some(Cell::of_boolean(cell.attribute("boolean-value")? == "true")),
-        (_, Some(value)) if shown().trim().is_empty() => Cell::of_text(value),
-        (None, _) if cell.attribute("formula").is_some() && cell.child("p").is_none() => Some(Cell::of_error()),
-        _ => None,
-    };
-    let value = value.map(|value| if is_invisible() { value.with_unclear(Unclear::Invisible) } else { value });
-    let cell = value.map_or_else(|| RichText::of(&runs), RichText::from).cell(styles.strikes(style) == Some(true))?;
+    let stated = cell.attribute("string-value").unwrap_or_default();
+    let is_blank = shown.trim().is_empty();
+    let has_two_texts = !is_blank && !stated.split_whitespace().all(|word| shown.contains(word));
+    if content.has_unknown_content || has_two_texts {
+        return Some(Cell::of_unread(&format!("{shown} {stated}"), Unread::UnknownContent));
+    }
+    let value = value(cell, shown.trim(), styles.date_parts(style));
+    let is_invisible = is_blank && content.has_paragraph;
+    let value = value.map(|value| if is_invisible { value.with_unclear(Unclear::Invisible) } else { value });
+    let text = value.map_or_else(|| RichText::of(&content.runs), RichText::from);
+    let cell = text.cell(styles.strikes(style) == Some(true))?;
     Some(if styles.may_strike(style) { cell.with_unclear(Unclear::MaybeStruck) } else { cell })
 }
 
-fn push_runs(element: &Element, around: Option<bool>, styles: &Styles, runs: &mut Vec<Run>) {
-    let is_struck = styles.strikes(element.attribute("style-name")).or(around);
-    for child in element.all_children() {
-        match child.name.as_str() {
-            "span" | "a" => push_runs(child, is_struck, styles, runs),
-            "s" | "tab" => runs.push((" ".to_owned(), is_struck)),
-            "line-break" => runs.push(("\n".to_owned(), is_struck)),
-            "" => runs.push((child.raw_text().to_owned(), is_struck)),
-            _ => {}
+/// What its attributes say. `None` if the text that it shows says all.
+fn value(cell: &Element, shown: &str, date_parts: Option<DateParts>) -> Option<Cell> {
+    let kind = cell.attribute("value-type").unwrap_or_default();
+    // A number or a date that is shown without a digit may be a name.
+    let is_text = shown.contains(char::is_alphabetic) && !shown.contains(char::is_numeric);
+    match kind {
+        "float" | "percentage" | "currency" | "date" if is_text => {
+            Some(Cell::of_text(shown)?.with_unclear(Unclear::Format))
         }
+        "float" | "percentage" | "currency" if let Some(value) = cell.attribute("value") => Some(number(value, shown)),
+        "date" if let Some(value) = cell.attribute("date-value").and_then(Cell::of_date) => {
+            Some(value.with_date(value.date, date_parts.unwrap_or_else(|| parts_in(shown))))
+        }
+        "time" if let Some(time) = Cell::of_text(shown) => Some(time.with_unclear(Unclear::NoYear)),
+        "boolean" if let Some(is_true) = cell.flag("boolean-value").filter(|_| !shown.contains(' ')) => {
+            Some(Cell::of_boolean(is_true))
+        }
+        _ if shown.is_empty() => VALUES.iter().find_map(|name| Cell::of_text(cell.attribute(name)?)),
+        _ => None,
+    }
+}
+
+impl Shown<'_> {
+    fn add_paragraphs(&mut self, around: &Element) {
+        if let Some(text) = filled(around.raw_text()) {
+            self.add_unknown(text.to_owned());
+        }
+        for child in around.all_children() {
+            match child.name.as_str() {
+                "p" | "h" => {
+                    self.runs.extend(self.has_paragraph.then(|| ("\n".to_owned(), None)));
+                    self.has_paragraph = true;
+                    self.add_line(child, None);
+                }
+                name if LISTS.contains(&name) => self.add_paragraphs(child),
+                _ => self.add_other(child),
+            }
+        }
+    }
+
+    fn add_line(&mut self, element: &Element, is_struck_around: Option<bool>) {
+        let is_struck = self.styles.strikes(element.attribute("style-name")).or(is_struck_around);
+        for child in element.all_children() {
+            match child.name.as_str() {
+                "s" | "tab" => self.runs.push((" ".to_owned(), is_struck)),
+                "line-break" => self.runs.push(("\n".to_owned(), is_struck)),
+                "" => self.runs.push((child.raw_text().to_owned(), is_struck)),
+                name if MIXED.contains(&name) => self.add_line(child, is_struck),
+                _ => self.add_other(child),
+            }
+        }
+    }
+
+    fn add_other(&mut self, element: &Element) {
+        // Outside of a paragraph, `a` is the link of a drawing.
+        let is_beside = |element: &Element| BESIDE_VALUE.split(' ').any(|name| name == element.name);
+        if !(is_beside(element) || (element.name == "a" && element.all_children().any(is_beside))) {
+            self.add_unknown(element.all_text());
+        }
+    }
+
+    fn add_unknown(&mut self, text: String) {
+        self.has_unknown_content = true;
+        self.runs.push((format!(" {text} "), None));
     }
 }
 

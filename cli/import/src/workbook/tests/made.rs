@@ -1,6 +1,8 @@
 //! Generates workbooks of LibreOffice and of old versions of Excel.
 
-use crate::input::{COMPOUND_FILE, pack::zip};
+use std::io::{Cursor, Write as _};
+
+use crate::input::pack::zip;
 
 /// An OpenDocument spreadsheet whose `spreadsheet` element holds this.
 pub(crate) fn ods(sheets: &str) -> Vec<u8> {
@@ -11,7 +13,15 @@ pub(crate) fn ods(sheets: &str) -> Vec<u8> {
     );
     let properties = "<m xmlns:dc=\"urn:d\"><meta><dc:date>2026-11-23T09:00:00</dc:date></meta></m>";
     let kind = b"application/vnd.oasis.opendocument.spreadsheet".as_slice();
-    zip(&[("mimetype", kind), ("content.xml", content.as_bytes()), ("meta.xml", properties.as_bytes())], false)
+    zip(
+        &[
+            ("mimetype", kind),
+            ("content.xml", content.as_bytes()),
+            ("meta.xml", properties.as_bytes()),
+            ("META-INF/manifest.xml", b"<manifest/>"),
+        ],
+        false,
+    )
 }
 
 /// The same with one sheet of texts.
@@ -63,43 +73,14 @@ pub(crate) fn stream(common: &[u8], sheets: &[(&str, Vec<u8>)]) -> Vec<u8> {
     [globals(first), bodies.concat()].concat()
 }
 
-/// A compound file with that one stream.
-pub(crate) fn xls(stream: &[u8]) -> Vec<u8> {
-    const SECTOR: usize = 512;
-    const CHAIN_ENDS: u32 = 0xFFFF_FFFE;
-    let length = stream.len().max(4096);
-    let mut held = stream.to_vec();
-    held.resize(length.next_multiple_of(SECTOR), 0);
-    let sectors = (held.len() / SECTOR) as u32;
-    assert!(sectors < 126, "one sector tells which follows which");
-
-    let mut header = [COMPOUND_FILE, &[0; 68], &[0; 4], &[0xFF; 432]].concat();
-    for (at, bytes) in [
-        (24, &[0x3E, 0, 3, 0, 0xFE, 0xFF, 9, 0, 6, 0][..]),
-        (44, &1_u32.to_le_bytes()[..]),
-        (48, &1_u32.to_le_bytes()[..]),
-        (56, &4096_u32.to_le_bytes()[..]),
-        (60, &CHAIN_ENDS.to_le_bytes()[..]),
-        (68, &CHAIN_ENDS.to_le_bytes()[..]),
-    ] {
-        header[at..at + bytes.len()].copy_from_slice(bytes);
-    }
-    let chain = (3..sectors + 2).chain([CHAIN_ENDS]);
-    let table = [0xFFFF_FFFD, CHAIN_ENDS].into_iter().chain(chain).chain(std::iter::repeat(u32::MAX)).take(SECTOR / 4);
-    let entry = |name: &str, kind: u8, child: u32, start: u32, bytes: u32| {
-        let mut entry: Vec<u8> = name.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        entry.resize(64, 0);
-        entry.extend((2 * name.len() as u16 + 2).to_le_bytes());
-        entry.extend([kind, 1]);
-        entry.extend([u32::MAX, u32::MAX, child].into_iter().flat_map(u32::to_le_bytes));
-        entry.resize(116, 0);
-        entry.extend([start, bytes, 0].into_iter().flat_map(u32::to_le_bytes));
-        entry
-    };
-    let mut entries =
-        [entry("Root Entry", 5, 1, CHAIN_ENDS, 0), entry("Workbook", 2, u32::MAX, 2, length as u32)].concat();
-    entries.resize(SECTOR, 0);
-    [header, table.flat_map(u32::to_le_bytes).collect(), entries, held].concat()
+/// A compound file with that stream, and before it that of an embedded workbook.
+pub(crate) fn xls(workbook: &[u8]) -> Vec<u8> {
+    let mut file = cfb::CompoundFile::create_with_version(cfb::Version::V3, Cursor::new(Vec::new())).unwrap();
+    file.create_storage("/MBD0001").unwrap();
+    file.create_stream("/MBD0001/Workbook").unwrap().write_all(&stream(&[], &[("Embedded", Vec::new())])).unwrap();
+    file.create_stream("/Workbook").unwrap().write_all(workbook).unwrap();
+    file.flush().unwrap();
+    file.into_inner().into_inner()
 }
 
 /// An old workbook with one sheet of texts.

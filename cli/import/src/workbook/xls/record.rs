@@ -1,7 +1,5 @@
 //! The records of an old workbook, and the texts in them.
 
-use crate::workbook::compound::u16_at;
-
 pub(super) const CONTINUE: u16 = 0x003C;
 
 /// A record has up to 8 KiB. No text of a list continues over this many records.
@@ -137,4 +135,12 @@ impl Text {
             (String::from_utf16_lossy(units), font.replace(next))
         })
     }
+}
+
+pub(super) fn u16_at(bytes: &[u8], at: usize) -> Option<u16> {
+    bytes.get(at..)?.first_chunk().copied().map(u16::from_le_bytes)
+}
+
+pub(super) fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
+    bytes.get(at..)?.first_chunk().copied().map(u32::from_le_bytes)
 }

@@ -3,6 +3,7 @@ use std::io::Cursor;
 use calamine::{Data, Reader as _};
 use proptest::prelude::*;
 
+use super::cell::*;
 use super::record::CONTINUE;
 use super::*;
 use crate::workbook::tests::made::{place, record, stream, text, xls};
@@ -72,7 +73,6 @@ fn all_cell_types_are_read() {
 #[test]
 fn calamine_reads_the_same_cells_from_the_sample() {
     let file = xls(&sample());
-    assert_eq!(compound::stream(&file, "WORKBOOK").unwrap()[..sample().len()], sample());
     let mut book = calamine::Xls::new(Cursor::new(file)).unwrap();
     let sheet = book.worksheet_range("List").unwrap();
     let at = |row, column| sheet.get_value((row, column)).unwrap().clone();
@@ -92,24 +92,45 @@ fn encrypted_old_and_damaged_workbooks_are_refused() {
     }
     let missing = record(SHARED_TEXT, &[place(2, 0), vec![9, 0, 0, 0]].concat());
     let told = told(stream(&[], &[("List", missing)])).unwrap_err();
-    assert!(told.contains("a cell whose text is not in the workbook"), "{told}");
+    assert!(told.contains("it lacks the value of a cell"), "{told}");
 }
 
 #[test]
-fn reading_a_cycle_of_sectors_terminates() {
-    let mut file = xls(&sample());
-    // The first sector is the sector table. Make the stream's second sector point to itself.
-    file[512 + 3 * 4..512 + 4 * 4].copy_from_slice(&3_u32.to_le_bytes());
-    assert_eq!(compound::stream(&file, "Workbook").unwrap().len(), 4096);
+fn a_sheet_without_its_end_is_refused() {
+    let whole = sample();
+    for lost in [4, 5, 40] {
+        assert!(told(whole[..whole.len() - lost].to_vec()).unwrap_err().contains("`List` has no end"), "{lost}");
+    }
+}
+
+#[test]
+fn a_result_of_zero_counts_only_if_the_sheet_was_calculated() {
+    let formula = |column, result: f64, flags: u16| {
+        record(FORMULA, &[&place(0, column)[..], &result.to_le_bytes(), &flags.to_le_bytes(), &[0; 6]].concat())
+    };
+    let by_excel = record(CALCULATED_BY, &[0; 8]);
+    for (common, cells, expected) in [
+        (by_excel.clone(), formula(0, 0.0, 0), "1: 0=0"),
+        (by_excel.clone(), formula(0, 0.0, CALCULATE_ON_LOADING), "1: 0=#N/A"),
+        (by_excel, [record(NOT_CALCULATED, &[0; 2]), formula(0, 0.0, 0)].concat(), "1: 0=#N/A"),
+        (Vec::new(), formula(0, 0.0, 0), "1: 0=#N/A"),
+        (
+            Vec::new(),
+            [formula(0, 0.0, CALCULATE_ON_LOADING), formula(1, 7.0, CALCULATE_ON_LOADING)].concat(),
+            "1: 0=0 1=7",
+        ),
+    ] {
+        assert_eq!(told(stream(&common, &[("List", cells)])).unwrap(), ["List", expected]);
+    }
 }
 
 proptest! {
     #[test]
-    fn a_damaged_file_never_causes_a_panic(at in 0_usize..6_000, bytes in prop::collection::vec(any::<u8>(), 1..20)) {
+    fn a_damaged_file_never_causes_a_panic(at in any::<prop::sample::Index>(), bytes in prop::collection::vec(any::<u8>(), 1..20)) {
         let mut file = xls(&sample());
-        let at = at.min(file.len() - bytes.len());
+        let at = at.index(file.len() - bytes.len());
         file[at..at + bytes.len()].copy_from_slice(&bytes);
-        if let Some(stream) = compound::stream(&file, "Workbook") {
+        if let Ok(stream) = workbook_stream(Path::new("FILE"), &file) {
             prop_assert!(stream.len() <= file.len());
             drop(told(stream));
         }
