@@ -150,7 +150,7 @@ impl Desk {
         desk.overview.verdicts.splice(..0, unusable);
         // INVARIANT: nobody is cleared while a file that may be a list is left out.
         desk.overview.obstacle = if files.0.len() < given.paths.len() {
-            Some("First remove the files that are not checked: one of them could be a list.")
+            Some("First name the encoding of the files that are not checked, or remove them: one could be a list.")
         } else if files.all(&[Role::Map]).len() > 1 {
             Some("There are several maps. Remove all but one.")
         } else if desk.agreed.is_none() && !files.all(AGREED).is_empty() {

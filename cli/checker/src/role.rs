@@ -75,7 +75,7 @@ impl From<String> for Unusable {
 impl From<ImportError> for Unusable {
     fn from(error: ImportError) -> Self {
         let ImportError::Encoding { problem, .. } = error else { return error.to_string().into() };
-        Self { problem: format!("{problem} in its row above"), proposed_map: None, needs_encoding: true }
+        Self { problem: format!("{problem} beside the file"), proposed_map: None, needs_encoding: true }
     }
 }
 

@@ -107,7 +107,7 @@ impl EncodingProblem {
                 format!("if it is UTF-16, repeat this with {}", option("utf-16le"))
             }
             Self::NotText(_) | Self::UnknownDeclared(_) => format!(
-                "ask whoever saved it for its encoding. If that is Western European, repeat this with {}",
+                "ask whoever saved it for its encoding. If Windows saved it in Western Europe, repeat this with {}",
                 option("windows-1252")
             ),
         }

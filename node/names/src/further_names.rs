@@ -18,33 +18,62 @@ const LAST_WORDS: [&str; 4] = ["name", "individual", "script", "ngo"];
 const JOINED: [(&str, &str); 3] = [("and", "or"), ("import", "export"), ("export", "import")];
 /// The fewest letters of a word that is a name by itself.
 const WORD_MIN_LETTERS: usize = 3;
+/// The most ordinary words that can stand together in any other name by chance.
+const PHRASE_MAX_WORDS: usize = 2;
 
-/// The names on each side of a slash, and inside and outside of brackets. Empty if the text has only one.
+/// The names on each side of a slash or a semicolon, and inside and outside of brackets. Empty if the text has only one.
 pub(crate) fn further_names(text: &str, class: Class) -> Vec<String> {
-    if !text.contains(['/', '(', '[', '（']) {
+    if !text.contains(['/', '(', '[', '（', ';']) {
         return Vec::new();
     }
-    let Bracketed { outside, inside } = Bracketed::of(text);
+    // A bracket before `and` ends the first of two names.
+    let Bracketed { outside, inside } = Bracketed::of(&text.replace(") AND ", "); ").replace(") and ", "); "));
     // Brackets can have several names, each with a remark, or after a label such as `Russian:`.
     let parts = inside.iter().flat_map(|text| text.split([';', '\n'])).flat_map(|text| text.split(" - "));
     let unlabelled = parts.map(|text| text.rsplit(':').next().unwrap_or(text));
     let mut names: Vec<String> = unlabelled.flat_map(sides).flat_map(without_remarks).collect();
+    let enumerated: Vec<String> = names.iter().flat_map(|text| enumerated_names(text, class)).collect();
+    names.extend(enumerated.into_iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
     names.retain(|text| is_name(text, &outside, class));
-    let outer = sides(&outside);
+    let outer: Vec<&str> = outside.split(';').flat_map(sides).collect();
     if outer.len() > 1 || !names.is_empty() {
         names.extend(outer.into_iter().flat_map(pieces).filter(|text| is_name(text, &outside, class)));
     }
     names
 }
 
+/// The names of firms in an alias such as `Velmash and Qorvex Plant`. Empty unless at least two parts have a rare word,
+/// because a comma or `and` also stands within one name.
+pub(crate) fn enumerated_names(text: &str, class: Class) -> Vec<String> {
+    if class == Class::Person || !(text.contains(", ") || text.contains(" and ")) {
+        return Vec::new();
+    }
+    let names = enumerated(text).filter(|name| is_name(name, "", class));
+    let names: Vec<String> = names.map(str::to_owned).collect();
+    if names.len() > 1 { names } else { Vec::new() }
+}
+
+/// The parts between commas and `and` that have a rare word.
+fn enumerated(text: &str) -> impl Iterator<Item = &str> {
+    let parts = text.split(", ").flat_map(|names| names.split(" and "));
+    parts.filter(|name| tokens(name).iter().any(|word| is_rare(&word.letters)))
+}
+
+/// Whether a part of a field is only a few ordinary words, such as `Silver Sea`.
+pub(crate) fn is_ordinary_phrase(text: &str, class: Class) -> bool {
+    let name = Name::new(tokens(text), class);
+    let words: Vec<_> = name.words(name.main).map(|term| &term.word.letters).collect();
+    let is_ordinary = |word: &[u8]| !is_rare(word) && !dictionary::is_place(word);
+    class != Class::Person && words.len() <= PHRASE_MAX_WORDS && words.iter().all(|word| is_ordinary(word))
+}
+
 /// After `also known as`, several names can be enumerated. But `and` also stands within a name, so such a part must have
 /// a rare word.
 fn without_remarks(text: &str) -> Vec<String> {
     let mut names = pieces(text);
-    let enumerated = names.iter().skip(1).flat_map(|names| names.split(", ")).flat_map(|names| names.split(" and "));
-    let has_rare_word = |name: &&str| tokens(name).iter().any(|word| is_rare(&word.letters));
+    let enumerated = names.iter().skip(1).flat_map(|names| enumerated(names));
     let is_part = |name: &&str| names.iter().all(|whole| whole != name);
-    let parts: Vec<String> = enumerated.filter(has_rare_word).filter(is_part).map(str::to_owned).collect();
+    let parts: Vec<String> = enumerated.filter(is_part).map(str::to_owned).collect();
     names.extend(parts);
     names
 }
@@ -60,7 +89,8 @@ fn sides(text: &str) -> Vec<&str> {
         let is_letter = |word: &str| word.chars().count() == 1;
         let is_within_name = (is_letter(&left) && is_letter(&right))
             || (left.ends_with(char::is_numeric) && right.starts_with(char::is_numeric))
-            || JOINED.contains(&(&left, &right));
+            || JOINED.contains(&(&left, &right))
+            || (before.contains(' ') && !rest.contains(' ') && are_spellings(&left, &right));
         if !is_within_name {
             sides.extend(text.get(start..at));
             start = at + 1;
@@ -68,6 +98,11 @@ fn sides(text: &str) -> Vec<&str> {
     }
     sides.extend(text.get(start..));
     sides
+}
+
+/// Whether two words differ in one letter, as `Isfahan` and `Esfahan` do.
+fn are_spellings(left: &str, right: &str) -> bool {
+    left.len() == right.len() && left.chars().zip(right.chars()).filter(|(a, b)| a != b).count() == 1
 }
 
 /// Whether a part of a field can stand for its subject. A place, a legal form or an ordinary word cannot.
@@ -135,12 +170,32 @@ mod tests {
             ("Qorvex LLC (Russian: ООО Корвекс; Qorvex Labs)", "ООО Корвекс|Qorvex Labs|Qorvex LLC"),
             ("Harakat ul-Mujahidin (HUM)", "HUM|Harakat ul-Mujahidin"),
             ("Velsk JSC (also known as Velmash and Qorvex)", "Velmash and Qorvex|Velmash|Qorvex|Velsk JSC"),
+            ("Qorvex Air (QAIR) ; Velmash Lakes Company", "QAIR|Qorvex Air|Velmash Lakes Company"),
+            ("Qorvex Centre (QORC) AND Velmash Centre", "QORC|Qorvex Centre|Velmash Centre"),
+            ("Qorvex Front (QORF-SEA, Velmash East)", "QORF-SEA, Velmash East|QORF-SEA|Velmash East|Qorvex Front"),
             ("Qorvex A/S / Qorvex Import/Export", "Qorvex A/S|Qorvex Import/Export"),
         ] {
             assert_eq!(further_names(text, Class::Organization).join("|"), expected);
         }
         let names = further_names("Oskar Dravenne/Oscar Dravene (Оскар Дравенне)", Class::Person);
         assert_eq!(names, ["Оскар Дравенне", "Oskar Dravenne", "Oscar Dravene"]);
+    }
+
+    #[test]
+    fn an_alias_enumerates_firms_only_if_each_has_a_rare_word() {
+        let names = |text| enumerated_names(text, Class::Organization).join("|");
+        assert_eq!(names("Velmash and Qorvex Factory LLC"), "Velmash|Qorvex Factory LLC");
+        assert_eq!([names("Qorvex Oil and Gas Company"), names("Qorvex Co., Ltd.")], ["", ""]);
+    }
+
+    #[test]
+    fn a_few_ordinary_words_are_a_phrase() {
+        for text in ["Silver Sea", "Gems and Jewellery", "Information Technologies"] {
+            assert!(is_ordinary_phrase(text, Class::Organization), "{text}");
+        }
+        for text in ["Central Bank of Syria", "Great Lakes Business Company", "Qorvex Sea"] {
+            assert!(!is_ordinary_phrase(text, Class::Organization), "{text}");
+        }
     }
 
     #[test]
@@ -158,6 +213,7 @@ mod tests {
             "Qorvex (Off-Shore) SAL",
             "Qorvex Plant 12/3",
             "M/V Qorvex",
+            "Qorvex Industries of Isfahan/Esfahan",
         ] {
             assert_eq!(further_names(text, Class::Organization), [""; 0], "{text}");
         }

@@ -30,9 +30,11 @@ fn has_wrong_encoding(text: &str) -> bool {
     // The first byte of a letter in UTF-8, and a second one.
     let mut pairs = text.chars().zip(text.chars().skip(1));
     has_escape(text)
+        || has_escaped_bytes(text)
         || !text.is_ascii()
             && (text.contains(is_lost)
                 || text.split_whitespace().any(|word| is_other_alphabet(word) || is_misread_utf_8(word))
+                || text.split(' ').any(|word| word.contains('\u{a0}') && is_misread_utf_8(word))
                 || pairs.any(|pair| matches!(pair, ('Ã' | 'Ð' | 'Ñ' | 'Ø' | 'Ù', '¡'..='¿'))))
 }
 
@@ -46,6 +48,17 @@ fn has_escape(text: &str) -> bool {
     })
 }
 
+/// Whether a text has a letter as JSON, a web address or an e-mail writes it: `\u00d6`, `%C3%96`, `=C3=BC`.
+fn has_escaped_bytes(text: &str) -> bool {
+    text.as_bytes().windows(6).any(|six| match six {
+        [b'\\', b'u', digits @ ..] => digits.iter().all(u8::is_ascii_hexdigit),
+        [sign @ (b'%' | b'='), b'C'..=b'E', first, again, b'8' | b'9' | b'A' | b'B', second] => {
+            sign == again && first.is_ascii_hexdigit() && second.is_ascii_hexdigit()
+        }
+        _ => false,
+    })
+}
+
 /// Whether a word is UTF-8 that a program has read in a code page: `J√ºrgen`, `MĂĽller`. A text is tested word by word,
 /// because the second byte of some letters reads as a space.
 fn is_misread_utf_8(word: &str) -> bool {
@@ -53,6 +66,10 @@ fn is_misread_utf_8(word: &str) -> bool {
     // That is what remains of `Š`. Two letters alone can be a Ukrainian syllable, such as `Сі`.
     if word.is_ascii() || word.chars().count() <= 2 {
         return word == "Ĺ";
+    }
+    // These pairs are usual in Romanian and Slovak capitals, and would be `ê` and `Ċ` in UTF-8.
+    if !word.contains(char::is_lowercase) && (word.contains("ĂŞ") || word.contains("ÄŠ")) {
+        return false;
     }
     CODE_PAGES.iter().any(|code_page| {
         let (bytes, _, has_other_letter) = code_page.encode(word);
@@ -76,7 +93,9 @@ fn may_be_word(word: &str) -> bool {
 
 fn has_sign(word: &str, has_spaces: bool) -> bool {
     let is_sign = |c: char| match c {
-        '#' | '*' | '%' | '^' | '~' | '{' | '}' | '\\' | '„' | '‚' | '†' | '‡' | '‰' | '™' | '€' => true,
+        '#' | '*' | '%' | '^' | '~' | '{' | '}' | '\\' | '„' | '”' | '‚' | '†' | '‡' | '‰' | '™' | '€' => {
+            true
+        }
         '_' | '|' => has_spaces,
         '\u{ad}' | '´' | '·' => false,
         _ => ('¡'..='¿').contains(&c) || matches!(c, '×' | '÷'),
@@ -101,13 +120,15 @@ mod tests {
     fn wrong_encodings_are_told_from_unusual_names() {
         let garbled = "J#rgen Lind;J#RGEN LIND;Ren# Lind;#zil Lind;J***n Lind;J}rgen Lind;J_rgen Lind;M³ller;J„rgen;\
             JÃ¼rgen;RenÃ© Lind;Èâàí Èâàíîâ;Ð˜Ð²Ð°Ð½;J\u{81}rgen;╚трэют;J√ºrgen Lind;MĂĽller;MГјller;РРІР°РЅ РџРµС‚СЂРѕРІ;–ò–≤–∞–Ω;\
-            Ĺ ime Horvat;J<U+00FC>rgen;<U+041E><U+0441>;K<f6>hler";
+            Ĺ ime Horvat;J<U+00FC>rgen;<U+041E><U+0441>;K<f6>hler;\\u00d6mer Lind;%C3%96mer Lind;J=C3=BCrgen;\
+            к№Ђм\u{a0}•мІ\u{a0};Bj”rn Lind";
         for name in garbled.split(';').chain(["J&uuml;rgen", "J&#252;rgen"]) {
             assert!(is_garbled(name), "{name}");
         }
         let usual = "Þórður Jääskeläinen;Conceição Ñañez;Mª José;O´Neill;AT&T Inc.;Shop #12;Tern® Ltd;ООО «Волна»;\
             „Tern“ GmbH;Ivo_Halden;Ivo Halden*;C# Tools;100% Tern;Col·legi N° 5;Иван Иванов;Nguyễn Đức Ý;\
-            SPÓŁKA AKCYJNA;CZĘŚCI;RŮŽE;TĚŠÍN;L’école;Сі Цзіньпін;Tern <no> Ltd;Ivo <ivo@example.org>";
+            SPÓŁKA AKCYJNA;CZĘŚCI;RŮŽE;TĚŠÍN;L’école;Сі Цзіньпін;Tern <no> Ltd;Ivo <ivo@example.org>;\
+            ORĂŞANU MIHAI;MÄŠIAR JÁN;“Tern” Ltd";
         for name in usual.split(';') {
             assert!(!is_garbled(name), "{name}");
         }

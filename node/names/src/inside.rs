@@ -108,7 +108,7 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
         let name = names.index.read(plain(words), sort == Sort::Text);
         let mut piece = Piece { index: names.index, words, name, sort, runs: FxHashMap::default() };
         for (at, common) in names.index.within(&piece.name, words) {
-            if let Some(place) = names.place(at) {
+            if let Some(place) = names.place_within_text(at) {
                 found.extend(piece.best_run(place, &names.name(at), common.alike));
             }
         }
@@ -144,7 +144,7 @@ fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>, sort: Sort) 
             Class::Organization | Class::Craft => comparison.score().saturating_sub(OTHER_WORDS),
         };
         let is_meant = || !comparison.is_by_chance(Setting::Phrase) && !comparison.takes_legal_form_for_initials();
-        let place = names.place(at).filter(|_| score > 0 && is_meant())?;
+        let place = names.place_within_text(at).filter(|_| score > 0 && is_meant())?;
         let run = Vec::from_iter(words.iter().map(|word| word.written.as_str())).join(" ");
         Some(Inside {
             place,

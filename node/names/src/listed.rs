@@ -8,10 +8,10 @@ use std::sync::{Arc, OnceLock};
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{NameKind, Subject, SubjectKind};
+use comity_core::subject::{Identifier, NameKind, Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
-use crate::further_names::further_names;
+use crate::further_names::{enumerated_names, further_names, is_ordinary_phrase};
 use crate::glued::GluedNames;
 use crate::index::Index;
 use crate::letters::{Letters, Token, tokens};
@@ -70,6 +70,8 @@ struct Form {
     is_derived: bool,
     is_primary: bool,
     has_remark: bool,
+    /// Whether it is a part of a field with such ordinary words that it means nothing within a longer text.
+    is_only_whole: bool,
 }
 
 impl Form {
@@ -96,13 +98,15 @@ impl NameIndex {
         let class = Class::of(subject.kind);
         let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);
         let may_be_craft = class == Class::Craft || is_of_any_kind;
-        let is_compared =
-            |value| number::comparable(value).or_else(|| number::of_craft(value).filter(|_| may_be_craft));
+        let is_compared = |Identifier { value, scheme, .. }: &Identifier| {
+            let is_ticker = matches!(scheme.as_deref(), Some("ticker" | "ricCode"));
+            number::comparable(value).is_some() || ((may_be_craft || is_ticker) && number::short_code(value).is_some())
+        };
         let numbers = number::of_subject(subject);
         for (identifier, position) in numbers.iter().zip(0..) {
             // Many firms have the same code of a tax office or an industry.
             let is_own = identifier.kind.as_str() != "classification_code";
-            let position = (is_own && is_compared(&identifier.value).is_some()).then_some(position);
+            let position = (is_own && is_compared(identifier)).then_some(position);
             self.numbers.insert((number::plain(&identifier.value).into(), self.subjects, position));
             let written = number::with_zeros(&identifier.value);
             if written.starts_with('0') && written.len() >= codes::DIGITS_MIN && position.is_some() {
@@ -115,16 +119,20 @@ impl NameIndex {
         let mut listed = Vec::new();
         for (name, position) in subject.names.iter().zip(0..) {
             let plain = remarks::names_in(&name.full);
-            let derived = Form { is_derived: true, is_primary: name.kind == NameKind::Primary, has_remark: false };
+            let derived = Form { is_derived: true, is_primary: name.kind == NameKind::Primary, ..Form::default() };
             for other in Class::ALL.into_iter().filter(|other| is_of_any_kind && *other != class) {
                 if other != Class::Person || may_be_of_person(&name.full) {
                     self.add_text(other, &name.full, position, derived);
                 }
             }
             plain.iter().for_each(|plain| self.add_text(class, plain, position, derived));
-            let further = further_names(&name.full, class);
+            let mut further = further_names(&name.full, class);
+            if further.is_empty() && name.kind != NameKind::Primary {
+                further = enumerated_names(&name.full, class);
+            }
             for text in further.iter().filter(|text| !plain.contains(text)) {
-                self.add_text(class, text, position, Form { is_primary: false, ..derived });
+                let is_only_whole = is_ordinary_phrase(text, class);
+                self.add_text(class, text, position, Form { is_primary: false, is_only_whole, ..derived });
             }
             for text in
                 plain.iter().chain(&further).chain([&name.full]).filter(|text| may_be_person && may_be_of_person(text))
@@ -216,6 +224,11 @@ impl<'a> Names<'a> {
     /// Whether the list does not have it in this form.
     pub(crate) fn is_derived(self, at: usize) -> bool {
         self.texts.names.get(at).is_some_and(|name| name.form.is_derived)
+    }
+
+    /// The place of a name that can be found within a longer text.
+    pub(crate) fn place_within_text(self, at: usize) -> Option<Place> {
+        self.texts.names.get(at).filter(|name| !name.form.is_only_whole).and_then(|_| self.place(at))
     }
 
     pub(crate) fn written(self, at: usize) -> &'a str {

@@ -109,6 +109,10 @@ fn years_of_birth(text: &str) -> Vec<RangeInclusive<i16>> {
     for (at, _) in words.iter().enumerate().filter(|(_, word)| BIRTH_WORDS.contains(word)) {
         let following = words.iter().skip(at + 1).take(WORDS_AFTER_BIRTH);
         let years: Vec<i16> = following.filter_map(|word| word.parse().ok()).filter(|it| YEARS.contains(it)).collect();
+        // A date without a whole year, such as `03/03/70`, may mean any.
+        if years.is_empty() && words.get(at + 1).is_some_and(|word| word.starts_with(char::is_numeric)) {
+            found.push(YEARS);
+        }
         found.extend(years.iter().min().zip(years.iter().max()).map(|(first, last)| *first..=*last));
     }
     found
@@ -157,6 +161,9 @@ mod tests {
         for note in ["Also reported as born in Homs on 4 Mar. 1962.", "Uses D.O.B. 1960 to 1964", "Né vers 1962"] {
             assert!(with_note(note).allow(&dates("1962-03-04")), "{note}");
             assert!(!with_note(note).allow(&dates("1990-03-04")), "{note}");
+        }
+        for note in ["Alt. DOB 70.", "INDIVIDUAL_ALIAS/NOTE: DOB: 03/03/70"] {
+            assert!(with_note(note).allow(&dates("1970-03-03")), "{note}");
         }
     }
 

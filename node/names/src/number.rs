@@ -37,12 +37,13 @@ pub(crate) fn is_registration(text: &str) -> bool {
     has_lengths && is_part(state) && is_part(mark) && state.contains(char::is_alphabetic)
 }
 
-/// [`plain`], if it may be a registration or a call sign. These are short and need no digit, so only a craft has one.
-pub(crate) fn of_craft(identifier: &str) -> Option<String> {
-    let all = with_zeros(identifier);
-    let is_call_sign = matches!(all.len(), 4 | 5) && all.is_ascii() && !is_digits(&all);
-    let is_word = identifier.chars().all(char::is_alphabetic) && identifier != all;
-    (is_registration(identifier) || (is_call_sign && !is_word && !is_filler(identifier))).then(|| plain(identifier))
+/// [`plain`], if it may be a registration, a call sign or a ticker: `EP-MMH`, `EQKF`, `QRVX.MM`. These are short and need
+/// no digit, so a listed one is compared only if it is known to be such a code.
+pub(crate) fn short_code(identifier: &str) -> Option<String> {
+    let without_exchange = identifier.rsplit_once('.').filter(|(_, exchange)| matches!(exchange.len(), 1 | 2));
+    let code = with_zeros(without_exchange.map_or(identifier, |(ticker, _)| ticker));
+    let is_short = matches!(code.len(), 4 | 5) && code.is_ascii() && !is_digits(&code);
+    (is_registration(identifier) || (is_short && !is_filler(identifier))).then(|| plain(identifier))
 }
 
 /// An identifier's letters and digits, without `IMO`, the `XXX` of a bank's head office, and the leading zeros, which
@@ -70,7 +71,7 @@ pub(crate) fn readings(text: &str) -> Vec<String> {
         let issued = number_as_issued(typed);
         let forms = [Some(typed), Some(&*issued), without_zero_decimals(&issued)];
         readings.extend(forms.into_iter().flatten().filter_map(comparable));
-        readings.extend(of_craft(typed));
+        readings.extend(short_code(typed));
     }
     readings.sort_unstable();
     readings.dedup();

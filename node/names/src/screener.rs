@@ -184,7 +184,7 @@ impl NameIndex {
         let letters = TextLetters::of(&words);
         for names in self.classes() {
             for (at, run) in names.glued().find(&letters) {
-                let Some((subject, position)) = names.place(at) else { continue };
+                let Some((subject, position)) = names.place_within_text(at) else { continue };
                 let Some(run) = words.get(run) else { continue };
                 let has_other_party = words.len() > run.len() + 1;
                 let run = Vec::from_iter(run.iter().map(|word| word.written.as_str())).join(" ");

@@ -34,7 +34,7 @@ const HEADERS: [(CustomerField, &[Field], &str); 11] = [
     (
         CustomerField::Identifier,
         &[Field::Passports, Field::NationalIds, Field::RegistrationNumbers, Field::ImoNumber],
-        "identifier|identifiers|document number|tax id|lei",
+        "identifier|identifiers|document number|tax id|lei|call sign|tail number|tail no|aircraft registration|ticker",
     ),
     (
         CustomerField::Text,
