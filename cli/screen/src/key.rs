@@ -114,9 +114,10 @@ impl ReceiptKey {
         })
     }
 
-    /// The code of a customer that was not checked. If its cells may be in other columns, any may have the name.
+    /// The code of a customer that was not checked. If its cells may be in other columns, any may have the name. A row
+    /// with an unread cell has none, because nothing would show that the cell has changed since a dismissal.
     pub(crate) fn not_checked_alert(&self, customer: Hex32, answer: &Answer<'_>) -> Option<Alert> {
-        let cause = answer.not_checked?;
+        let cause = answer.not_checked.filter(|_| answer.cells.iter().all(|cell| cell.unread().is_none()))?;
         let is_doubtful = !matches!(cause, Unchecked::Name(_));
         let cells = cells(answer).filter(|cell| is_doubtful || cell.reading == Reading::UnreadableName);
         Some(Alert::of(self.hash("not checked", &(customer, cause, Vec::from_iter(cells.map(|cell| &cell.text))))))

@@ -50,11 +50,12 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
         let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
         unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.in_words())));
-        if let Some(why) = cells.iter().find_map(FurtherCell::unread) {
+        let unread_cell = cells.iter().find_map(FurtherCell::unread);
+        // An unread cell can be the cause of all else in its row, which is therefore counted once.
+        if let Some(why) = unread_cell {
             note(Unchecked::from(why).in_words());
             left_out += 1;
-        }
-        if is_missed {
+        } else if is_missed {
             note("not read, because names need a header such as `name`".to_owned());
             left_out += 1;
         }
@@ -69,7 +70,7 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
             let cause = as_kind(likely_kind(&listed));
             if let Some(cause) = doubt.or(cause.map(Unchecked::Name)) {
                 note(cause.in_words());
-                left_out += 1;
+                left_out += u64::from(unread_cell.is_none());
             } else if listed.kind.is_none() && as_kind(Some(SubjectKind::Person)) == Some(NotChecked::OneWord) {
                 note(Unchecked::Name(NotChecked::OneWord).in_words());
             }
@@ -95,7 +96,8 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let mut info = ListInfo::new(ListInfo::OWN, None, &entries, content);
     info.left_out = left_out + summary.left_out.len() as u64;
     let problems = problems.into_iter().map(|(problem, (count, row, sheet))| {
-        format!("{}, first row {}{sheet}: {problem}", counted(count, "row"), row.unwrap_or_default())
+        let first = row.map_or("the header".to_owned(), |row| format!("row {row}"));
+        format!("{}, first {first}{sheet}: {problem}", counted(count, "row"))
     });
     let unread =
         summary.left_out.iter().map(|it| format!("not read: {}. Names need a header such as `name`", it.place()));

@@ -134,12 +134,7 @@ fn what_excel_converts_is_not_an_edit() {
     for (day, month) in [("7-Feb-61", "Feb-60"), ("22319", "21947")] {
         let mut sheet = Sheet::of(&drafts).with(1, "birth_dates", day).with(2, "birth_dates", month);
         sheet.0.swap(1, 2);
-        let windows_1252 = |c: char| match c {
-            '“' => 0x93,
-            '”' => 0x94,
-            _ => u8::try_from(c).unwrap_or(b'?'),
-        };
-        let rows = import(&sheet.text().chars().map(windows_1252).collect::<Vec<u8>>(), &drafts).unwrap();
+        let rows = sheet.import(&drafts);
         assert_eq!(results(&rows), [RowResult::Unchanged; 2], "{rows:?}");
     }
 }

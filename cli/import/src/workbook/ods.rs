@@ -46,9 +46,11 @@ const COPIES_MAX_BYTES: usize = 256 * 1024 * 1024;
 
 /// Whether a file with these first bytes is an OpenDocument spreadsheet.
 pub(super) fn looks_like(start: &[u8]) -> bool {
-    const KIND: &[u8] = b"mimetypeapplication/vnd.oasis.opendocument.spreadsheet";
+    // The standard puts the first of these at the beginning of the archive, but not every program does.
+    const PARTS: [&[u8]; 2] = [b"mimetypeapplication/vnd.oasis.opendocument.spreadsheet", b"META-INF/manifest.xml"];
     // The name and the text of the archive's first part begin at byte 30.
-    start.starts_with(b"PK\x03\x04") && start.get(30..).is_some_and(|start| start.starts_with(KIND))
+    let first = start.get(30..).unwrap_or_default();
+    start.starts_with(b"PK\x03\x04") && PARTS.iter().any(|part| first.starts_with(part))
 }
 
 /// A spreadsheet, and the sheet that is being read.

@@ -11,7 +11,7 @@ use comity_core::edtf::PartialDate;
 
 use self::cell::{Values, rich_text, strikes};
 use self::parts::Parts;
-use super::sheet::{Area, Areas, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
+use super::sheet::{Area, Areas, COLUMNS_MAX, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
 use super::styles::{Shared, Styles};
 use crate::element::{Element, filled};
 use crate::error::ImportError;
@@ -41,6 +41,8 @@ pub(super) struct Xlsx {
     /// The conditional formats that strike out.
     striking: BTreeSet<u16>,
     areas: Areas,
+    /// The last row of the newest array formula in each column of the sheet.
+    array_ends: Vec<u64>,
     saved_on: Option<PartialDate>,
     /// The row that was read last, and the last one with a cell.
     row: u64,
@@ -68,6 +70,7 @@ impl Xlsx {
             styles,
             striking,
             areas: Areas::default(),
+            array_ends: Vec::new(),
             saved_on,
             row: 0,
             filled_row: 0,
@@ -93,7 +96,13 @@ impl Xlsx {
             let place = reference.map_or(Some((next_column, self.row)), place);
             next_column = place.map_or(next_column, |(column, _)| column).saturating_add(1);
             let missing = |at| malformed(&self.file, self.row, &format!("shared text {at} is not in the workbook"));
-            let value = self.values.of(cell).map_err(missing)?;
+            let is_in_array = self.array_ends.get(next_column - 1).is_some_and(|end| self.row <= *end);
+            let value = self.values.of(cell, is_in_array).map_err(missing)?;
+            if let Some(Area { rows, columns }) = array_of(cell).filter(|_| !is_in_array) {
+                let end = (*columns.end()).min(COLUMNS_MAX) + 1;
+                self.array_ends.resize(end.max(self.array_ends.len()), 0);
+                self.array_ends.get_mut(*columns.start()..end).unwrap_or_default().fill(*rows.end());
+            }
             let style = number(cell, "s").unwrap_or_default();
             let Some(shown) = value.and_then(|value| self.styles.shown(style, &value)) else { continue };
             let Some((column, _)) = place.filter(|(_, row)| *row == self.row) else {
@@ -144,6 +153,7 @@ impl Rows for Xlsx {
         self.row = 0;
         self.filled_row = 0;
         self.areas = Areas::default();
+        self.array_ends.clear();
         Ok(Some(name))
     }
 
@@ -207,6 +217,11 @@ fn styles(mut document: Document) -> Result<(Styles, BTreeSet<u16>), ImportError
         }
     }
     Ok((styles, striking))
+}
+
+/// The cells that the formula of this one fills.
+fn array_of(cell: &Element) -> Option<Area> {
+    cell.child("f").filter(|formula| formula.attribute("t") == Some("array"))?.attribute("ref").and_then(area)
 }
 
 /// For a row or a column, with the name of its height or width.

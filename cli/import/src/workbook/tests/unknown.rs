@@ -6,6 +6,7 @@ use super::{opened, workbook};
 use crate::input::pack::zip;
 use crate::workbook::Unread::{NotCalculated, UnknownContent};
 
+const CALCULATED: &str = r#"<calcPr calcId="191029"/>"#;
 const ON_LOADING: &str = r#"<calcPr fullCalcOnLoad="1"/>"#;
 
 fn xlsx(rows: &str, settings: &str) -> Vec<u8> {
@@ -30,8 +31,8 @@ fn unknown_content_and_a_missing_result_make_a_cell_unread() {
         ("<c><f>A2</f><v>0</v></c>", ON_LOADING, Some(NotCalculated)),
         (r#"<c t="inlineStr"><v>1.0</v><is><t>1.</t></is></c>"#, "", None),
         ("<c><f>A2</f><v>7</v></c>", ON_LOADING, None),
-        ("<c><f>A2</f><v>0</v></c>", "", None),
-        (r#"<c t="str"><f>A2</f><v></v></c><c t="str"><f>A2</f><v>-</v></c>"#, "", None),
+        ("<c><f>A2</f><v>0</v></c>", CALCULATED, None),
+        (r#"<c t="str"><f>A2</f><v></v></c><c t="str"><f>A2</f><v>-</v></c>"#, CALCULATED, None),
         (r#"<c t="e"><f>A2</f><v>#N/A</v></c>"#, "", None),
     ] {
         assert_eq!(read(&xlsx(&format!("<row>{cell}</row>"), settings)).unwrap().1.pop(), expected, "{cell}");
@@ -91,4 +92,13 @@ fn an_official_list_with_an_unread_cell_is_refused() {
     let file = xlsx("<row><c><v>1</v></c></row><row><c/><c><f>A1</f><v>0</v></c></row>", ON_LOADING);
     let refusal = opened(&file, &[]).unwrap().0.next_row().unwrap_err().to_string();
     assert!(refusal.contains("B2 is a formula without a result: export values"), "{refusal}");
+}
+
+#[test]
+fn a_zero_is_a_result_only_in_a_workbook_that_was_calculated_also_within_an_array() {
+    let rows = r#"<row><c><f t="array" ref="A1:A2">X()</f><v>0</v></c></row><row><c><v>0</v></c><c><v>0</v></c></row>
+        <row><c><v>0</v></c></row>"#;
+    for (settings, expected) in [(ON_LOADING, 2), ("", 2), (r#"<calcPr calcOnSave="0"/>"#, 2), (CALCULATED, 0)] {
+        assert_eq!(read(&xlsx(rows, settings)).unwrap().1, vec![NotCalculated; expected], "{settings}");
+    }
 }

@@ -12,14 +12,15 @@ pub(super) struct Values {
 }
 
 impl Values {
-    /// `None` for a blank cell.
+    /// `None` for a blank cell. A cell that `is_in_array` has the formula of the array's first cell.
     ///
     /// # Errors
     /// The position of a shared text that does not exist.
-    pub(super) fn of(&self, cell: &Element) -> Result<Option<RichText>, usize> {
+    pub(super) fn of(&self, cell: &Element, is_in_array: bool) -> Result<Option<RichText>, usize> {
         let kind = cell.attribute("t").unwrap_or("n");
-        if let Some(formula) = cell.child("f").filter(|_| self.lacks_result(cell, kind)) {
-            return Ok(Some(Cell::of_formula(formula.raw_text()).into()));
+        let formula = cell.child("f").map(Element::raw_text).or(is_in_array.then_some(""));
+        if let Some(formula) = formula.filter(|_| self.lacks_result(cell, kind)) {
+            return Ok(Some(Cell::of_formula(formula).into()));
         }
         let mut found: Option<RichText> = None;
         let mut is_known = filled(cell.raw_text()).is_none();

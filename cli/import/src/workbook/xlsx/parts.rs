@@ -27,7 +27,8 @@ impl Parts {
             strings: "xl/sharedStrings.xml".to_owned(),
             styles: "xl/styles.xml".to_owned(),
             is_from_1904: false,
-            is_calculated_on_loading: false,
+            // Every spreadsheet says how it has calculated, so a workbook that is silent comes from another program.
+            is_calculated_on_loading: true,
         };
         let named = parts.read_workbook(path, Document::open(workbook)?)?;
         let targets = match Input::part(archive, RELATIONS)? {
@@ -52,7 +53,10 @@ impl Parts {
         while let Some(element) = workbook.next_element(&["sheets"])? {
             match element.name.as_str() {
                 "workbookPr" => self.is_from_1904 = element.flag("date1904") == Some(true),
-                "calcPr" => self.is_calculated_on_loading = element.flag("fullCalcOnLoad") == Some(true),
+                "calcPr" => {
+                    self.is_calculated_on_loading =
+                        element.flag("fullCalcOnLoad") == Some(true) || element.flag("calcOnSave") == Some(false);
+                }
                 "sheet" if named.len() == SHEETS_MAX => return Err(malformed(path, 1, TOO_MANY_SHEETS)),
                 "sheet" => {
                     let id = element.attribute("id").unwrap_or_default().to_owned();
