@@ -7,11 +7,16 @@ use crate::folder::{Folder, lines};
 use crate::hashing::{Algorithm, Hash};
 use crate::listing::{Line, Listing, is_within, unicode};
 use crate::report::{Problem, Warning};
+use crate::sums_format;
 
 pub(crate) const DECLARATION: &str = "bagit.txt";
 pub(crate) const INFO: &str = "bag-info.txt";
 pub(crate) const PAYLOAD: &str = "data/";
+/// The folder of a new bag that keeps the manifests and tag files that were delivered.
+pub(crate) const ORIGINAL: &str = "original/";
 const FETCH: &str = "fetch.txt";
+/// How the names of hash algorithms begin, also of those that comity cannot compute.
+const ALGORITHM_STARTS: [&str; 4] = ["sha", "md", "blake", "ripemd"];
 
 #[derive(Clone, Copy, Default)]
 struct Declaration {
@@ -31,6 +36,16 @@ fn manifest_of(name: &str) -> Option<(&'static str, &str)> {
     Some((prefix, name.strip_prefix("manifest-")?.strip_suffix(".txt").filter(|it| !it.contains('/'))?))
 }
 
+/// Whether a file beside the payload is one of BagIt's own, or a manifest that was kept when its delivery was packed.
+fn is_own_file(path: &str) -> bool {
+    let name = path.trim_start_matches(ORIGINAL);
+    let is_algorithm = |word: &str| ALGORITHM_STARTS.iter().any(|start| word.starts_with(start));
+    let is_kept_manifest = name != path && !name.contains('/') && sums_format::is_manifest_or_its_signature(name);
+    [DECLARATION, INFO, FETCH].contains(&name)
+        || manifest_of(name).is_some_and(|(_, algorithm)| is_algorithm(algorithm))
+        || is_kept_manifest
+}
+
 pub(crate) fn read(listing: &mut Listing) -> Result<(), IntakeError> {
     listing.tags = listing.folder.files.keys().filter(|name| !name.starts_with(PAYLOAD)).cloned().collect();
     let declaration = Declaration::read(listing)?;
@@ -45,10 +60,9 @@ pub(crate) fn read(listing: &mut Listing) -> Result<(), IntakeError> {
             report.problem(Problem::NotInEveryManifest, name);
         }
     }
-    for name in tags.iter().filter(|name| !listed.contains_key(*name)) {
-        if manifest_of(name).is_none() && ![DECLARATION, INFO, FETCH].contains(&name.as_str()) {
-            report.warn(Warning::NotChecked, name);
-        }
+    // A tag manifest proves nothing here, because whoever adds a file can add a line to it.
+    for name in tags.iter().filter(|name| !is_own_file(name)) {
+        report.warn(Warning::NotChecked, name);
     }
     let fetched = declaration.text(folder, FETCH)?;
     let is_valid = |line: &str| line.split_whitespace().nth(2).is_some_and(|path| is_within(path, PAYLOAD));

@@ -10,7 +10,7 @@ use comity_system::file::folder_of;
 use comity_system::fs::symlink_metadata;
 use comity_system::parallel::map_in_parallel;
 
-use crate::bag::PAYLOAD;
+use crate::bag::{ORIGINAL, PAYLOAD};
 use crate::error::{IntakeError, unreadable};
 use crate::folder::{Folder, Stamp};
 use crate::hashing::{Algorithm, Hasher};
@@ -20,8 +20,6 @@ use crate::report::{Format, Problem, Report};
 use crate::{manifests, nested, other_lists};
 
 const STEP_BYTES: usize = 64 * 1024;
-/// The folder of a new bag that keeps the manifests and tag files that were delivered.
-const ORIGINAL: &str = "original/";
 
 /// Is told how many more bytes were read.
 type Progress<'a> = &'a (dyn Fn(u64) + Sync);

@@ -48,7 +48,7 @@ words! {
         /// A bag's manifest has `*` or `./` before a path.
         UnusualPath = "unusual_path",
         NotFetched = "not_fetched",
-        /// A file beside the payload that no manifest has.
+        /// A further file beside the payload, which the delivery's hash does not cover.
         NotChecked = "not_checked",
         /// A file that seems to have hashes, or a delivery in a subfolder. Nothing was compared with it.
         UnreadHashes = "unread_hashes",
@@ -79,6 +79,11 @@ pub struct Report {
 impl Report {
     pub fn is_intact(&self) -> bool {
         self.problems.is_empty()
+    }
+
+    /// The further files that [`Report::sha256`] does not cover.
+    pub fn uncovered(&self) -> impl Iterator<Item = &str> {
+        self.warnings.iter().filter(|it| it.code == Warning::NotChecked).map(|it| it.path.as_str())
     }
 
     pub fn bytes(&self) -> u64 {

@@ -14,6 +14,14 @@ pub(crate) fn is_named_so(name: &str) -> bool {
     !is_beside && IN_NAME.iter().any(|part| name.contains(part))
 }
 
+/// Whether a name is that of a manifest or of its signature. A recording or a document has another ending.
+pub(crate) fn is_manifest_or_its_signature(name: &str) -> bool {
+    let name = name.to_lowercase();
+    let signed = SIGNATURE_ENDINGS.iter().find_map(|ending| name.strip_suffix(ending)).unwrap_or(&name);
+    let ending = signed.rsplit_once('.').map(|(_, ending)| ending);
+    is_named_so(signed) && ending.is_none_or(|ending| ending == "txt" || is_named_so(ending))
+}
+
 /// `HASH  path`, `HASH *path` or `SHA256 (path) = HASH`. After a `\` at the beginning, the path has escapes.
 pub(crate) fn line(text: &str) -> Option<Line> {
     let (is_escaped, text) = text.strip_prefix('\\').map_or((false, text), |rest| (true, rest));

@@ -57,6 +57,6 @@ fn warning(warning: Warning) -> &'static str {
         Warning::UnreadHashes => "seems to have hashes, but the files are UNCHECKED against them",
         Warning::NotListed => "UNCHECKED: no list has its hash",
         Warning::NotForWindows => "Windows cannot hold this name: a copy there may lose the file or rename it",
-        Warning::NotChecked => "not checked, and not part of the delivery's sha256",
+        Warning::NotChecked => "not covered by the delivery's sha256, so anybody may have added or changed it",
     }
 }

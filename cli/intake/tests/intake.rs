@@ -281,3 +281,19 @@ fn a_manifest_with_more_lines_than_a_delivery_can_have_files_is_refused() {
     let packed = pack(&home, "large", "bag");
     assert!(matches!(packed, Err(IntakeError::TooLarge(_))), "{packed:?}");
 }
+
+#[test]
+fn a_file_beside_the_payload_is_uncovered_also_in_a_tag_manifest_and_after_packing() {
+    let home = delivery(&["a"]);
+    shell(&home.path().join("in"), "sha256sum a > SHA256SUMS");
+    let uncovered = |bag: &str| Vec::from_iter(check(&home.path().join(bag)).uncovered().map(str::to_owned));
+    pack(&home, "in", "first").unwrap();
+    pack(&home, "first", "second").unwrap();
+    assert_eq!([uncovered("first"), uncovered("second")], [[""; 0]; 2]);
+
+    let add = "touch tape.wav original/md5-tape.wav; sha256sum tape.wav >> tagmanifest-sha256.txt";
+    shell(&home.path().join("first"), add);
+    assert_eq!(uncovered("first"), ["original/md5-tape.wav", "tape.wav"]);
+    assert_eq!(pack(&home, "first", "third").unwrap().uncovered().count(), 2);
+    assert_eq!(uncovered("third"), ["original/original/md5-tape.wav", "original/tape.wav"]);
+}

@@ -12,6 +12,7 @@ use comity_intake::{Delivery, Finding, Format, Problem, Report, Warning};
 use comity_verdict::ensure_intact;
 use serde::Serialize;
 
+use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::{Output, in_shell};
 
@@ -21,7 +22,8 @@ pub enum IntakeCommand {
     /// Compare a folder with its manifest, and name every file that is changed, missing or extra
     ///
     /// The folder is a BagIt bag, or has a manifest of sha256sum at its top, such as SHA256SUMS. It is only read.
-    /// The exit code is 0 if it is intact, 8 if it is not, and 1 if it cannot be read as a delivery.
+    /// The exit code is 0 if it is intact, 8 if it is not, and 1 if it cannot be read as a delivery. It is 11 if
+    /// there are further files that the delivery's sha256 does not cover.
     #[command(after_long_help = "Examples:\n  comity intake check /media/usb/delivery")]
     Check {
         /// The delivery
@@ -69,7 +71,8 @@ pub fn run(command: &IntakeCommand, output: &mut Output) -> Result<(), Failure> 
     let view = View { intact, manifest, files, bytes, sha256, problems: &report.problems, warnings: &report.warnings };
     output.show(&view, |_| match sha256 {
         Some(sha256) => {
-            let (path, result) = out.map_or((dir.as_path(), "intact"), |out| (out, "packed"));
+            let intact = if report.uncovered().next().is_some() { "partly covered" } else { "intact" };
+            let (path, result) = out.map_or((dir.as_path(), intact), |out| (out, "packed"));
             format!(
                 "{}  {result}: {}, {}\nsha256 {sha256}",
                 path.display(),
@@ -79,7 +82,19 @@ pub fn run(command: &IntakeCommand, output: &mut Output) -> Result<(), Failure> 
         }
         None => problems(&report),
     })?;
-    Ok(ensure_intact(dir, &report, if out.is_some() { ", and no bag was made" } else { "" })?)
+    ensure_intact(dir, &report, if out.is_some() { ", and no bag was made" } else { "" })?;
+    ensure_covered(dir, &report)
+}
+
+/// Fails if a delivery has files that its sha256 does not cover. The warnings have named them.
+fn ensure_covered(dir: &Path, report: &Report) -> Result<(), Failure> {
+    let count = report.uncovered().count();
+    if count == 0 {
+        return Ok(());
+    }
+    let message = format!("{}: its sha256 does not cover {}", dir.display(), counted(count, "further file"));
+    let next = "ask the sender whether they belong to it. Evidence must be in the folder data of a bag";
+    Err(Failure::new(Exit::Incomplete, message).next(next))
 }
 
 /// The files of a folder, if they fit its manifest or it has none.
