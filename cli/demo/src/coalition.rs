@@ -55,13 +55,12 @@ pub(crate) async fn fill(
     let (guide, requests) = tokio::sync::mpsc::channel(1);
     let tour = Tour {
         guide,
-        customer: subjects::MISSPELT_SUSPECT,
         attack: serde_json::from_value(tellban.mention()).map_err(|_| StepError::Broken("an attack is invalid"))?,
         unit: entry(subjects::UNIT)?,
         commander: entry(subjects::COMMANDER)?,
         public_site: String::new(),
     };
-    Ok((tour, Guide { proposal, requests }))
+    Ok((tour, Guide { proposal, suspect: 0, requests }))
 }
 
 async fn set_up(ministry: &Ministry<'_>, names: [&str; 5], all: &[Ministry<'_>; 4]) -> Result<(), StepError> {

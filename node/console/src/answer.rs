@@ -64,7 +64,7 @@ async fn send_and_show(
     is_sent: bool,
 ) -> Response {
     let Some((session, person)) = who(&shared, &asked) else { return Redirect::to("/people").into_response() };
-    let frame = Frame::of(&shared, &asked, Some(&person));
+    let mut frame = Frame::of(&shared, &asked, Some(&person));
     let node = match connection(&shared, &asked, &person).await {
         Ok(node) => node,
         Err(problem) => return frame.problem(&problem, asked.form.as_ref()),
@@ -72,6 +72,7 @@ async fn send_and_show(
     let mut visit = visit(shared, asked, session, person, node, ids);
     // The page is of use without them, too.
     visit.display_names = Box::pin(DisplayNames::get(visit.node())).await.unwrap_or_default();
+    frame.name_person(&visit);
     if is_sent {
         let sent = match page.send {
             // After a new sign-in, the person sees the text again before it is sent.

@@ -179,15 +179,19 @@ impl Frame {
         }
     }
 
+    /// From now on its pages, also those of errors, call the person by the display name.
+    pub(crate) fn name_person(&mut self, visit: &Visit) {
+        if let Some(person) = &mut self.person {
+            person.name = visit.display_name(&person.name);
+        }
+    }
+
     /// The whole page, with the error if its form could not be carried out.
     pub(crate) async fn page(&self, shown: PageContent, visit: &Visit) -> Response {
         let status = visit.problem.as_ref().map_or(StatusCode::OK, Problem::status);
         let wrong = visit.problem.as_ref().map(|problem| self.wrong(problem, visit));
         self.shared.branding.remember(visit.node());
         let mut page = self.empty(&shown);
-        if let Some(person) = &mut page.person {
-            person.name = visit.display_name(&person.name);
-        }
         // INVARIANT: the title names only listed people, because browsers keep titles in their history and send it to their vendors.
         if let Some(id) = visit.ids.values().next()
             && !PUBLIC_TITLES.iter().any(|public| self.path.starts_with(public))
@@ -334,6 +338,7 @@ impl Frame {
         });
         // The result of a form is shown on the next page, whichever that is.
         let done = self.session.as_ref().and_then(|session| self.shared.sign_in.take_result(session));
+        let has_sent = done.is_some();
         let marking = done.as_ref().map_or_else(|| shown.marking.clone(), |(_, done)| shown.marking.and(done));
         Page {
             words,
@@ -356,7 +361,7 @@ impl Frame {
             done: done.map(|(message, _)| message),
             wrong: None,
             misses_damaged: false,
-            tour_bar: self.arrival.as_ref().map(|arrival| Bar::at(arrival, language, self.tour_form())),
+            tour_bar: self.arrival.as_ref().map(|arrival| Bar::at(arrival, has_sent, language, self.tour_form())),
             undecided: &shown.undecided,
             lapsed: &shown.lapsed,
             search: self.person.as_ref().map(|person| self.form(&person.id, pages::search::PATH)),

@@ -23,6 +23,10 @@ texts! { struct Words {
     title: "The tour, and more to see", "La visite, et d’autres choses à voir";
     lead: "The tour follows one man from a ministry’s desk to a bank, on the real pages.",
         "La visite suit un homme, du bureau d’un ministère jusqu’à une banque, sur les vraies pages.";
+    finished: "That was the tour. Below is more to see. To try your own cases, read “The first hour” in the manual. \
+        If you start the tour again, it follows another man.",
+        "La visite est terminée. Il y a d’autres choses à voir ci-dessous. Pour essayer vos propres dossiers, lisez \
+        « The first hour » dans le manuel. Si vous recommencez la visite, elle suivra un autre homme.";
     start: "Start the tour", "Commencer la visite";
     resume: "Go on with the tour", "Reprendre la visite";
     more: "A coalition at work", "Une coalition au travail";
@@ -58,6 +62,7 @@ struct Page {
     words: &'static Words,
     tour_form: Form,
     people_form: Form,
+    is_finished: bool,
     /// Where the visitor has switched to another person.
     scene: Option<Scene>,
     /// The text, the person and the address of each.
@@ -98,6 +103,7 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
         words,
         tour_form: frame.tour_form(),
         people_form: frame.people_form(),
+        is_finished: !asked.query.get("finished").is_empty(),
         scene: asked.session.as_ref().and_then(|session| Some(session.arrival.as_ref()?.scene)),
         sights: sights.collect(),
         links: [
@@ -123,11 +129,12 @@ pub(crate) async fn go_on(State(shared): State<Arc<Shared>>, Extension(asked): E
         return back;
     }
     let Ok(scene) = form.get("scene").parse() else {
+        let is_finished = session.arrival.as_ref().is_some_and(|arrival| arrival.scene == Scene::Auditor);
         shared.sign_in.leave_tour(&session.id);
-        return back;
+        return if is_finished { Redirect::to(&format!("{TOUR}?finished=yes")).into_response() } else { back };
     };
     let arrival = tour.ask(|answer| TourRequest::Reach(scene, answer)).await.unwrap_or_else(|| {
-        let here = Arrival { scene, person: session.person.clone(), to: TOUR.to_owned(), detour: None };
+        let here = Arrival { scene, person: session.person.clone(), to: TOUR.to_owned(), detour: None, customer: None };
         Arrival { detour: Some(Detour::Failed), ..session.arrival.as_deref().cloned().unwrap_or(here) }
     });
     let there = Redirect::to(&arrival.to).into_response();
@@ -139,10 +146,9 @@ pub(crate) async fn bank(State(shared): State<Arc<Shared>>, Extension(asked): Ex
     let frame = Frame::of(&shared, &asked, None);
     let Some(tour) = shared.tour.get() else { return frame.problem(&Problem::Missing, None) };
     let words = Words::of(asked.language);
-    let is_listed = asked.session.iter().flat_map(|it| &it.arrival).any(|arrival| arrival.scene == Scene::Bank);
+    let customer = asked.session.iter().flat_map(|it| &it.arrival).find_map(|arrival| arrival.customer);
     let (name, result) = match asked.query.get("name") {
-        // Until he is listed, even his misspelt name is France's secret.
-        "" => (if is_listed { tour.customer } else { "" }, None),
+        "" => (customer.unwrap_or_default(), None),
         name => {
             let result = tour.ask(|answer| TourRequest::Screen(name.to_owned(), answer)).await;
             (name, result.or(Some(BankResult::NotChecked)))

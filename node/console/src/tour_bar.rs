@@ -13,6 +13,7 @@ texts! { struct Words {
     leave: "Leave the tour", "Quitter la visite";
     waits: "This step is yours: use the form on this page first.",
         "Cette étape vous revient : utilisez d’abord le formulaire de cette page.";
+    done: "Done. Go on with the button in this bar.", "C’est fait. Continuez avec le bouton de cette barre.";
     passed: "The case has gone beyond this stop, so the page shows how it stands now.",
         "Le dossier a dépassé cette étape : la page montre son état actuel.";
     failed: "The tour cannot go on from here. The terminal says why. Start the demonstration again for a fresh case.",
@@ -63,10 +64,10 @@ texts! { struct Words {
     bank_next: "Next: who saw the case?", "Suivant : qui a vu le dossier ?";
     auditor: "An auditor sees who saw it", "Une auditrice voit qui l’a vu";
     auditor_text: "You are France’s auditor. Each look at the case in France was logged before it was answered, and \
-        so was its release. The other states cosign this log, so that nobody can rewrite it unnoticed. The \
+        so was its release. The count also has each command that the tour ran for its people. The other states cosign this log, so that nobody can rewrite it unnoticed. The \
         answer is below the form.",
         "Vous êtes l’auditrice française. Chaque consultation du dossier en France a été journalisée avant la réponse, \
-        tout comme sa transmission. Les autres États cosignent ce journal : nul ne peut le réécrire sans être vu. La \
+        tout comme sa transmission. Le total compte aussi chaque commande lancée par la visite pour ses personnages. Les autres États cosignent ce journal : nul ne peut le réécrire sans être vu. La \
         réponse figure sous le formulaire.";
     auditor_next: "Finish the tour", "Terminer la visite";
 } }
@@ -93,7 +94,8 @@ pub(crate) fn titles(language: Language) -> [&'static str; 5] {
 }
 
 impl Bar {
-    pub(crate) fn at(arrival: &Arrival, language: Language, form: Form) -> Self {
+    /// `has_sent` says whether the page shows the result of a form.
+    pub(crate) fn at(arrival: &Arrival, has_sent: bool, language: Language, form: Form) -> Self {
         let words = Words::of(language);
         let (title, text, button, next) = match arrival.scene {
             Scene::Case => (words.case, words.case_text, words.case_next, Some(Scene::Approval)),
@@ -110,7 +112,9 @@ impl Bar {
             Some(before) => fill(words.stop, &[&(before + 1).to_string()]),
             None => words.one_more.to_owned(),
         };
+        let asks_for_form = matches!(arrival.scene, Scene::Approval | Scene::Vote | Scene::VoteApproval);
         let (text, notice) = match arrival.detour {
+            None | Some(Detour::Waits) if asks_for_form && has_sent => (words.done, None),
             None => (text, None),
             Some(Detour::Waits) => (text, Some(words.waits)),
             Some(Detour::Passed) => (words.passed, None),

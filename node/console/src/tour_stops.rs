@@ -9,8 +9,6 @@ use tokio::sync::{mpsc, oneshot};
 #[derive(Debug, Clone)]
 pub struct Tour {
     pub guide: mpsc::Sender<TourRequest>,
-    /// The tour's subject, as a bank has misspelt him.
-    pub customer: &'static str,
     /// An attack in which entries have roles.
     pub attack: IncidentMention,
     /// The unit that carried it out, and that has had two commanders.
@@ -53,6 +51,8 @@ pub struct Arrival {
     /// The address of the page.
     pub to: String,
     pub detour: Option<Detour>,
+    /// The tour's subject, as a bank has misspelt him. Until he is listed, even that is France's secret.
+    pub customer: Option<&'static str>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

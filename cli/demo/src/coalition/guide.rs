@@ -9,6 +9,7 @@ use serde_json::Value;
 use tokio::sync::mpsc;
 
 use super::ministry::Ministry;
+use super::subjects::{self, SUSPECTS};
 use crate::federation::Federation;
 use crate::runner::{CommandRunner, StepError, rows, text};
 use crate::site::Site;
@@ -16,6 +17,8 @@ use crate::site::Site;
 pub(crate) struct Guide {
     /// France's draft.
     pub(super) proposal: String,
+    /// The place of its subject among the [`SUSPECTS`].
+    pub(super) suspect: usize,
     pub(super) requests: mpsc::Receiver<TourRequest>,
 }
 
@@ -38,8 +41,7 @@ impl Guide {
             // A visitor who has left needs no answer.
             let answered = match request {
                 TourRequest::Reach(scene, answer) => {
-                    let reached = async { Case::now(&all, site, &self.proposal).await?.reach(scene).await };
-                    Box::pin(reached).await.map(|arrival| drop(answer.send(arrival)))
+                    Box::pin(self.reach(&all, site, scene)).await.map(|arrival| drop(answer.send(arrival)))
                 }
                 TourRequest::Screen(name, answer) => site.screen(&name).await.map(|result| drop(answer.send(result))),
             };
@@ -47,6 +49,20 @@ impl Guide {
                 output.note(&format!("\nThe tour cannot go on: {error}"));
             }
         }
+    }
+
+    /// A tour that is started again gets a fresh case.
+    async fn reach(&mut self, all: &[Ministry<'_>; 4], site: &Site, scene: Scene) -> Result<Arrival, StepError> {
+        let [france, ..] = all;
+        let mut arrival = Case::now(all, site, &self.proposal).await?.reach(scene).await?;
+        let is_used = (arrival.scene, arrival.detour) == (Scene::Case, Some(Detour::Passed));
+        if let Some(next) = SUSPECTS.get(self.suspect + 1).filter(|_| is_used) {
+            self.proposal = france.store(&["proposal", "draft"], &subjects::suspect(next)).await?;
+            self.suspect += 1;
+            arrival = Case::now(all, site, &self.proposal).await?.reach(scene).await?;
+        }
+        let listed = SUSPECTS.get(self.suspect).filter(|_| arrival.scene == Scene::Bank);
+        Ok(Arrival { customer: listed.map(|suspect| suspect.misspelt), ..arrival })
     }
 }
 
@@ -70,7 +86,11 @@ impl<'a> Case<'a> {
         let is_tabled = self.ballot.is_some();
         let is_shared_with = |partner: &Ministry<'_>| self.shared_with.iter().any(|code| code == partner.code());
         Ok(match scene {
-            Scene::Case => passed_if(is_tabled || !self.shared_with.is_empty(), at(scene, france.operator(), case)),
+            Scene::Case => {
+                // While the node compares the official lists, the page begins with a warning that tasks may be missing.
+                france.run(&["gaps"]).await?;
+                passed_if(is_tabled || !self.shared_with.is_empty(), at(scene, france.operator(), case))
+            }
             Scene::Approval if is_tabled || is_shared_with(germany) => {
                 passed_if(true, at(scene, france.approver(), case))
             }
@@ -125,7 +145,7 @@ impl<'a> Case<'a> {
         Ok(match text(ballot, "state") {
             "adopted" => {
                 self.site.until_published(text(ballot, "entry")).await?;
-                Arrival { scene: Scene::Bank, person: None, to: Tour::BANK.to_owned(), detour: None }
+                Arrival { scene: Scene::Bank, person: None, to: Tour::BANK.to_owned(), detour: None, customer: None }
             }
             "open" => match canada.pending("vote", id).await? {
                 Some(approval) => {
@@ -144,7 +164,7 @@ fn has_voted(ballot: &Value, state: &Ministry<'_>) -> bool {
 }
 
 fn at(scene: Scene, person: String, to: String) -> Arrival {
-    Arrival { scene, person: Some(person), to, detour: None }
+    Arrival { scene, person: Some(person), to, detour: None, customer: None }
 }
 
 fn waits(arrival: Arrival) -> Arrival {

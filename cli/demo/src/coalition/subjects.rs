@@ -149,18 +149,32 @@ pub(super) fn person(name: &str, born: &str, reasons: &str, partners: &[&str]) -
     })
 }
 
-/// The subject of [`suspect`] in the books of a bank.
-pub(super) const MISSPELT_SUSPECT: &str = "Haleem Kesserin";
+/// The subject of a tour.
+pub(super) struct Suspect {
+    name: &'static str,
+    born: &'static str,
+    /// His name in the books of a bank.
+    pub(super) misspelt: &'static str,
+}
 
-/// The confidential proposal of the tour.
-pub(super) fn suspect() -> Value {
+/// Each tour takes the next, because nobody is listed twice.
+pub(super) const SUSPECTS: [Suspect; 6] = [
+    Suspect { name: "KESSARIN, Halim", born: "1967-05-19", misspelt: "Haleem Kesserin" },
+    Suspect { name: "TORVANEH, Nadim", born: "1971-02-08", misspelt: "Nadeem Torvane" },
+    Suspect { name: "BELKHARUN, Rashid", born: "1964-11-23", misspelt: "Rasheed Belkharoun" },
+    Suspect { name: "ZEMRAKI, Jalil", born: "1975-07-14", misspelt: "Jaleel Zemraky" },
+    Suspect { name: "OSTRAMI, Munir", born: "1969-03-27", misspelt: "Mounir Ostramy" },
+    Suspect { name: "VALDURIN, Samir", born: "1973-09-05", misspelt: "Sameer Valdourin" },
+];
+
+/// The confidential proposal of a tour.
+pub(super) fn suspect(Suspect { name, born, .. }: &Suspect) -> Value {
     let [tellban, _] = &ATTACKS;
-    let name = "KESSARIN, Halim";
     json!({
         "title": name,
         "marking": { "tier": "confidential", "caveats": ["orcon"], "releasable_to": ["DE"] },
         "subject": {
-            "kind": "person", "names": [{ "full": name, "kind": "primary" }], "birth_dates": ["1967-05-19"],
+            "kind": "person", "names": [{ "full": name, "kind": "primary" }], "birth_dates": [born],
             "positions": ["Chief engineer of the Meridan Center"], "nationalities": ["SY"],
         },
         "statement_of_case": "He designed the line that filled the munitions used at Tellban, and supervised its work.",

@@ -35,7 +35,8 @@ pub(super) async fn leave(
         Box::pin(delisting_request(germany, id_of(entries, "NAVRUZEL, Dalia")?)).await?;
         Box::pin(assistance(canada, id_of(entries, subjects::COMMANDER)?)).await?;
         Box::pin(own_work(france)).await?;
-        france.store(&DRAFT, &subjects::suspect()).await
+        let [first, ..] = &subjects::SUSPECTS;
+        france.store(&DRAFT, &subjects::suspect(first)).await
     };
     let ((), suspect, ()) = try_join3(Box::pin(decisions), Box::pin(records), Box::pin(gaps(france, folder))).await?;
     Ok(suspect)

@@ -89,6 +89,7 @@ fn each_claim_of_the_tour_is_true(browser: &mut Browser, axe: &str, visitor: &Vi
     assert_eq!(browser.find(officials).unwrap(), 4);
     browser.click("button[value='case']").unwrap();
     assert_eq!(parts_in(&text(browser)), [true; 4]);
+    assert!(!text(browser).contains("tasks that are not shown"), "{}", text(browser));
     look_at_stop(browser, axe, "1");
     let case = path(browser);
 
@@ -100,11 +101,13 @@ fn each_claim_of_the_tour_is_true(browser: &mut Browser, axe: &str, visitor: &Vi
     visitor.act_as("de-operator-desk-1");
     assert_eq!(visitor.get(&case).status, 404, "nothing leaves without the approval");
     decide(browser, "yes");
+    assert!(browser.find("document.querySelector('.tour').textContent").unwrap().to_string().contains("Done."));
 
     assert_eq!(parts_in(&next(browser, "Stop 3 of 5")), [true, true, true, false]);
     look_at_stop(browser, axe, "3-germany");
     let hidden = next(browser, "You are in Ottawa");
     assert_eq!(browser.find("document.querySelector('.error')").unwrap(), serde_json::Value::Null);
+    assert!(browser.find("document.body.textContent").unwrap().to_string().contains("Maya Thibodeau"));
     look_at_stop(browser, axe, "3-canada");
     for page in ["/", "/tour", "/tour/bank", "/people", "/news", "/cases/FR-P-0000000000000000"] {
         browser.open(&format!("http://{}{page}", visitor.address)).unwrap();
@@ -138,8 +141,10 @@ fn each_claim_of_the_tour_is_true(browser: &mut Browser, axe: &str, visitor: &Vi
     }
     look_at_stop(browser, axe, "6");
     browser.click(".tour button").unwrap();
+    assert!(text(browser).contains("That was the tour"));
     browser.click("button[value='case']").unwrap();
-    next(browser, "gone beyond this stop");
+    assert!(text(browser).contains("TORVANEH"));
+    next(browser, "You are now her colleague");
     browser.click(".tour button.link").unwrap();
 }
 
