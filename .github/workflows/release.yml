@@ -28,6 +28,7 @@ jobs:
         with:
           name: release
           if-no-files-found: error
+          overwrite: true
           path: |
             target/dist/*.deb
             target/dist/*.cdx.json
@@ -39,6 +40,7 @@ jobs:
         with:
           name: inputs
           if-no-files-found: error
+          overwrite: true
           path: inputs.tar
 
   # The small program screens a file, and verifies a folder with its site that the full one has published on Linux.
@@ -48,11 +50,16 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The oldest runner, because the program needs the C library of its builder, or a later one.
-          - { runner: ubuntu-22.04, built: comity, name: comity-small-linux-x86_64, flags: "" }
+          # The program needs the C library of its builder, or a later one. That of Ubuntu 22.04 is version 2.35.
+          - runner: ubuntu-24.04
+            container: buildpack-deps:jammy
+            built: comity
+            name: comity-small-linux-x86_64
+            flags: ""
           # With the C runtime inside, it needs nothing installed.
           - { runner: windows-2022, built: comity.exe, name: comity.exe, flags: -C target-feature=+crt-static }
     runs-on: ${{ matrix.runner }}
+    container: ${{ matrix.container }}
     timeout-minutes: 60
     defaults:
       run:
@@ -67,6 +74,11 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - name: Install rustup in the container
+        if: matrix.container
+        run: |
+          curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y --default-toolchain none
+          echo "$HOME/.cargo/bin" >>"$GITHUB_PATH"
       - run: rustup toolchain install 1.100.1 --profile minimal
       - run: cargo +1.100.1 build --release --locked -p comity --no-default-features
       - run: mkdir dist && cp target/release/${{ matrix.built }} dist/${{ matrix.name }}
@@ -78,12 +90,13 @@ jobs:
         with:
           name: release-${{ matrix.runner }}
           if-no-files-found: error
+          overwrite: true
           path: dist/
 
   # Only this job may write, and it runs no code of any dependency.
   attach:
     needs: [build, small]
-    # A small program that has failed is left out, and does not hold back the package.
+    # The draft gets the package even if a small program has failed.
     if: ${{ !cancelled() && needs.build.result == 'success' }}
     runs-on: ubuntu-24.04
     permissions:
@@ -103,5 +116,15 @@ jobs:
       - uses: actions/attest-build-provenance@v3
         with:
           subject-checksums: SHA256SUMS
-      - run: gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md."
-      - run: gh release upload "$GITHUB_REF_NAME" ./*
+      # A run that is repeated replaces the files of the draft. A published release is never changed.
+      - name: Make a draft, unless there is one
+        run: |
+          case "$(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft || true)" in
+            true) ;;
+            false) echo "$GITHUB_REF_NAME is already published" >&2 && exit 1 ;;
+            *) gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ;;
+          esac
+      - run: gh release upload "$GITHUB_REF_NAME" --clobber ./*
+      # With a small program missing, the draft waits until that job is repeated, or a person publishes it.
+      - if: needs.small.result == 'success'
+        run: gh release edit "$GITHUB_REF_NAME" --draft=false
