@@ -7,6 +7,8 @@ from typing import Any
 
 Json = dict[str, Any]
 
+# Unicode's White_Space. Python's own `strip` also removes U+001C to U+001F.
+WHITE_SPACE = "\t\n\v\f\r \x85\xa0\u1680\u2028\u2029\u202f\u205f\u3000" + "".join(map(chr, range(0x2000, 0x200B)))
 PERSON, BODY, CRAFT = ("person",), ("organization", "public_body"), ("vessel", "aircraft")
 LEGAL = (*PERSON, *BODY, "unknown")
 SYNONYMS = {"owner_of": "owns", "employer_of": "employs", "represented_by": "acts_through", "acting_for_or_on_behalf_of": "acts_for"}
@@ -43,7 +45,7 @@ class Edge:
 
 
 def key_of(link: Json) -> tuple[str, str]:
-    record, typed = link.get("record"), link["name"].strip()
+    record, typed = link.get("record"), link["name"].strip(WHITE_SPACE)
     if record and not (record["list"] == "agreed" and NUMBER.fullmatch(record["id"])):
         return "record", f"{record['list']}:{record['id']}"
     if typed.isascii() and NUMBER.fullmatch(typed.upper()):
