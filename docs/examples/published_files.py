@@ -221,7 +221,7 @@ def check(folder, proven, read_json, need):
         need(not path.is_symlink() and (path.is_file() or path.is_dir()), f"{path}: a symbolic link or a special file")
     found = read_json((folder / "index.json").read_bytes())
     proven.edition = found.get("edition", 1)
-    need(proven.edition in (1, 5, 6, 7, 8, 9, 10, 11), f"index.json: edition {proven.edition} is not known here")
+    need(proven.edition in (1, *range(5, 13)), f"index.json: edition {proven.edition} is not known here")
     need(proven.edition >= 8 or proven.rules_version < 4, "index.json: its edition is too old for the rules")
     positions = [delta["to"] for delta in found["deltas"]]
     in_order = positions == sorted(set(positions)) and positions[-1:] == [proven.size] == [found["size"]]

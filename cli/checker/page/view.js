@@ -51,7 +51,7 @@ function cardOf({ tone, heading, text, warnings, fields, changes, checked, repor
   }
   if (fields.length > 0) card.append(termsOf(fields));
   if (report) {
-    const name = `dossier-report-${new Date().toISOString().slice(0, 10)}.html`;
+    const name = `report-${new Date().toISOString().slice(0, 10)}.html`;
     card.append(button("Save the report", () => save(name, new Blob([report], { type: "text/html" }))));
   }
   if (changes.length > 0) card.append(element("h4", ["Changed since"]), tableOf(changes));

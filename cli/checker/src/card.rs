@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use comity_core::shown_text::one_line;
-use comity_verdict::{Advice, Caveat, ChangeRow, Field, Refusal};
+use comity_verdict::{Advice, Caveat, ChangeRow, Field, Refusal, Tone};
 use serde::Serialize;
 
 const COMPARE: &str =
@@ -30,20 +30,8 @@ pub(crate) struct Tables {
     pub(crate) changes: Vec<ChangeRow>,
     /// The last section: what was checked, with hashes, positions and cosigners.
     pub(crate) checked: Vec<Field>,
-    /// The HTML file to save. Only a proven dossier has one.
+    /// The HTML file to save. Only a proven dossier or list has one.
     pub(crate) report: Option<String>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Tone {
-    Good,
-    /// What was checked is sound, but that is only one file of a folder.
-    Partial,
-    Changed,
-    OffTheList,
-    Caution,
-    Bad,
 }
 
 impl Card {
@@ -108,6 +96,10 @@ pub(crate) fn advised(advice: &Advice) -> String {
         Advice::FetchTodaysList => "fetch proof.json again from a member. If a second member says that this one is \
             today's, your memory file or starting point is wrong"
             .to_owned(),
+        Advice::FetchOrAcceptAge | Advice::FetchOrIgnorePages => {
+            "fetch proof.json again, from a second member if it stays so".to_owned()
+        }
+        Advice::RenewStartingPoint => format!("{COMPARE}. If it is the same, ask for a new starting point"),
         Advice::AddTodaysList => "add proof.json of today's published list".to_owned(),
         Advice::TakeFolder(folder) => format!("add the dossier's own folder instead: {}", folder.display()),
     }

@@ -9,6 +9,7 @@ use comity_import::text::Encoding;
 use comity_names::DEFAULT_MIN_SCORE;
 use comity_publish::Proven;
 use comity_screen::{List, ListFile, Screening};
+use comity_verdict::Tone;
 use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
@@ -179,6 +180,9 @@ impl Desk {
             let (proven, card) = trust.list(path, now)?;
             self.agreed = Some(proven);
             self.about_proof.clone_from(&card.warnings);
+            if card.tone == Tone::Caution {
+                self.about_proof.insert(0, card.heading.clone());
+            }
             self.overview.verdicts.push(card);
             self.overview.memory = Some(trust.memory_file());
         }

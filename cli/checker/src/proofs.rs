@@ -7,15 +7,17 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use comity_core::export::{Known, PublishedStatus, StartingPoint, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_core::subject::state_name;
-use comity_core::{MemberId, Timestamp, counted};
+use comity_core::{Timestamp, counted};
 use comity_dossier::PROOF;
 use comity_publish::Proven;
 use comity_system::fs::{self, File};
 use comity_system::gzip;
-use comity_verdict::{Caveat, ProvenDossier, Received, Refusal, Standing, in_utc, list};
+use comity_verdict::list::{self, CheckedList};
+use comity_verdict::{
+    Caveat, ListDoubt, ListStanding, MaxAge, ProvenDossier, Received, Refusal, TodaysList, Tone, in_utc,
+};
 
-use crate::card::{Card, Progress, Tone, advised};
+use crate::card::{Card, Progress, advised};
 use crate::memory_file;
 use crate::role::{FILE_MAX_BYTES, too_large};
 
@@ -31,6 +33,8 @@ pub(crate) struct Trust {
     genesis: Arc<Genesis>,
     known: Known,
     contradiction: Option<Caveat>,
+    /// Why the list that was proven may not be today's.
+    doubts: Vec<ListDoubt>,
 }
 
 impl Trust {
@@ -54,7 +58,7 @@ impl Trust {
             known.starting_point = Some(read.map_err(|problem| invalid(file, &problem.to_string()))?);
         }
         let contradiction = start.and_then(|file| list::contradiction(file, &known));
-        Ok(Self { genesis: Arc::new(genesis), known, contradiction })
+        Ok(Self { genesis: Arc::new(genesis), known, contradiction, doubts: Vec::new() })
     }
 
     fn has_memory(&self) -> bool {
@@ -73,29 +77,36 @@ impl Trust {
         let proven = Proven::after(&bytes, &self.genesis, &self.known, None)
             .map_err(|unproven| list::refusal(file, &self.genesis, &unproven))?;
         let verified = proven.list();
-        let age = list::age(file, verified, now);
-        let is_sound = age.is_none() && verified.fresh_as_of(now).is_some() && verified.unmet_start().is_none();
+        let standing = ListStanding::of(verified, &self.known, MaxAge::default(), now);
         // INVARIANT: a folder that is not proven as a dossier is never green.
-        let tone = match is_sound && self.contradiction.is_none() {
-            true if is_folder => Tone::Partial,
-            true => Tone::Good,
-            false => Tone::Caution,
+        let tone = match standing.tone() {
+            Tone::Good if is_folder => Tone::Partial,
+            tone => tone,
         };
-        let heading = list::heading(&self.genesis);
+        let heading = standing.heading(&self.genesis);
         let heading = if is_folder { format!("{ONLY_PROOF} {heading}") } else { heading };
-        let card = match list::ensure_todays(file, verified) {
-            Ok(()) => Card::new(tone, &heading, &list_in_words(verified, now)),
+        let accepted =
+            list::ensure_reaches_start(file, verified, &self.known).and_then(|()| list::ensure_todays(file, verified));
+        let advice = standing.doubts.first().map(|doubt| format!(" Please {}.", advised(&doubt.advice())));
+        let card = match accepted {
+            Ok(()) => Card::new(tone, &heading, &(list_in_words(verified, now) + &advice.unwrap_or_default())),
             Err(older) => older.into(),
         };
         let mut checked = list::fields(verified, &self.genesis, now, in_utc);
         checked
             .extend((verified.older.is_none() && !self.has_memory()).then(|| ("memory", vec![NO_MEMORY.to_owned()])));
         let mut card = card.with_fields(Vec::new(), checked);
-        card.warn(self.contradiction.take().into_iter().chain(list::caveats(file, verified)).chain(age));
+        card.warn(self.contradiction.take().into_iter().chain(list::caveats(file, verified)));
+        card.warn(list::further_doubts(&standing));
         if verified.older.is_some() {
             return Err(card);
         }
+        let mut files = vec![("files", vec![ONLY_PROOF.to_owned()])];
+        files.extend((!self.has_memory()).then(|| ("memory", vec![NO_MEMORY.to_owned()])));
+        let checked = CheckedList { list: verified, genesis: &self.genesis, standing: &standing, files, now };
+        card.tables.report = Some(checked.report(advised)?);
         self.known.memory.remember(verified);
+        self.doubts = standing.doubts;
         Ok((proven, card))
     }
 
@@ -130,16 +141,11 @@ impl Trust {
         now: Timestamp,
     ) -> Result<Card, Refusal> {
         let signed = received.signed(&self.genesis)?;
-        let mut dossier = ProvenDossier::new(received, &signed, &self.genesis, self.known.clone(), newer, now)?;
+        let todays = newer.map(|proven| TodaysList { proven, doubts: &self.doubts });
+        let mut dossier = ProvenDossier::new(received, &signed, &self.genesis, self.known.clone(), todays, now)?;
         dossier.caveats.splice(..0, self.contradiction.clone());
         let text = format!("The dossier {} has exactly the files that were signed.", path.display());
-        let tone = match dossier.standing() {
-            Standing::OffTheList => Tone::OffTheList,
-            Standing::Unconfirmed => Tone::Caution,
-            Standing::Changed => Tone::Changed,
-            Standing::Unchanged => Tone::Good,
-        };
-        let mut card = Card::new(tone, &dossier.heading(in_utc), &text)
+        let mut card = Card::new(dossier.verdict, &dossier.heading(in_utc), &text)
             .with_fields(dossier.fields(in_utc), dossier.checked(in_utc))
             .with_changes(dossier.change_rows(in_utc));
         card.tables.report = Some(dossier.report(advised)?);
@@ -149,7 +155,7 @@ impl Trust {
 }
 
 fn list_in_words(list: &VerifiedList, now: Timestamp) -> String {
-    let signers = Vec::from_iter(list.cosigners.iter().map(name_of)).join(", ");
+    let signers = list::cosigners_in_words(list);
     let listed = list.list.entries().filter(|entry| entry.status == PublishedStatus::Listed).count();
     let current = match list.fresh_as_of(now) {
         Some(time) => format!("It was current as of {}", in_utc(time)),
@@ -160,10 +166,6 @@ fn list_in_words(list: &VerifiedList, now: Timestamp) -> String {
          checked.",
         counted(listed, "name")
     )
-}
-
-fn name_of(member: &MemberId) -> &str {
-    state_name(member.as_str()).unwrap_or(member.as_str())
 }
 
 fn invalid(file: &Path, problem: &str) -> Card {

@@ -174,7 +174,9 @@ fn of_own_file(path: &Path) -> io::Result<Option<Role>> {
     let mut start = Vec::new();
     gzip::text_of(File::open(path)?)?.take(START_BYTES).read_to_end(&mut start)?;
     if start.starts_with(b"PK") {
-        return Ok(is_zipped_dossier(File::open(path)?).then_some(Role::Dossier));
+        // The name of its first file is all that is left to go by if the table of contents is damaged.
+        let begins_as_dossier = String::from_utf8_lossy(&start).contains("manifest-sha256.txt");
+        return Ok((begins_as_dossier || is_zipped_dossier(File::open(path)?)).then_some(Role::Dossier));
     }
     let start = String::from_utf8_lossy(&start);
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();

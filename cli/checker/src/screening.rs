@@ -10,7 +10,9 @@ use comity_screen::{
 use comity_system::fs;
 use serde::{Deserialize, Serialize};
 
-use crate::card::{Card, Progress, Tone};
+use comity_verdict::Tone;
+
+use crate::card::{Card, Progress};
 use crate::role::{Reading, open_customers};
 
 #[derive(Debug, Deserialize)]

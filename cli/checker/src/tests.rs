@@ -10,7 +10,9 @@ use comity_core::{Timestamp, canonical};
 use comity_publish::{How, Pages, Proven, publish};
 use tempfile::TempDir;
 
-use crate::card::{Card, Tone};
+use comity_verdict::Tone;
+
+use crate::card::Card;
 use crate::desk::{Desk, Given, NO_LIST};
 use crate::proofs::{NO_MEMORY, ONLY_PROOF};
 use crate::screening::Whom;
@@ -66,9 +68,9 @@ fn a_rollback_is_refused_with_a_memory_and_called_unchecked_without() {
     let again = desk(&home, &["tuesday", "genesis", "memory"]);
     assert!(!says_so(&again.overview.verdicts[0]));
     assert!(screens(again));
-    for known in ["memory", "start"] {
+    for (known, refusal) in [("memory", "NOT TODAY'S LIST"), ("start", "NOT PROVEN: it ends before")] {
         let older = desk(&home, &["monday", "genesis", known]);
-        assert!(older.overview.verdicts[0].heading.contains("NOT TODAY'S LIST"), "{known}");
+        assert!(older.overview.verdicts[0].heading.contains(refusal), "{known}");
         assert_eq!(older.overview.memory, None);
         assert!(!screens(older));
     }
@@ -134,11 +136,21 @@ fn a_file_that_could_be_a_list_is_never_left_out() {
 }
 
 #[test]
+fn a_dossier_that_was_cut_short_is_not_proven() {
+    let home = files();
+    let whole = comity_dossier::zipped(&[("statement.json".to_owned(), b"{}".to_vec())]).unwrap();
+    write(&home, "cut.zip", &whole[..whole.len() - 30]);
+    let verdicts = desk(&home, &["tuesday", "genesis", "cut.zip"]).overview.verdicts;
+    assert_eq!(verdicts[0].tone, Tone::Bad, "{}", verdicts[0].heading);
+}
+
+#[test]
 fn a_file_that_was_not_used_is_named_with_the_result() {
     let home = files();
     write(&home, "cut.zip", b"PK\x03\x04");
     let verdicts = desk(&home, &["tuesday", "genesis", "cut.zip"]).overview.verdicts;
-    assert!(verdicts[0].heading.starts_with("NOT CHECKED") && verdicts[1].heading.starts_with("PROVEN"));
+    assert!(verdicts[0].heading.starts_with("NOT CHECKED") && verdicts[1].heading.starts_with("NOT CONFIRMED"));
+    assert!(verdicts[1].tables.report.as_ref().unwrap().contains("NOT CONFIRMED"));
 
     write(&home, "own-list.csv", "name\nAda Tern\n");
     write(&home, "customers.csv", "name\nAda Tern\n");

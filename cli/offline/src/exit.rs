@@ -24,11 +24,12 @@ pub enum Exit {
     NoQuorum = 7,
     /// A list, a log or a signature failed verification.
     VerificationFailed = 8,
-    /// Two things that were compared differ.
+    /// Two things that were compared differ, such as a dossier's entry and today's list.
     Different = 9,
     /// A customer may be on a list.
     Hit = 10,
-    /// A screening has no new hit, but not everybody was checked against current lists, or a hit is still undecided.
+    /// Nothing was found wrong, but not all was checked: a list, a dossier or a delivery is not shown to be current or
+    /// whole, or a screening has left somebody out or a hit undecided.
     Incomplete = 11,
 }
 

@@ -9,12 +9,12 @@ use comity_core::export::{Known, KnownSigners, ListDigest, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_publish::INDEX;
 use comity_system::known_lists::{VerifiedPositions, read_starting_point, starting_point_file};
-use comity_verdict::list as verdict;
+use comity_verdict::{ListStanding, MaxAge, list as verdict};
 
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::session::Session;
-use crate::verdicts::note;
+use crate::verdicts::{ensure_reliable, note};
 
 #[derive(Debug, Clone, Default, Args)]
 pub struct ComparedOption {
@@ -26,9 +26,23 @@ pub struct ComparedOption {
 
 #[derive(Debug, Clone, Copy, Default, Args)]
 pub struct OlderOption {
-    /// Use the folder although this machine knows of a newer list
+    /// Use the list although this machine knows of a newer list
     #[arg(long)]
     allow_older: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, Args)]
+pub struct MaxAgeOption {
+    /// Accept a list that was cosigned up to so many days ago [default: 7]
+    #[arg(long, value_name = "DAYS")]
+    max_age: Option<u32>,
+}
+
+impl MaxAgeOption {
+    /// The verdict on a list that was verified with `known`.
+    pub fn standing(self, list: &VerifiedList, known: &Known) -> ListStanding {
+        ListStanding::of(list, known, self.max_age.map(MaxAge).unwrap_or_default(), comity_system::now())
+    }
 }
 
 impl ComparedOption {
@@ -69,7 +83,8 @@ fn is_within(file: &Path, checked: &Path) -> bool {
 
 impl OlderOption {
     /// Refuses a list that must not be used as the current one, unless `--allow-older` was given.
-    pub fn check(self, dir: &Path, list: &VerifiedList) -> Result<(), Failure> {
+    pub fn check(self, dir: &Path, list: &VerifiedList, known: &Known) -> Result<(), Failure> {
+        verdict::ensure_reaches_start(dir, list, known)?;
         if self.allow_older { Ok(()) } else { Ok(verdict::ensure_todays(dir, list)?) }
     }
 }
@@ -79,8 +94,17 @@ pub fn warn(output: &mut Output, file: &Path, list: &VerifiedList) {
     note(output, verdict::caveats(file, list));
 }
 
-pub fn warn_if_old(output: &mut Output, file: &Path, list: &VerifiedList) {
-    note(output, verdict::age(file, list, comity_system::now()));
+/// Fails unless a proven list can be relied on today. `consequence` ends the message.
+pub fn ensure_confirmed(
+    output: &mut Output,
+    file: &Path,
+    standing: &ListStanding,
+    consequence: &str,
+) -> Result<(), Failure> {
+    let Some(doubt) = standing.doubts.first() else { return Ok(()) };
+    note(output, verdict::further_doubts(standing));
+    let message = format!("{}: NOT CONFIRMED: {doubt}{consequence}", file.display());
+    ensure_reliable(standing.tone(), message, Some(doubt.advice()))
 }
 
 /// The voters of this list are the known ones next time. Without a state folder this only warns, so that such a machine

@@ -14,7 +14,6 @@ use clap::Subcommand;
 pub(crate) use self::proven::ProvenEntries;
 pub(crate) use self::verify::accept_as_current;
 use crate::failure::Failure;
-use crate::known_voters::ComparedOption;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Subcommand)]
@@ -24,29 +23,14 @@ pub enum ListCommand {
     /// Needs no node and no context. Each publication is checked against the signed log entries, with the members
     /// and keys that the genesis and earlier publications name. The whole list is checked against the members'
     /// cosignatures. If the file includes the commands, they are also replayed. In a folder, every other file is
-    /// compared with what the verified list says it must contain. The exit code is 8 if verification fails.
+    /// compared with what the verified list says it must contain.
     ///
-    /// In a folder of an older edition, the data files are proven. Its pages are only compared with pages.sha256, and the
-    /// first line says that they are not proven. This machine remembers the editions that it has verified. It refuses an
-    /// older edition of the same list at the same or a later position.
-    #[command(
-        after_long_help = "Examples:\n  comity list verify list.json --genesis genesis.json\n  comity list verify ./list --genesis genesis.json\n  comity list verify ./list --genesis genesis.json --require-pages"
-    )]
-    Verify {
-        /// The exported list, or the folder
-        file: PathBuf,
-        /// The federation's genesis file, which is the only thing that is trusted
-        #[arg(long, value_name = "FILE")]
-        genesis: PathBuf,
-        /// Show every entry and its whole subject, however many there are
-        #[arg(long)]
-        all: bool,
-        /// Exit with code 8 unless the folder has a site whose pages are proven
-        #[arg(long)]
-        require_pages: bool,
-        #[command(flatten)]
-        compared: ComparedOption,
-    },
+    /// The exit code is 0 if the list can be relied on today, and 8 if it is not proven or this machine knows a newer
+    /// one. It is 11 if the list is authentic, but over seven days old or with pages that another version made.
+    #[command(after_long_help = "Examples:\n  comity list verify list.json --genesis genesis.json\n  \
+        comity list verify ./list --genesis genesis.json --report check.html\n  \
+        comity list verify ./list --genesis genesis.json --require-pages")]
+    Verify(verify::VerifyOptions),
     /// Forget what this machine has verified after a position; needs no node
     ///
     /// Use it if this machine has taken a forged list, and now refuses the true one.
@@ -57,9 +41,7 @@ pub enum ListCommand {
 
 pub fn run(command: &ListCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        ListCommand::Verify { file, genesis, all, require_pages, compared } => {
-            verify::run(session, file, genesis, compared, *all, *require_pages)
-        }
+        ListCommand::Verify(options) => verify::run(session, options),
         ListCommand::Forget(options) => forget::run(session, options),
     }
 }

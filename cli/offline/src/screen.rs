@@ -15,7 +15,7 @@ mod verify;
 mod watched_list;
 
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use comity_names::DEFAULT_MIN_SCORE;
@@ -160,8 +160,8 @@ fn screen(options: &ScreenOptions, session: &mut Session<'_>) -> Result<(), Fail
     let baseline = since.map(|(receipts, since)| receipts.baseline(since, options.accept_losses)).transpose()?;
     session.output.working("reading the lists");
     session.output.record_notes();
-    let accept = |session: &mut Session<'_>, dir: &Path, it: &_| accept_as_current(session, dir, it, options.older);
-    let lists = options.lists.read(session, now, accept)?;
+    let lists =
+        options.lists.read(session, now, |session, dir, it| accept_as_current(session, dir, it, options.older))?;
     let about_proof = session.output.recorded_notes();
     let screening = Screening::new(lists, options.min_score, now);
     lists::ensure_known(&options.max_age, screening.lists())?;

@@ -82,6 +82,23 @@
   const compounds = (text) => words(text).join(" ").replace(/ (?:[aeu][ld] ?)?(d[iy]ne?|deen)\b| ([aeu]?lla?h?)\b/g, "$1$2").split(" ").filter((word) => word);
   const PARTICLES = new Set(["al", "el", "ul", "ur", "ibn", "bin", "ben", "bn", "abd", "bd", "abdul", "abdur", "abdel", "abdoul", "abu", "abou", "bint", "ar", "as", "ash", "ach", "asch", "an", "at", "ad", "az", "de", "von", "van", "der"]);
 
+  // Titles, ranks, legal forms and the commonest words of firms. They hide no entry, and find none by themselves.
+  const MINOR = new Set(`mr mrs ms dr prof professor sir sheikh haji mullah monsieur madame herr frau general generale
+    gen major maj brigadier brig colonel col lieutenant lt captain capt capitaine commander commandant admiral marshal
+    minister president director engineer the of and m v mv ltd limited llc inc plc co corp corporation company gmbh ag sa
+    sarl sal bv ooo oao zao jsc pjsc fze pte pvt group holding trading international`.split(/\s+/));
+
+  // Whether two words differ by one letter that is wrong, missing, or swapped with the next.
+  const differByOne = (a, b) => {
+    if (a.length < b.length) return differByOne(b, a);
+    if (a === b || a.length - b.length > 1) return false;
+    let at = 0;
+    while (a[at] === b[at]) at++;
+    if (a.length > b.length) return a.slice(at + 1) === b.slice(at);
+    const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at] && a.slice(at + 2) === b.slice(at + 2);
+    return isSwapped || a.slice(at + 1) === b.slice(at + 1);
+  };
+
   // How alike two words are written, from 0 to 1: the share of their letters that both have in the same order.
   const likeness = (a, b) => {
     let common = new Array(b.length + 1).fill(0);
@@ -149,6 +166,13 @@
   };
 
   const SAME_WORD = 8;
+  // A word that fits so well can find an entry although another word does not fit.
+  const TELLING = 5;
+  const CLOSE = 4;
+  // No other fit has exactly this value.
+  const MISSPELT = CLOSE + 1e-6;
+  // A shorter word with a wrong letter is often another name.
+  const MISSPELT_LETTERS_MIN = 5;
   // Gives a function that says how well a word that is looked for fits a word of a name: 0 is not at all.
   const fitsName = (word, asSpoken, isAlone) => {
     const read = new Set([word, asSpoken].flatMap(readings));
@@ -158,7 +182,10 @@
       if (known === asSpoken) return 7;
       if (known.startsWith(word)) return 6;
       const both = readings(known).filter((sounds) => read.has(sounds));
-      if (both.length === 0) return 0;
+      if (both.length === 0) {
+        const isLong = Math.max(word.length, known.length) >= MISSPELT_LETTERS_MIN && !/\p{N}/u.test(word);
+        return isLong && (differByOne(word, known) || differByOne(asSpoken, known)) ? MISSPELT : 0;
+      }
       const alike = Math.max(likeness(word, known), likeness(asSpoken, known));
       // One consonant alone says little, unless a script writes no more: Ali is علي.
       const isTooLittle = isAlone && both.every((sounds) => sounds.length < 2) && hasVowels(word) && hasVowels(known) && alike < 0.6;
@@ -208,13 +235,16 @@
     return found.sort(([a], [b]) => b - a);
   };
 
-  // A score below 1: only some of the words fit.
+  // A score below 1: only some of the words fit, or one is misspelt.
   const isPartial = (score) => score < 1;
 
   // The things that fit, each with its score and a function that says why, the best first.
   const find = (text) => {
     const whole = joined(text);
     const digits = whole.match(/^[a-z]+(\d{6,})$/)?.[1];
+    // The end of an entry's address, if its number is typed without the prefix or the zeros: `2027-11`.
+    const [, year, serial] = latin(text).trim().match(/^(?:[a-z]+\W*)?(\d{4})[\s/-]+(\d+)$/) ?? [];
+    const entryNumber = year && `-${year}-${String(Number(serial)).padStart(4, "0")}.html`;
     const asSpoken = compounds(spoken(text));
     const typed = compounds(text).map((word, at) => [word, asSpoken[at] ?? word]);
     const meant = typed.filter(([word]) => !PARTICLES.has(word));
@@ -229,13 +259,20 @@
       const isNamed = thing.born && ofName.some((fit, at) => fit && !isDate[at]);
       const each = looked.map(([word], at) => Math.max(ofName[at], fitsOthers(thing, word), isNamed && isDate[at] ? 1 : 0));
       const mean = each.reduce((sum, one) => sum + one, 0) / each.length;
-      if (!each.includes(0)) return mean || 0;
-      // A title or a father's name that the list does not have hides nobody: two close words are enough, if they are half of all.
-      const close = ofName.filter((fit, at) => fit >= 4 && !isDate[at]).length;
-      return close >= 2 && 2 * close >= isDate.filter((is) => !is).length ? mean / 10 : 0;
+      if (!each.includes(0)) return (each.includes(MISSPELT) ? mean / 10 : mean) || 0;
+      // A title, a legal form or one word that the list does not have hides nobody. Nor do more, if half of all fit.
+      const main = [...looked.keys()].filter((at) => !isDate[at] && !MINOR.has(looked[at][0]));
+      const unfit = main.filter((at) => !each[at]).length;
+      const close = main.filter((at) => ofName[at] >= CLOSE).length;
+      // Many share a given name, which stands after the comma if there is one.
+      const isSurname = (at) => thing.names.some((name) => wordsOfName(name.split(",")[0]).some((known) => fits[at](known) >= TELLING));
+      const isTelling = (at) => ofName[at] >= TELLING && looked[at][0].length > 3 && isSurname(at);
+      const isEnough = close >= 2 ? unfit <= close : close === 1 && (unfit === 0 || (unfit === 1 && main.some(isTelling)));
+      return isEnough ? mean / 10 : 0;
     };
     const score = (thing) => {
       if (whole.length > 3 && thing.numbers.includes(whole)) return 100;
+      if (entryNumber && thing.path.endsWith(entryNumber)) return 90;
       // A whole number counts whatever stands beside it: `Passport N0000012`.
       if (looked.some(([word]) => word.length > 4 && /\p{N}/u.test(word) && thing.numbers.includes(word))) return 50;
       // And so it does behind letters: `IMO9074729`.
@@ -343,10 +380,23 @@
     read();
     show();
   });
+  // The page in another language takes the search over, and forgets it at once. A browser may forbid that.
+  const handOver = (query) => {
+    try {
+      const before = sessionStorage.getItem("query");
+      if (query) sessionStorage.setItem("query", query);
+      else sessionStorage.removeItem("query");
+      return before;
+    } catch {
+      return null;
+    }
+  };
+  for (const link of document.querySelectorAll(".languages a")) link.addEventListener("click", () => handOver(input.value));
   form.hidden = false;
   // After the browser has restored or emptied the field itself.
   addEventListener("pageshow", () => setTimeout(() => {
-    input.value ||= history.state?.query ?? "";
+    const handed = handOver("");
+    input.value ||= handed ?? history.state?.query ?? "";
     if (input.value) { read(); show(); }
   }));
 })();

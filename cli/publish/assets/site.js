@@ -6,6 +6,11 @@
   const today = now.toISOString().slice(0, 10);
   const show = (element, isShown) => { element.hidden = !isShown; };
 
+  // The style sheet shows this time, too, but what it shows cannot be copied.
+  for (const time of document.querySelectorAll(".list-time")) {
+    time.textContent = window.comityListTimes?.[document.documentElement.lang] ?? "";
+  }
+
   // As the page itself writes dates.
   const article = document.querySelector("[data-months]");
   const date = (at) => {

@@ -13,11 +13,10 @@ use comity_core::{MemberId, Timestamp};
 /// A member, its measure, and the date on which the member ended it.
 pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>);
 
-/// The version of the published format. The index names it.
+/// The version of the data files. The index names it.
 ///
-/// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All are released. A change to a data file needs a new one, and is written like
-/// `if edition >= Edition::Tenth`. Pages are made in the newest edition only, so their code never asks for it.
+/// INVARIANT: the data files of a released edition keep their bytes for ever, and all are released. A change to a data
+/// file needs a new one, and is written like `if edition >= Edition::Tenth`. The site has its own version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
     /// Every measure that was not ended is in force. There is no site.
@@ -46,6 +45,10 @@ impl Edition {
     /// The edition in which every folder is published. The others are only proven.
     pub const NEWEST: Self = Self::Eleventh;
 
+    /// What the index says if the folder has the data files of edition 11, and a site that names its own version.
+    /// Version 0.8.0 would stop at an edition 11 whose pages are not its own.
+    pub const WITH_SITE: u32 = 12;
+
     /// Whether it can say all that a list under this version of the rules can.
     pub(crate) fn fits_rules(self, version: u32) -> bool {
         self >= Self::Eighth || version < 4
@@ -68,6 +71,7 @@ impl Edition {
             Self::Tenth,
             Self::Eleventh,
         ];
+        let number = if number == Self::WITH_SITE { Self::Eleventh.number() } else { number };
         all.into_iter().find(|edition| edition.number() == number)
     }
 

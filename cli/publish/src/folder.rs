@@ -129,7 +129,7 @@ pub(crate) fn replace(
     }
     // Withholding an entry erases its earlier texts, although the log has not grown.
     let withholds_same = |before: &&OldFolder| before.index.withheld.iter().eq(proven.list().list.withheld());
-    let has_same_edition = |before: &&OldFolder| before.index.edition_number() == proven.edition().number();
+    let has_same_edition = |before: &&OldFolder| before.index.edition_of_files() == proven.edition().number();
     let reusable = known.and(before.as_ref()).filter(withholds_same).filter(has_same_edition);
     let since = reusable.and_then(|before| Since::new(proven, before.index.size));
     let earlier = since.as_ref().zip(known).zip(before.as_ref()).map(|((since, known), before)| {
@@ -159,7 +159,8 @@ pub(crate) fn replace(
         let index = writer.write_files(&positions);
         (pages.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), index)
     });
-    let (pages, index) = (pages?, index?);
+    let pages = pages?;
+    let index = if has_pages { index?.with_site() } else { index? };
     writer.write_index(&index)?;
     let (pieces, [pages_made, pieces_made]) = writer.finish();
     match &access {

@@ -29,6 +29,11 @@ impl FollowedList {
         Self { genesis: Arc::clone(genesis), known, proven: None, checked }
     }
 
+    /// What the reader knew before it verified the list.
+    pub const fn known(&self) -> &Known {
+        &self.known
+    }
+
     /// Verifies an export. Signatures that were checked before are skipped.
     ///
     /// # Errors

@@ -116,6 +116,17 @@ impl Index {
         self.edition.unwrap_or(Edition::First.number())
     }
 
+    /// The edition of its data files, which does not depend on whether the folder has a site.
+    pub fn edition_of_files(&self) -> u32 {
+        Edition::of(self.edition_number()).map_or(self.edition_number(), Edition::number)
+    }
+
+    /// The index of the same data files in a folder that has a site.
+    #[must_use]
+    pub(crate) fn with_site(self) -> Self {
+        Self { edition: Some(Edition::WITH_SITE), ..self }
+    }
+
     /// Makes the index of a folder that has published these positions. `handle` writes each file, or compares it with the existing one.
     pub(crate) fn make<E: Send>(
         proven: &Proven,

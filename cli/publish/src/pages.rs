@@ -18,12 +18,20 @@ use crate::site::{Since, Site};
 pub(crate) const PAGES: &str = "pages.sha256";
 pub(crate) const PAGES_MAX_BYTES: u64 = 256 * 1024 * 1024;
 const HEADING: &str = "# Pages of a list that comity published, edition ";
+const BEFORE_VERSION: &str = ", site ";
+/// The version of the pages that this program makes, and so can prove. Raise it once in each release that changes a page.
+///
+/// INVARIANT: every version keeps its files below the names of [`Site::has_at_top`], so that a reader can tell them
+/// from data files.
+const SITE_VERSION: u32 = 1;
 
 /// The site's files.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct SitePages {
-    /// The edition of the pages; 0 if it is unknown.
+    /// The edition of their folder; 0 if it is unknown.
     edition: u32,
+    /// The version of the site. Up to edition 11 it had none of its own.
+    version: Option<u32>,
     /// The hash of each file, by its path.
     files: BTreeMap<String, Hex32>,
 }
@@ -55,8 +63,7 @@ impl SitePages {
         handle: impl Fn(&str, Option<&[u8]>, Hex32) -> Result<(), E> + Sync,
     ) -> Result<Self, E> {
         let site = Site::new(proven);
-        let edition = Edition::NEWEST.number();
-        let before = before.filter(|(pages, _)| pages.edition == edition);
+        let before = before.filter(|(pages, _)| pages.is_of_this_version());
         let list = site.files();
         let made = map_in_parallel(&list, |file| -> Result<_, E> {
             let same = before.filter(|(_, since)| since.is_same(file));
@@ -76,7 +83,11 @@ impl SitePages {
             let there: BTreeSet<&str> = list.iter().map(|file| file.path.as_str()).collect();
             files.retain(|path, _| there.contains(path.as_str()));
         }
-        Ok(Self { edition, files })
+        Ok(Self { edition: Edition::WITH_SITE, version: Some(SITE_VERSION), files })
+    }
+
+    pub(crate) fn is_of_this_version(&self) -> bool {
+        (self.edition, self.version) == (Edition::WITH_SITE, Some(SITE_VERSION))
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -103,7 +114,8 @@ impl SitePages {
     }
 
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
-        let mut lines = format!("{HEADING}{}\n", self.edition);
+        let version = self.version.map(|version| format!("{BEFORE_VERSION}{version}")).unwrap_or_default();
+        let mut lines = format!("{HEADING}{}{version}\n", self.edition);
         for (path, hash) in &self.files {
             // INVARIANT: writing to a `String` cannot fail.
             let _ = writeln!(lines, "{hash}  {path}");
@@ -115,16 +127,15 @@ impl SitePages {
     pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Self, InvalidPages> {
         let text = std::str::from_utf8(bytes).map_err(|_| InvalidPages::Heading)?;
         let mut lines = text.lines();
-        let edition =
-            lines.next().and_then(|line| line.strip_prefix(HEADING)?.parse().ok()).ok_or(InvalidPages::Heading)?;
+        let (edition, version) = lines.next().and_then(read_heading).ok_or(InvalidPages::Heading)?;
         let files = (2..).zip(lines).map(|(number, line)| read_line(line).ok_or(InvalidPages::Line(number)));
-        Ok(Self { edition, files: files.collect::<Result<_, _>>()? })
+        Ok(Self { edition, version, files: files.collect::<Result<_, _>>()? })
     }
 
     /// The pages that a damaged file still names.
     pub(crate) fn from_readable_lines(bytes: &[u8]) -> Self {
         let text = String::from_utf8_lossy(bytes);
-        Self { edition: 0, files: text.lines().filter_map(read_line).collect() }
+        Self { edition: 0, version: None, files: text.lines().filter_map(read_line).collect() }
     }
 
     /// Adds these paths as pages, with unknown contents.
@@ -134,9 +145,9 @@ impl SitePages {
         }
     }
 
-    /// Checks that the pages claim the same edition as the data files.
-    pub(crate) fn check_edition(&self, of_files: Edition) -> Result<(), InvalidPages> {
-        if self.edition == of_files.number() { Ok(()) } else { Err(InvalidPages::Edition(self.edition)) }
+    /// Checks that the pages claim the same edition as the index.
+    pub(crate) fn check_edition(&self, of_index: u32) -> Result<(), InvalidPages> {
+        if self.edition == of_index { Ok(()) } else { Err(InvalidPages::Edition(self.edition)) }
     }
 
     /// Whether a name in the published folder is one of these files, or a folder that has some. Another version may have others.
@@ -179,6 +190,15 @@ impl SitePages {
     }
 }
 
+/// The edition, and the version of the site.
+fn read_heading(line: &str) -> Option<(u32, Option<u32>)> {
+    let numbers = line.strip_prefix(HEADING)?;
+    match numbers.split_once(BEFORE_VERSION) {
+        Some((edition, version)) => Some((edition.parse().ok()?, Some(version.parse().ok()?))),
+        None => Some((numbers.parse().ok()?, None)),
+    }
+}
+
 /// A line of `sha256sum`: a hash, two spaces and a path.
 fn read_line(line: &str) -> Option<(String, Hex32)> {
     let (hash, path) = line.split_once("  ")?;
@@ -202,13 +222,13 @@ mod tests {
     #[test]
     fn the_list_of_pages_round_trips_and_invalid_ones_are_refused() {
         let files = [("en/index.html".to_owned(), Hex32([7; 32])), ("index.html".to_owned(), Hex32([8; 32]))];
-        let pages = SitePages { edition: 5, files: files.into() };
+        let pages = SitePages { edition: 5, version: None, files: files.into() };
         let bytes = pages.to_bytes();
         assert_eq!(SitePages::from_bytes(&bytes).as_ref(), Ok(&pages));
         assert!(pages.has_at_top("en") && pages.has_at_top("index.html") && !pages.has_at_top("e"));
         let text = String::from_utf8(bytes).unwrap();
         let other = SitePages::from_bytes(text.replace("edition 5", "edition 1").as_bytes()).unwrap();
-        assert_eq!((other.check_edition(Edition::Fifth), other.files), (Err(InvalidPages::Edition(1)), pages.files));
+        assert_eq!((other.check_edition(5), other.files), (Err(InvalidPages::Edition(1)), pages.files));
         for (changed, problem) in [
             (text.replacen('#', "", 1), InvalidPages::Heading),
             (text.replace("  en/", "  ../"), InvalidPages::Line(2)),

@@ -53,7 +53,7 @@ pub enum UnprovenFolder {
     /// The folder names an older edition that no released version wrote.
     #[error("{file}: edition {0}, which no released version of comity wrote: its publisher must publish it again", file = INDEX)]
     UnreleasedEdition(u32),
-    /// A page of an older edition is not the one in the list of pages.
+    /// A page of another version is not the one in the list of pages.
     #[error("{0}: it is missing, or does not have the SHA-256 in {PAGES}")]
     ChangedPage(String),
     /// The list of pages cannot be read.
@@ -95,14 +95,14 @@ pub struct VerifiedFolder {
     pub index: Index,
     /// The number of files in the folder's site.
     pub pages: usize,
-    /// Whether it has a site, and that is derived from the proof. The site of an older edition is only compared with
+    /// Whether it has a site, and that is derived from the proof. The site of another version is only compared with
     /// `pages.sha256`, which nobody signs.
     pub pages_proven: bool,
 }
 
 /// Verifies a folder offline: first its export, then that every other file is derived from it, byte for byte. This also proves that the
-/// deltas lead from the empty list to the full file, because they are made of the same lines. The pages of an older
-/// edition are not proven: see [`VerifiedFolder::pages_proven`].
+/// deltas lead from the empty list to the full file, because they are made of the same lines. The pages of another
+/// version are not proven: see [`VerifiedFolder::pages_proven`].
 ///
 /// # Errors
 /// The first file that differs, with the first line that differs.
@@ -125,11 +125,13 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Verif
             None => Ok((tally, written)),
         }
     })?;
+    let expected = if index.edition == Some(Edition::WITH_SITE) { expected.with_site() } else { expected };
     compare(dir, INDEX, |out| out.write_all(&expected.to_bytes()))?;
     let has_site = edition > Edition::First && dir.join(PAGES).exists();
-    let pages = if has_site { verify_pages(dir, &proven)? } else { 0 };
+    let site = has_site.then(|| verify_pages(dir, &proven, expected.edition_number())).transpose()?;
+    let pages = site.as_ref().map_or(0, SitePages::len);
     check_no_unknown_file(dir, &expected, pages > 0)?;
-    Ok(VerifiedFolder { proven, index: expected, pages, pages_proven: has_site && edition == Edition::NEWEST })
+    Ok(VerifiedFolder { proven, index: expected, pages, pages_proven: site.is_some_and(|it| it.is_of_this_version()) })
 }
 
 /// Verifies only the export in a folder, whatever its edition. That proves the entries, and no other file.
@@ -162,13 +164,13 @@ fn edition_of(index: &[u8]) -> Result<Edition, UnprovenFolder> {
     }
 }
 
-/// Compares the site with the pages made from the proof, or that of an older edition with its own list of pages.
-fn verify_pages(dir: &Path, proven: &Proven) -> Result<usize, UnprovenFolder> {
+/// Compares the site with the pages made from the proof, or that of another version with its own list of pages.
+fn verify_pages(dir: &Path, proven: &Proven, edition: u32) -> Result<SitePages, UnprovenFolder> {
     let io = |source| UnprovenFolder::Io { file: PAGES.to_owned(), source };
     let bytes = read(&dir.join(PAGES), PAGES_MAX_BYTES).map_err(io)?;
     let listed = SitePages::from_bytes(&bytes)?;
-    listed.check_edition(proven.edition())?;
-    let pages = if proven.edition() == Edition::NEWEST {
+    listed.check_edition(edition)?;
+    let pages = if listed.is_of_this_version() {
         let made = SitePages::make(proven, None, &Pieces::default(), |name, bytes, _| {
             compare(dir, name, |out| out.write_all(bytes.unwrap_or_default())).map(drop)
         })?;
@@ -183,7 +185,7 @@ fn verify_pages(dir: &Path, proven: &Proven) -> Result<usize, UnprovenFolder> {
     };
     match pages.unknown_file(dir).map_err(io)? {
         Some(unknown_file) => Err(UnprovenFolder::Stranger(unknown_file)),
-        None => Ok(pages.len()),
+        None => Ok(pages),
     }
 }
 
@@ -307,7 +309,8 @@ mod tests {
         let proven = Proven::new(sample.proof, &genesis).unwrap();
         publish(dir, &proven.with_edition(edition), How { pages, ..How::default() }).unwrap();
         let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
-        assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition.number(), pages == Pages::With));
+        let expected = if pages == Pages::With { (12, true) } else { (edition.number(), false) };
+        assert_eq!((verified.index.edition_number(), verified.pages_proven), expected);
         sha256_of(&dir.join(file)).unwrap().to_string()
     }
 
@@ -339,15 +342,31 @@ mod tests {
         }
     }
 
-    /// Change these hashes only together with the edition, or while that is not released.
     #[test]
-    fn the_newest_edition_has_the_same_pages_on_every_machine() {
-        assert_eq!(Edition::NEWEST, Edition::Eleventh);
+    fn a_site_leaves_the_data_files_as_they_are_and_another_version_of_it_is_not_proven() {
+        let home = tempfile::tempdir().unwrap();
+        let dir = &home.path().join("list");
+        let genesis = Arc::new(Genesis::from_bytes(MERGER.genesis).unwrap());
+        let proven = Proven::new(MERGER.proof, &genesis).unwrap();
+        let published = |pages| publish(dir, &proven, How { pages, ..How::default() }).unwrap().index;
+        let without = published(Pages::Without);
+        assert_eq!(published(Pages::With), Index { edition: Some(12), ..without.clone() });
+
+        let listed = std::fs::read_to_string(dir.join(PAGES)).unwrap();
+        std::fs::write(dir.join(PAGES), listed.replace("edition 12, site 1\n", "edition 12, site 99\n")).unwrap();
+        let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
+        assert_eq!((verified.pages, verified.pages_proven), (listed.lines().count() - 1, false));
+        assert_eq!(published(Pages::Without), without);
+    }
+
+    /// Change these hashes only together with the version of the site, or while that is not released.
+    #[test]
+    fn the_site_has_the_same_pages_on_every_machine() {
         let pages_of = |sample| sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES);
         let pinned = [
-            "4e28bb483372564e11141e7e01ae8e11885c7c7984d97fb115c13ad27beb4d66",
-            "af8a438400c16c07013785f89bc761597a5252b90bdf0f6e58cdbc2d3d1a49bb",
-            "c5457dccc27c6737af51b43e45fc201376f874cc256b542851e1d20aabbb71a0",
+            "fefec0df847591696d5c1877cbfa50250f2687178b9da06842ea8964b1ee79f0",
+            "e3bf6cc70bdb5ff99d54eca226ca3be56f593430c006e7b039b5b22ed52f8453",
+            "7e30642401236c48df8bfb2011b822c08358e4e84f50049bc56f95febbf9be20",
         ];
         assert_eq!([FIRST_RULES, FOURTH_RULES, MERGER].map(pages_of), pinned);
     }

@@ -51,7 +51,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &CatalogOptions) -> Result
     let catalog = json!({ "datasets": [{
         "name": options.name,
         "title": index.name,
-        "version": version(index.size, index.withheld.len(), index.edition_number()),
+        "version": version(index.size, index.withheld.len(), index.edition_of_files()),
         "entities_url": format!("{}/entities.ftm.json", options.url),
     }] });
     session.output.show(&catalog, |_| format!("{catalog:#}"))

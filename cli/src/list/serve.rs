@@ -7,7 +7,7 @@ use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
-use axum::response::{IntoResponse as _, Response};
+use axum::response::{Html, IntoResponse as _, Response};
 use comity_offline::failure::Failure;
 use serde::Serialize;
 use tokio::net::TcpListener;
@@ -30,6 +30,22 @@ const HEADERS: [(HeaderName, &str); 7] = [
     // The folder can be replaced at any time, so browsers must check for a newer version.
     (header::CACHE_CONTROL, "no-cache"),
 ];
+
+const NOT_FOUND: &str = r#"<!DOCTYPE html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>No such page</title>
+<link rel="stylesheet" href="/assets/site.css">
+<main class="start">
+<h1>No such page</h1>
+<ul class="links">
+<li><a href="/en/index.html">This list has no such page: search the list</a></li>
+<li lang="fr"><a href="/fr/index.html">Cette page n’existe pas : rechercher dans la liste</a></li>
+<li lang="ar" dir="rtl"><a href="/ar/index.html">هذه الصفحة غير موجودة: ابحث في القائمة</a></li>
+</ul>
+</main>
+"#;
 
 pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAddr) -> Result<(), Failure> {
     let dir = &stable_path(dir);
@@ -64,7 +80,7 @@ pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAdd
 async fn guarded(State(dir): State<PathBuf>, request: Request, next: Next) -> Response {
     let mut response = match is_within(&dir, request.uri().path()) {
         true => next.run(request).await,
-        false => StatusCode::NOT_FOUND.into_response(),
+        false => (StatusCode::NOT_FOUND, Html(NOT_FOUND)).into_response(),
     };
     // Without a charset, browsers assume a Western European one.
     let kind = response

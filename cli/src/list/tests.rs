@@ -29,7 +29,7 @@ fn proposal(name: &str) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn a_list_that_is_older_than_one_verified_before_is_named_as_older() {
+async fn a_list_that_is_older_than_one_verified_before_is_refused_or_named_as_older() {
     let home = tempfile::tempdir().unwrap();
     let mut history = History::new(Federation::ruled(3, "quorum(1/2)"));
     let genesis = comity_core::canonical::to_vec(history.federation.genesis.document());
@@ -38,14 +38,23 @@ async fn a_list_that_is_older_than_one_verified_before_is_named_as_older() {
     export(&home, "monday.json", &history);
     history.list_text(member("FR"), proposal("TERN, Ada"));
     export(&home, "tuesday.json", &history);
-    assert_eq!(list(&home, "verify ~/tuesday.json").await.0, Exit::Ok);
+    assert_eq!(list(&home, "verify ~/tuesday.json").await.0, Exit::Incomplete, "the history of tests is old");
+    assert_eq!(list(&home, "publish ~/copy --from ~/tuesday.json").await.0, Exit::Incomplete);
+    assert_eq!(list(&home, "verify ~/tuesday.json --max-age 60000 --report ~/report.html").await.0, Exit::Ok);
+    let report = fs::read_to_string(home.path().join("report.html")).unwrap();
+    assert!(["PROVEN: the list of", "TERN, Ada", "France"].iter().all(|words| report.contains(words)), "{report}");
+    for verb in ["verify", "publish ~/copy --from"] {
+        assert_eq!(list(&home, &format!("{verb} ~/monday.json --max-age 60000")).await.0, Exit::VerificationFailed);
+    }
+    assert!(!home.path().join("copy").exists());
 
     let (_, captured) = list(&home, "diff ~/monday.json ~/monday.json -o json").await;
     let view: Value = serde_json::from_str(&captured.out()).unwrap();
     let older = json!({"than": "verified", "position": history.state.public_log().size(), "is_part": true});
     assert_eq!(view["older"].as_object().unwrap().values().collect::<Vec<_>>(), [&older]);
-    for options in [format!("network {entry} --from ~/monday.json"), "publish ~/copy --from ~/monday.json".to_owned()] {
-        let (exit, captured) = list(&home, &options).await;
+    let publish = "publish ~/copy --from ~/monday.json --allow-older --max-age 60000";
+    for options in [&format!("network {entry} --from ~/monday.json"), publish] {
+        let (exit, captured) = list(&home, options).await;
         assert_eq!(exit, Exit::Ok, "{options}: {}", captured.err());
         assert!(captured.err().contains("is older"), "{options}: {}", captured.err());
     }

@@ -16,14 +16,25 @@ use serde::Serialize;
 
 use crate::changes::{ChangeView, status_in};
 use crate::list;
+use crate::list_standing::ListDoubt;
 use crate::newer_list::NewerList;
 use crate::received::{Received, unproven};
 use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
-use crate::standing::{Doubt, Findings, Standing, status_in_words};
+use crate::standing::{Doubt, Findings, status_in_words};
+use crate::tone::Tone;
+
+/// The list with which a dossier is compared.
+#[derive(Clone, Copy)]
+pub struct TodaysList<'a> {
+    pub proven: &'a Proven,
+    /// Why it may not be today's.
+    pub doubts: &'a [ListDoubt],
+}
 
 /// What is proven of a dossier, as `-o json` writes it.
 #[derive(Serialize)]
 pub struct ProvenDossier<'a> {
+    pub verdict: Tone,
     pub member: MemberId,
     entry: &'a EntryId,
     name: &'a str,
@@ -85,34 +96,36 @@ impl<'a> ProvenDossier<'a> {
         signed: &'a Signed,
         genesis: &'a Arc<Genesis>,
         mut known: Known,
-        newer: Option<&'a Proven>,
+        todays: Option<TodaysList<'a>>,
         now: Timestamp,
     ) -> Result<Self, Refusal> {
+        let newer = todays.map(|todays| todays.proven);
         if newer.is_some_and(|newer| newer.root_at(signed.list().size).is_none()) {
             // A forged dossier can claim any position, and must not be excused by the age of a true list.
             own_proof(received, signed, genesis, &known)?;
             let advice = Advice::Plain("fetch the published list again");
             return Err(Refusal::not_proven(received.path, "the list is older than the dossier", advice));
         }
-        let mut newer_list = newer.map(|newer| NewerList::of(received, signed, newer, now)).transpose()?;
+        let mut newer_list =
+            todays.map(|it| NewerList::of(received, signed, (it.proven, it.doubts), now)).transpose()?;
         if newer_list.is_some() {
             // The newer list vouches for the voters of that time.
             known.compared = [signed.list()].into();
         }
         let proof = own_proof(received, signed, genesis, &known)?;
+        if let Some(newer) = &mut newer_list {
+            newer.is_later |= newer.fresh_as_of > proof.fresh_as_of(now);
+        }
         let entry = &signed.contents.entry;
         let latest = newer.map_or(&proof, Proven::list);
         let entry_status = Network::of(&latest.list).end(&entry.id).map(|end| end.status);
         let mut caveats = match &newer_list {
-            Some(newer) => newer.caveats(now),
+            Some(newer) => newer.caveats(),
             None => {
                 let theft = Caveat::new("a thief of the key could have enclosed an old proof", Advice::AddTodaysList);
                 [list::caveats(Path::new("the dossier's own proof"), &proof), vec![theft]].concat()
             }
         };
-        if let Some(newer) = &mut newer_list {
-            newer.is_later |= newer.fresh_as_of > proof.fresh_as_of(now);
-        }
         let status = status_in(&latest.list, &entry.id);
         if entry_status == Some(EndStatus::Annulled) {
             let annulled = format!("the entry was {}. Ask the ministry before you use this", status_in_words(&status));
@@ -123,12 +136,13 @@ impl<'a> ProvenDossier<'a> {
             changes.into_iter().map(|change| ChangeView::of(change, &latest.list)).collect()
         });
         let findings = Findings {
-            confirmed: newer_list.as_ref().map_or(Err(Doubt::NoList), |newer| newer.confirmed(now)),
+            confirmed: newer_list.as_ref().map_or(Err(Doubt::NoList), NewerList::confirmed),
             status,
             changed: changes.iter().flatten().map(ChangeView::changed).max(),
         };
         let status_then = status_in(&proof.list, &entry.id);
         Ok(Self {
+            verdict: findings.tone(),
             member: signed.statement.member,
             entry: &entry.id,
             name: entry.text.subject.primary_name(),
@@ -149,8 +163,9 @@ impl<'a> ProvenDossier<'a> {
         })
     }
 
-    pub fn standing(&self) -> Standing {
-        self.findings.standing()
+    /// What to do unless it can be relied on.
+    pub fn advice(&self) -> Option<Advice> {
+        self.findings.advice()
     }
 
     pub fn heading(&self, time: TimeFormat) -> String {
@@ -162,6 +177,7 @@ impl<'a> ProvenDossier<'a> {
         let status = self.entry_status.map_or("", EndStatus::as_str);
         let from = state_name(self.member.as_str()).unwrap_or(self.member.as_str());
         vec![
+            ("also", self.findings.beside_heading().into_iter().collect()),
             ("entry", vec![format!("{} {}: {status}", self.entry, self.name)]),
             ("reasons", self.delisting_statement.iter().cloned().collect()),
             ("listed as", self.listed_as.iter().map(|listed| self.guess_in_words(listed)).collect()),
@@ -212,6 +228,12 @@ impl<'a> ProvenDossier<'a> {
         } else {
             fields.push(("signer", vec!["revocation and suspension are UNCHECKED".to_owned()]));
         }
+        let (label, list) = match self.basis.newer {
+            Some(newer) => ("list", newer.list()),
+            None => ("own proof", &self.basis.proof),
+        };
+        let fingerprint = format!("{}, with the fingerprint {}", counted(list.size, "publication"), list.root);
+        fields.push((label, vec![fingerprint, format!("cosigned by {}", list::cosigners_in_words(list))]));
         if !self.not_compared.is_empty() {
             let erased = format!("{} whose later texts are erased", counted(self.not_compared.len(), "entry"));
             fields.push(("not compared", vec![erased]));
@@ -239,7 +261,9 @@ impl<'a> ProvenDossier<'a> {
                 .filter(|(label, _)| !["exhibits", "index"].contains(label))
                 .collect(),
         };
-        let html = Report { verdict, signed, genesis, proof, newer, now }.to_html(|name| received.read(name).ok());
+        let is_later = self.newer_list.as_ref().is_some_and(|newer| newer.is_later);
+        let html =
+            Report { verdict, signed, genesis, proof, newer, is_later, now }.to_html(|name| received.read(name).ok());
         html.map_err(|error| Refusal::Unreadable(format!("the report could not be made: {error}")))
     }
 }

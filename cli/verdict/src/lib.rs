@@ -7,14 +7,19 @@
 mod changes;
 mod dossier;
 pub mod list;
+mod list_standing;
 mod newer_list;
 mod received;
 mod remark;
 mod standing;
+#[cfg(test)]
+mod tests;
+mod tone;
 
 pub use comity_dossier::ChangeRow;
 
-pub use self::dossier::ProvenDossier;
+pub use self::dossier::{ProvenDossier, TodaysList};
+pub use self::list_standing::{ListDoubt, ListStanding, MaxAge};
 pub use self::received::{Received, ensure_intact};
 pub use self::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
-pub use self::standing::Standing;
+pub use self::tone::Tone;

@@ -6,10 +6,12 @@ use std::path::Path;
 use comity_core::canonical::{self, Hex32};
 use comity_core::export::{Known, KnownAs, KnownSigners, ListDigest, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
+use comity_core::subject::state_name;
 use comity_core::{MemberId, Timestamp};
-use comity_names::list_age;
+use comity_dossier::{ListReport, Verdict};
 
-use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat};
+use crate::list_standing::{ListDoubt, ListStanding};
+use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
 
 pub fn refusal(file: &Path, genesis: &Genesis, unproven: &UnprovenExport) -> Refusal {
     if let UnprovenExport::Io(problem) = unproven {
@@ -51,6 +53,18 @@ pub fn ensure_todays(file: &Path, list: &VerifiedList) -> Result<(), Refusal> {
     let Some(older) = &list.older else { return Ok(()) };
     let message = format!("{}: NOT TODAY'S LIST: {older}", file.display());
     Err(Refusal::Unproven { message, advice: Advice::FetchTodaysList })
+}
+
+/// Refuses a list that ends before the starting point, unless it is a part of one that the reader has verified. Two
+/// founders can forge such a list, so no option accepts it.
+pub fn ensure_reaches_start(file: &Path, list: &VerifiedList, known: &Known) -> Result<(), Refusal> {
+    let is_short = |start: &ListDigest| list.older.is_some() && list.size < start.size;
+    let Some(start) = known.starting_point.filter(is_short) else { return Ok(()) };
+    if known.memory.has(list.digest()) == Some(true) {
+        return Ok(());
+    }
+    let problem = format!("it ends before the starting point beside the genesis, at position {}", start.size);
+    Err(Refusal::not_proven(file, problem, Advice::Plain("fetch today's list from a member")))
 }
 
 /// That the starting point in this file contradicts the reader's memory.
@@ -95,16 +109,56 @@ pub fn caveats(file: &Path, list: &VerifiedList) -> Vec<Caveat> {
     caveats
 }
 
-/// That a list is old. A publisher or a mirror can hold back a newer one.
-pub fn age(file: &Path, list: &VerifiedList, now: Timestamp) -> Option<Caveat> {
-    let day = list.fresh_as_of(now)?.to_jiff().strftime("%F").to_string().parse().ok()?;
-    let is_old = list_age::is_old(day, now);
-    let message = format!("{} is of {day}, more than {} days old", file.display(), list_age::FRESH_DAYS);
-    is_old.then(|| Caveat::new(message, Advice::Plain("fetch it again, from a second member if it stays so")))
+/// The doubts that neither the heading nor [`caveats`] name.
+pub fn further_doubts(standing: &ListStanding) -> Vec<Caveat> {
+    let is_unnamed = |doubt: &&ListDoubt| !matches!(doubt, ListDoubt::ContradictedStart | ListDoubt::UnmetStart);
+    let further = standing.doubts.iter().skip(1).filter(is_unnamed);
+    further.map(|doubt| Caveat::new(doubt.to_string(), doubt.advice())).collect()
 }
 
-pub fn heading(genesis: &Genesis) -> String {
-    format!("PROVEN: the list of {}", genesis.document().name)
+/// What a reader has checked of a list.
+pub struct CheckedList<'a> {
+    pub list: &'a VerifiedList,
+    pub genesis: &'a Genesis,
+    pub standing: &'a ListStanding,
+    /// What was checked beside the list's proof, or that nothing was.
+    pub files: Vec<Field>,
+    pub now: Timestamp,
+}
+
+impl CheckedList<'_> {
+    /// Returns the report: one HTML file for printing.
+    pub fn report(self, advice_in_words: fn(&Advice) -> String) -> Result<String, Refusal> {
+        let Self { list, genesis, standing, files, now } = self;
+        let of_proof = caveats(Path::new("the list"), list);
+        let doubts = standing.doubts.iter().map(|doubt| Caveat::new(doubt.to_string(), doubt.advice()));
+        let fresh_as_of = list.fresh_as_of(now).map_or("an unknown time".to_owned(), in_utc);
+        let verdict = Verdict {
+            heading: standing.heading(genesis),
+            warnings: doubts.chain(of_proof).map(|caveat| caveat.in_words(advice_in_words)).collect(),
+            fields: vec![
+                ("current as of", vec![fresh_as_of]),
+                ("cosigned by", vec![cosigners_in_words(list)]),
+                ("publications", vec![list.size.to_string()]),
+                ("fingerprint", vec![list.root.to_string()]),
+                ("annulled", withheld(list)),
+            ],
+            changes: Vec::new(),
+            checked: [("known voters", vec![signers_in_words(&list.known_signers)])].into_iter().chain(files).collect(),
+        };
+        let html = ListReport { verdict, genesis, list, now }.to_html();
+        html.map_err(|error| Refusal::Unreadable(format!("the report could not be made: {error}")))
+    }
+}
+
+/// The names of the states whose nodes have cosigned a list.
+pub fn cosigners_in_words(list: &VerifiedList) -> String {
+    let names = list.cosigners.iter().map(|member| state_name(member.as_str()).unwrap_or(member.as_str()));
+    Vec::from_iter(names).join(", ")
+}
+
+fn withheld(list: &VerifiedList) -> Vec<String> {
+    list.list.withheld().map(|id| format!("{id}: withheld, not yet agreed")).collect()
 }
 
 /// What is proven, by whom, and as of when.
@@ -121,7 +175,7 @@ pub fn fields(list: &VerifiedList, genesis: &Genesis, now: Timestamp, time: Time
         ("older", list.older.iter().map(ToString::to_string).collect()),
         ("voters", vec![codes(&list.voters)]),
         ("consents", vec!["each publication is based on signed commands, all checked".to_owned()]),
-        ("annulled", list.list.withheld().map(|id| format!("{id}: withheld, not yet agreed")).collect()),
+        ("annulled", withheld(list)),
     ]
 }
 

@@ -48,6 +48,12 @@ pub enum Advice {
     ForgetAfter(ListDigest),
     FetchFromAnotherMember,
     FetchTodaysList,
+    /// Fetch the list again, or accept its age.
+    FetchOrAcceptAge,
+    /// Fetch a folder of this version, or do without the pages.
+    FetchOrIgnorePages,
+    /// Get a current starting point, after a second member has confirmed the list.
+    RenewStartingPoint,
     /// Check the dossier together with today's list.
     AddTodaysList,
     /// Check this folder instead.

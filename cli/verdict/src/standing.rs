@@ -1,31 +1,22 @@
 //! What a clerk must know of a dossier whose signature holds, as one heading.
 
+use std::fmt;
+
 use comity_core::Timestamp;
 use comity_core::export::PublishedStatus;
 use comity_core::list::Ground;
 
-use crate::remark::TimeFormat;
-
-/// The verdicts on a proven dossier. Of several that apply, the first counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
-    /// The entry was delisted or annulled.
-    OffTheList,
-    /// A thief of the key could have signed it.
-    Unconfirmed,
-    Changed,
-    Unchanged,
-}
+use crate::list_standing::ListDoubt;
+use crate::remark::{Advice, TimeFormat};
+use crate::tone::Tone;
 
 /// Why a list does not confirm the signer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Doubt {
     NoList,
-    /// The list has the bytes of the dossier's own proof.
-    OwnProof,
-    OldList,
-    /// The list was cosigned later than it is now, by the reader's clock.
-    FutureList,
+    /// The list has nothing that the dossier's own proof lacks.
+    NoLaterList,
+    List(ListDoubt),
     ReplacedKey,
 }
 
@@ -47,50 +38,82 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
-    pub(crate) fn standing(&self) -> Standing {
+    /// Of several findings, the first of these counts.
+    pub(crate) fn tone(&self) -> Tone {
         if self.status != PublishedStatus::Listed {
-            Standing::OffTheList
+            Tone::OffTheList
         } else if self.confirmed.is_err() {
-            Standing::Unconfirmed
+            Tone::Caution
         } else if self.changed.is_some() {
-            Standing::Changed
+            Tone::Changed
         } else {
-            Standing::Unchanged
+            Tone::Good
         }
     }
 
-    /// Scripts look for its first word.
+    /// INVARIANT: only a dossier that can be relied on is called PROVEN, because scripts look for that word.
     pub(crate) fn heading(&self, time: TimeFormat) -> String {
-        match (self.confirmed, self.news()) {
+        match (self.confirmed, self.changed) {
+            _ if self.tone() == Tone::OffTheList => {
+                format!("OFF THE LIST: the entry was {}", status_in_words(&self.status))
+            }
+            (Err(doubt), _) => format!("NOT CONFIRMED: the dossier is signed, but {doubt}"),
+            (Ok(_), Some(changed)) => format!("CHANGED: {changed} has changed since this genuine dossier"),
             (Ok(as_of), None) => format!("PROVEN: genuine, and unchanged as of {}", time(as_of)),
-            (Ok(_), Some(news)) => format!("PROVEN: genuine, but {news}"),
-            (Err(doubt), None) => format!("PROVEN: signed, but NOT CONFIRMED: {}", doubt.in_words()),
-            (Err(doubt), Some(news)) => format!("PROVEN: signed, and {news}. NOT CONFIRMED: {}", doubt.in_words()),
         }
     }
 
-    fn news(&self) -> Option<String> {
-        if self.status != PublishedStatus::Listed {
-            return Some(format!("the entry was {}", status_in_words(&self.status)));
+    /// A second finding, which the heading leaves out.
+    pub(crate) fn beside_heading(&self) -> Option<String> {
+        let doubt = self.confirmed.err()?;
+        match self.tone() {
+            Tone::OffTheList => Some(format!("the dossier is NOT CONFIRMED: {doubt}")),
+            _ => self.changed.map(|changed| format!("{changed} has CHANGED since")),
         }
-        let what = match self.changed? {
-            Changed::Sender => "the sender's address",
-            Changed::Network => "the entry's network",
-            Changed::Entry => "the entry",
-        };
-        Some(format!("{what} has CHANGED since"))
+    }
+
+    /// What to do unless the dossier can be relied on.
+    pub(crate) fn advice(&self) -> Option<Advice> {
+        match (self.tone(), self.confirmed) {
+            (Tone::Good, _) => None,
+            (Tone::Caution, Err(doubt)) => Some(doubt.advice()),
+            _ => Some(Advice::Plain("read what has changed, and ask the ministry before you use the dossier")),
+        }
     }
 }
 
 impl Doubt {
-    const fn in_words(self) -> &'static str {
+    pub(crate) const fn advice(self) -> Advice {
         match self {
-            Self::NoList => "today's list is missing",
-            Self::OwnProof => "the list is the same as the dossier's own proof",
-            Self::OldList => "the list is over a week old",
-            Self::FutureList => "the list is dated in this computer's future, so check its clock",
-            Self::ReplacedKey => "the key that signed it was replaced",
+            Self::NoList => Advice::AddTodaysList,
+            Self::NoLaterList => Advice::Plain(
+                "fetch the list from a member, and never take it from the dossier. The members cosign it about once \
+                an hour, so a new dossier is confirmed only after that",
+            ),
+            Self::List(doubt) => doubt.advice(),
+            Self::ReplacedKey => Advice::Plain("ask the ministry that sent it to confirm its sha256"),
         }
+    }
+}
+
+impl fmt::Display for Doubt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoList => f.write_str("today's list is missing"),
+            Self::NoLaterList => f.write_str("no later list has been cosigned yet, or you gave an earlier one"),
+            Self::List(doubt) => doubt.fmt(f),
+            Self::ReplacedKey => f.write_str("the key that signed it was replaced"),
+        }
+    }
+}
+
+impl fmt::Display for Changed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Sender => "the sender's address",
+            Self::Network => "the entry's network",
+            Self::Entry => "the entry",
+        })
     }
 }
 
@@ -107,37 +130,4 @@ pub(crate) fn status_in_words(status: &PublishedStatus) -> String {
         PublishedStatus::Delisted(Ground::Other) => "DELISTED, for a reason that the published list gives",
     }
     .to_owned()
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use super::*;
-
-    #[test]
-    fn no_finding_hides_another_and_only_a_confirmed_dossier_is_called_genuine() {
-        let doubts = [Doubt::NoList, Doubt::OwnProof, Doubt::OldList, Doubt::FutureList, Doubt::ReplacedKey];
-        let statuses = Ground::ALL.map(PublishedStatus::Delisted).into_iter();
-        let statuses = statuses.chain([PublishedStatus::Listed, PublishedStatus::Withheld]);
-        let mut headings = BTreeSet::new();
-        for status in statuses {
-            for confirmed in doubts.map(Err).into_iter().chain([Ok(Timestamp::MAX)]) {
-                for changed in [None, Some(Changed::Sender), Some(Changed::Network), Some(Changed::Entry)] {
-                    let findings = Findings { confirmed, status: status.clone(), changed };
-                    let heading = findings.heading(|_| "today".to_owned());
-                    let is_listed = status == PublishedStatus::Listed;
-                    assert!(heading.starts_with("PROVEN: "), "{heading}");
-                    assert_eq!(heading.contains("genuine"), confirmed.is_ok(), "{heading}");
-                    assert_eq!(heading.contains("NOT CONFIRMED"), confirmed.is_err(), "{heading}");
-                    assert_eq!(heading.contains("CHANGED"), is_listed && changed.is_some(), "{heading}");
-                    assert_eq!(heading.contains("unchanged"), findings.standing() == Standing::Unchanged, "{heading}");
-                    assert_eq!(findings.standing() == Standing::OffTheList, !is_listed);
-                    headings.insert(heading);
-                }
-            }
-        }
-        // Each ground has its own words.
-        assert_eq!(headings.len(), (6 + 4) * 6);
-    }
 }

@@ -1,5 +1,6 @@
 //! The labelled values of a subject and of an exhibit, in English.
 
+use comity_core::citation::citation;
 use comity_core::code::ToArgument;
 use comity_core::contact::Contact;
 use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
@@ -7,7 +8,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::list::Measure;
 use comity_core::marking::Handling;
 use comity_core::network::Tie;
-use comity_core::proposal::{PublicPart, Reliability, SubjectEvent};
+use comity_core::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};
 use comity_core::subject::{Identifier, Name, NameKind, NameQuality, Subject, state_name};
 use comity_core::whole_text::{Detail, MergedDetail};
 use comity_core::{MemberId, Timestamp};
@@ -44,8 +45,8 @@ impl Facts {
         facts.add("Position", &subject.positions);
         facts.lines("Identifiers", subject.identifiers.iter().map(identifier_parts));
         facts.add("Addresses", subject.addresses.iter().map(|address| address.one_line()));
-        facts.add("On official lists", &subject.source_records);
-        facts.add("Involvement", &text.involvement);
+        facts.add("On official lists", subject.source_records.iter().map(citation));
+        facts.add("Involvement", text.involvement.iter().map(|involvement| involvement_in_words(*involvement)));
         facts.add("Statement of case", [&text.statement_of_case]);
         facts.add("Its language", &text.language);
         for it in &text.translations {
@@ -81,10 +82,10 @@ impl Facts {
         facts.add("Name", names.iter().filter(|name| name.kind == NameKind::Primary).map(|name| &name.full));
         facts.0.extend(Self::of_entry(text).0);
         facts.add("Gender", gender);
-        facts.add("Contact details", contacts.iter().map(|it| plainly(&json!(it))));
-        facts.add("Programmes", programmes.iter().map(|it| plainly(&json!(it))));
+        facts.add("Contact details", contacts.iter().map(|it| format!("{}: {}", words(&it.kind), it.value)));
+        facts.add("Programmes", programmes.iter().map(|it| format!("{}, a programme of {}", it.code, it.authority)));
         facts.add("Ship or aircraft", craft.iter().map(|it| plainly(&json!(it))));
-        facts.add("Measures sought", text.measures.iter().map(|it| plainly(&json!(it))));
+        facts.add("Measures sought", text.measures.iter().map(|it| plainly(&json!(it)).replace('_', " ")));
         facts
     }
 
@@ -105,7 +106,9 @@ impl Facts {
 
     pub(crate) fn of_fields(fields: &[(&'static str, Vec<String>)]) -> Self {
         let mut facts = Self::default();
-        fields.iter().for_each(|(label, lines)| facts.add(label, lines));
+        for (label, lines) in fields {
+            facts.add(if *label == "sha256" { "SHA-256" } else { label }, lines);
+        }
         facts
     }
 
@@ -158,6 +161,19 @@ impl Facts {
             }
         }
         facts
+    }
+}
+
+const fn involvement_in_words(involvement: Involvement) -> &'static str {
+    match involvement {
+        Involvement::Develops => "Development of chemical weapons",
+        Involvement::Produces => "Production of chemical weapons",
+        Involvement::Acquires => "Acquisition of chemical weapons, or of the means to produce them",
+        Involvement::Stockpiles => "Stockpiling of chemical weapons",
+        Involvement::Transfers => "Transfer of chemical weapons",
+        Involvement::Uses => "Use of chemical weapons, or preparations for it",
+        Involvement::Assists => "Assisting or encouraging activities with chemical weapons",
+        Involvement::Associated => "Association with those involved in chemical weapons",
     }
 }
 

@@ -14,6 +14,7 @@ mod facts;
 mod files;
 mod history;
 mod index;
+mod list_report;
 mod replay;
 mod report;
 #[cfg(test)]
@@ -31,6 +32,7 @@ pub use self::dossier::Dossier;
 pub use self::exhibit::{Exhibit, is_ending, material_path};
 pub use self::files::named_entries;
 pub use self::history::ListHistory;
+pub use self::list_report::ListReport;
 pub use self::report::{ChangeRow, Report, Verdict};
 pub use self::verify::{Signed, Unproven};
 pub use self::zip_layout::Ambiguity;

@@ -27,7 +27,7 @@ pub struct ChangeRow {
     pub after: Vec<String>,
 }
 
-/// What the reader is told of a proven dossier.
+/// What the reader is told of a proven dossier or list.
 #[derive(Debug, Default)]
 pub struct Verdict {
     pub heading: String,
@@ -35,6 +35,18 @@ pub struct Verdict {
     pub fields: Vec<(&'static str, Vec<String>)>,
     pub changes: Vec<ChangeRow>,
     pub checked: Vec<(&'static str, Vec<String>)>,
+}
+
+impl Verdict {
+    /// When and with what it was checked.
+    pub(crate) fn check(&self, genesis: &Genesis, now: Timestamp) -> Facts {
+        let mut facts = Facts::default();
+        facts.add("Time", [format!("{}, by the clock of the computer that checked", time(&now))]);
+        facts.add("Program", [concat!("comity ", env!("CARGO_PKG_VERSION"))]);
+        facts.add("Genesis", [genesis.document().name.clone(), format!("SHA-256 {}", genesis.federation())]);
+        facts.0.extend(Facts::of_fields(&self.checked).0);
+        facts
+    }
 }
 
 /// A dossier that is proven, with all that its check has used.
@@ -45,6 +57,8 @@ pub struct Report<'a> {
     /// The dossier's own proof.
     pub proof: &'a VerifiedList,
     pub newer: Option<&'a VerifiedList>,
+    /// Whether `newer` is later than the proof, so that it could show a change.
+    pub is_later: bool,
     pub now: Timestamp,
 }
 
@@ -55,6 +69,7 @@ struct Page<'a> {
     signed: &'a Signed,
     sender: String,
     has_newer_list: bool,
+    is_later: bool,
     entry: ProvenEntry,
     exhibits: Vec<Exhibit>,
     /// Material, and exhibits that cannot be read.
@@ -97,10 +112,11 @@ impl Report<'_> {
             signed: self.signed,
             sender: state(self.signed.statement.member),
             has_newer_list: self.newer.is_some(),
+            is_later: self.is_later,
             entry: self.entry(),
             exhibits,
             other_files,
-            check: self.check(),
+            check: self.verdict.check(self.genesis, self.now),
         };
         page.render()
     }
@@ -142,15 +158,6 @@ impl Report<'_> {
                 .collect(),
             id,
         }
-    }
-
-    fn check(&self) -> Facts {
-        let mut facts = Facts::default();
-        facts.add("Time", [format!("{}, by the clock of the computer that checked", time(&self.now))]);
-        facts.add("Program", [concat!("comity ", env!("CARGO_PKG_VERSION"))]);
-        facts.add("Genesis", [self.genesis.document().name.clone(), format!("SHA-256 {}", self.genesis.federation())]);
-        facts.0.extend(Facts::of_fields(&self.verdict.checked).0);
-        facts
     }
 }
 

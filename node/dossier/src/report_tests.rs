@@ -13,7 +13,15 @@ fn report(then: &History, now: Option<&History>, files: &Files, verdict: Verdict
     let newer = now.map(proven);
     let genesis = &then.federation.genesis;
     let now = then.state.list_time();
-    let report = Report { verdict, signed: &signed, genesis, proof: &proof, newer: newer.as_ref(), now };
+    let report = Report {
+        verdict,
+        signed: &signed,
+        genesis,
+        proof: &proof,
+        newer: newer.as_ref(),
+        is_later: newer.is_some(),
+        now,
+    };
     report.to_html(|name| files.get(name).cloned()).unwrap()
 }
 

@@ -86,8 +86,12 @@ fn messages<'a>(changes: impl IntoIterator<Item = &'a Value>) -> Vec<String> {
 async fn of_prosecutor(setup: &Setup) -> Vec<String> {
     let [dossier, genesis] = ["dossier", "genesis.json"].map(|name| setup.file_at(name).display().to_string());
     let list = setup.export("FR", "proof.json", &[]).await;
-    let verified = ok(setup, &format!("dossier verify {dossier} --genesis {genesis} --list {list}")).await;
-    messages(verified["changes"].as_array().unwrap())
+    let verify = ["dossier", "verify", &dossier, "--genesis", &genesis, "--list", &list, "-o", "json"];
+    let answer = setup.run("FR", Operator, &verify).await;
+    let verified: Value = serde_json::from_str(&answer.out).unwrap_or_else(|_| panic!("{}", answer.err));
+    let changes = messages(verified["changes"].as_array().unwrap());
+    assert_eq!(answer.exit.code() == 9, !changes.is_empty(), "{changes:?}: {}", answer.err);
+    changes
 }
 
 async fn untold(setup: &Setup) -> Vec<String> {

@@ -183,10 +183,10 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
 
     let genesis = path(&setup, "genesis.json");
     let verify = ["dossier", "verify", &dir, "--genesis", &genesis];
-    assert!(setup.read("CA", Operator, &verify).await.contains("UNCHECKED"));
+    assert!(setup.run("CA", Operator, &verify).await.out.contains("UNCHECKED"));
     let [report, inside, unproven] = ["report.html", "dossier/report.html", "none.html"].map(|it| path(&setup, it));
     let with_report = |report| [&verify[..], &["--report", report]].concat();
-    setup.ok("CA", Operator, &with_report(&report)).await;
+    setup.verdict(Exit::Incomplete, "CA", Operator, &with_report(&report)).await;
     let printed = fs::read_to_string(&report).unwrap();
     assert!(printed.contains("هجوم تل بان") && printed.contains("material/002/") && !printed.contains("cannot read"));
     setup.refused(Exit::Error, "CA", Operator, &with_report(&report), &["already exists"]).await;
@@ -218,12 +218,12 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
     let verify = [&verify[..], &["--list", &list]].concat();
     setup.approved("FR", Admin, &["member", "rotate-keys", "--node", "--dir", &keys]).await;
     publish(&setup, &list).await;
-    assert_eq!(setup.ok("CA", Operator, &verify).await["newer_list"]["key"], "rotated");
+    assert_eq!(setup.verdict(Exit::Incomplete, "CA", Operator, &verify).await["newer_list"]["key"], "rotated");
     let recovery = format!("{keys}/signing-recovery.key");
     setup.ok("FR", Admin, &["member", "revoke-keys", "--node", "--yes", "--recovery-key", &recovery]).await;
     publish(&setup, &list).await;
     setup.refused(Exit::VerificationFailed, "CA", Operator, &verify, &["has revoked the key"]).await;
-    setup.ok("CA", Operator, &verify[..5]).await;
+    setup.verdict(Exit::Incomplete, "CA", Operator, &verify[..5]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -243,7 +243,7 @@ async fn a_dossier_is_not_proven_by_a_list_in_which_its_member_is_suspended() {
     }
     publish(&setup, &list).await;
     let verify = ["dossier", "verify", &dir, "--genesis", &genesis, "--list", &list];
-    setup.ok("CA", Operator, &verify[..5]).await;
+    setup.verdict(Exit::Incomplete, "CA", Operator, &verify[..5]).await;
     setup.refused(Exit::VerificationFailed, "CA", Operator, &verify, &["is suspended"]).await;
 }
 

@@ -235,6 +235,9 @@ fn assert_search_finds(browser: &mut Browser, base: &str, ada: &str) {
         ("2345-a", ada),
         ("Passeport N0000012", "entry/CW-2026-0013.html"),
         (" cw-2026-0008 ", "entry/CW-2026-0008.html"),
+        ("CW-2026-8", "entry/CW-2026-0008.html"),
+        ("2026-0013", "entry/CW-2026-0013.html"),
+        ("Colonel Pickwick", ""),
         ("no such name", ""),
         ("Barr Carr", ""),
     ] {
@@ -266,7 +269,9 @@ fn assert_spellings_and_births_are_found(browser: &mut Browser) {
         ("Choi Ha-eun, Choe Ha Un", "최 하은"),
         ("IMO9074729", "Sea Star"),
         // Additional words that the list does not have do not prevent a match.
-        ("General Amjad Abbas, Amjad Mustafa Abbas, M/V Sea Star", "seuls certains mots correspondent"),
+        ("General Amjad Abbas, Amjad Mustafa Abbas, M/V Sea Star", "correspondance partielle"),
+        ("Colonel Chevtchenko, Anwar Shevchenko, Shevchenko Trading Ltd, Dr Shevhcenko, Shevchento", "Шевченко"),
+        ("Anwar Shevchenko, Shevchento", "correspondance partielle"),
         ("Chevtchenko 1980, Chevtchenko 13.04.1980, Chevtchenko 13 avril 1980", "CW-2026-0031 · 13 avril 1980"),
         // Another year of birth does not prevent a match.
         ("Amjad Abbas 1962, Amjad Abbas 1930", "vers 1961"),

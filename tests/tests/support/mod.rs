@@ -262,6 +262,13 @@ impl Setup {
         answer
     }
 
+    /// Runs a check that answers also if it ends with an exit code other than 0.
+    pub async fn verdict(&self, exit: Exit, member: &str, role: Role, arguments: &[&str]) -> Value {
+        let answer = self.run(member, role, &[arguments, &["-o", "json"]].concat()).await;
+        assert_eq!(answer.exit, exit, "{arguments:?}: {}{}", answer.out, answer.err);
+        serde_json::from_str(&answer.out).unwrap()
+    }
+
     /// Runs a command that must end with this exit code, and whose error must contain these words.
     pub async fn refused(&self, exit: Exit, member: &str, role: Role, arguments: &[&str], words: &[&str]) -> String {
         let answer = self.run(member, role, arguments).await;

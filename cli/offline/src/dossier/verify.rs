@@ -1,15 +1,14 @@
 //! `comity dossier verify`.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use comity_system::file;
 use comity_system::roster_files::read_genesis;
-use comity_verdict::{ProvenDossier, Received};
+use comity_verdict::{ProvenDossier, Received, TodaysList};
 
 use crate::failure::Failure;
-use crate::known_voters::{ComparedOption, OlderOption};
+use crate::known_voters::{ComparedOption, MaxAgeOption, OlderOption};
 use crate::list::{ProvenEntries, accept_as_current};
 use crate::local_time::local_core;
 use crate::page::{Page, table};
@@ -33,11 +32,15 @@ pub struct VerifyOptions {
     compared: ComparedOption,
     #[command(flatten)]
     older: OlderOption,
+    #[command(flatten)]
+    max_age: MaxAgeOption,
 }
 
 pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<(), Failure> {
-    let VerifyOptions { dir, genesis: genesis_file, list, report, compared, older } = options;
-    report.iter().try_for_each(|report| ensure_free(report, dir, list.as_deref()))?;
+    let VerifyOptions { dir, genesis: genesis_file, list, report, compared, older, max_age } = options;
+    if let Some(report) = report {
+        verdicts::ensure_free(report, list.as_deref().into_iter().chain([dir.as_path()]))?;
+    }
     let genesis = Arc::new(read_genesis(genesis_file)?);
     let received = Received::open(dir, |delivery| intake::checked(session.output, dir, delivery))?;
     let signed = received.signed(&genesis)?;
@@ -52,16 +55,16 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         if let Some(warning) = entries.warning(list) {
             session.output.note(&format!("warning: {warning}"));
         }
-        accept_as_current(session, list, &entries, *older).map(|()| entries)
+        accept_as_current(session, list, (&entries, &known), *older)?;
+        let doubts = max_age.standing(entries.proven().list(), &known).doubts;
+        Ok::<_, Failure>((entries, doubts))
     };
     let newer = list.as_ref().map(&mut current).transpose()?;
-    let newer = newer.as_ref().map(ProvenEntries::proven);
+    let newer = newer.as_ref().map(|(entries, doubts)| TodaysList { proven: entries.proven(), doubts });
     let known = compared.known(session, (&genesis, genesis_file), dir)?;
     let dossier = ProvenDossier::new(&received, &signed, &genesis, known, newer, comity_system::now())?;
     if let Some(path) = report {
-        // The report contains the exhibits, which may be classified, so only its owner may read the file.
-        file::write(path, dossier.report(verdicts::advised)?.as_bytes(), file::PRIVATE)
-            .map_err(|error| Failure::error(format!("{}: cannot be written: {error}", path.display())))?;
+        verdicts::write_report(session.output, path, &dossier.report(verdicts::advised)?)?;
     }
     session.output.show(&dossier, |style| {
         let mut page = Page::new(style);
@@ -78,27 +81,11 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         dossier.checked(local_core).into_iter().for_each(|(label, lines)| page.fields(label, lines));
         page.finish()
     })?;
+    let message = format!("{}: {}", dir.display(), dossier.heading(local_core));
+    let advice = dossier.advice();
     verdicts::note(session.output, dossier.caveats);
-    session.output.note(&match report {
-        Some(path) => format!("the report is in {}: open it in a browser to print it", path.display()),
-        None => "for a report to print, add  --report FILE.html".to_owned(),
-    });
-    Ok(())
-}
-
-/// Refuses to replace a file, which may be a report on a court's file, and to write into the dossier, which would then
-/// no longer be proven.
-fn ensure_free(report: &Path, dossier: &Path, list: Option<&Path>) -> Result<(), Failure> {
-    let refused = |problem: &str| Failure::error(format!("{}: {problem}", report.display()));
-    if report.symlink_metadata().is_ok() {
-        return Err(refused("already exists, and was not changed").next("give --report another name"));
+    if report.is_none() {
+        session.output.note("for a report to print, add  --report FILE.html");
     }
-    let folder = file::folder_of(report).canonicalize();
-    let folder = folder.map_err(|error| refused(&format!("its folder cannot be opened: {error}")))?;
-    let mut proven = list.into_iter().chain([dossier]).filter_map(|path| path.canonicalize().ok());
-    if proven.any(|proven| folder.starts_with(proven)) {
-        let problem = "it is inside a folder that is being checked, which would then fail every later check";
-        return Err(refused(problem).next("give --report a file beside that folder"));
-    }
-    Ok(())
+    verdicts::ensure_reliable(dossier.verdict, message, advice)
 }

@@ -1,5 +1,5 @@
-//! Remembers which editions of a list this machine has verified, so that a mirror cannot go back to an older edition,
-//! whose pages are not proven.
+//! Remembers which editions of a list this machine has verified, so that a mirror cannot go back to older data
+//! files, which say less.
 //!
 //! Each is an empty file, `verified-editions/FEDERATION/edition-6-at-14` in the state folder. No file is ever changed, so
 //! commands that run at the same time lose nothing.
@@ -23,7 +23,7 @@ pub(super) fn check_and_remember(
     folder: &VerifiedFolder,
 ) -> Result<(), Failure> {
     let index = &folder.index;
-    let found = Seen { edition: index.edition_number(), position: index.size };
+    let found = Seen { edition: index.edition_of_files(), position: index.size };
     let newer = session.state_folder().and_then(|state| {
         let memory = state.join("verified-editions").join(index.federation.to_string());
         found.remember_unless_older(&memory).map_err(|error| Failure::error(format!("{}: {error}", memory.display())))

@@ -1,10 +1,13 @@
 //! `comity list verify`: verifies an exported file or a published folder offline, using only the genesis.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use clap::Args;
 use comity_core::counted;
-use comity_core::export::{KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList};
+use comity_core::export::{
+    Known, KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
+};
 use comity_core::genesis::Genesis;
 use comity_core::list::ShownMeasure;
 use comity_core::network::Network;
@@ -12,7 +15,8 @@ use comity_core::whole_text::MergedDetail;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};
 use comity_system::roster_files::read_genesis;
-use comity_verdict::list as verdict;
+use comity_verdict::list::{self as verdict, CheckedList};
+use comity_verdict::{Field, ListDoubt, ListStanding, Tone};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -20,58 +24,124 @@ use super::editions;
 use super::proven::{ProvenEntries, proven_file, proven_folder};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::known_voters::{self, ComparedOption, OlderOption};
+use crate::known_voters::{self, ComparedOption, MaxAgeOption, OlderOption};
 use crate::local_time::{day_of, local_core};
 use crate::member_codes::codes_in_cell;
 use crate::page::{Page, Style, clean, table};
 use crate::session::Session;
 use crate::subject_page::{in_one_line, tie, whole_subject};
+use crate::verdicts;
 
 /// How many are shown without `--all`: about one screen.
 const SHOWN_MAX: usize = 20;
 
-pub(crate) fn run(
-    session: &mut Session<'_>,
-    file: &Path,
-    genesis_path: &Path,
-    compared: &ComparedOption,
+#[derive(Debug, Clone, Args)]
+pub struct VerifyOptions {
+    /// The exported list, or the folder
+    file: PathBuf,
+    /// The federation's genesis file, which is the only thing that is trusted
+    #[arg(long, value_name = "FILE")]
+    genesis: PathBuf,
+    /// Show every entry and its whole subject, however many there are
+    #[arg(long)]
     all: bool,
+    /// Exit with code 8 unless the folder has a site whose pages are proven
+    #[arg(long)]
     require_pages: bool,
-) -> Result<(), Failure> {
-    let genesis = Arc::new(read_genesis(genesis_path)?);
-    let shown = if all { usize::MAX } else { SHOWN_MAX };
+    /// You use only the data files, so pages that this version cannot prove do not matter
+    #[arg(long, conflicts_with = "require_pages")]
+    files_only: bool,
+    /// Write a new HTML file for printing, with the verdict, who cosigned, and the entries
+    #[arg(long, value_name = "FILE")]
+    report: Option<PathBuf>,
+    #[command(flatten)]
+    compared: ComparedOption,
+    #[command(flatten)]
+    older: OlderOption,
+    #[command(flatten)]
+    max_age: MaxAgeOption,
+}
+
+pub(crate) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<(), Failure> {
+    let file = options.file.as_path();
+    options.report.iter().try_for_each(|report| verdicts::ensure_free(report, [file]))?;
+    let genesis = Arc::new(read_genesis(&options.genesis)?);
     session.output.working("verifying the list");
-    let known = compared.known(session, (&genesis, genesis_path), file)?;
+    let known = options.compared.known(session, (&genesis, &options.genesis), file)?;
     if file.is_dir() {
         let folder = proven_folder(file, &genesis, &known)?;
-        accept_folder(session, file, &folder, require_pages)?;
-        known_voters::warn_if_old(session.output, file, folder.proven.list());
-        let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
-        (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
-        return session.output.show(&view, |style| page(style, &genesis, folder.proven.list(), &view, shown));
+        options.older.check(file, folder.proven.list(), &known)?;
+        accept_folder(session, file, &folder, options.require_pages)?;
+        return show(session, options, (&genesis, &known), folder.proven.list(), Some(&folder));
     }
     let verified = proven_file(file, &genesis, &known)?;
-    if require_pages {
+    if options.require_pages {
         let message = format!("{}: NOT PROVEN: pages are required, and an exported list has none", file.display());
         return Err(
             Failure::new(Exit::VerificationFailed, message).next("name the whole folder, or leave out --require-pages")
         );
     }
+    options.older.check(file, &verified, &known)?;
     known_voters::warn(session.output, file, &verified);
-    known_voters::warn_if_old(session.output, file, &verified);
     known_voters::remember(session, &genesis, &verified);
-    let view = VerifiedView::new(&verified, &genesis, None);
-    session.output.show(&view, |style| page(style, &genesis, &verified, &view, shown))
+    show(session, options, (&genesis, &known), &verified, None)
+}
+
+/// Shows the verdict on a proven list, writes its report, and ends with its exit code.
+fn show(
+    session: &mut Session<'_>,
+    options: &VerifyOptions,
+    (genesis, known): (&Genesis, &Known),
+    list: &VerifiedList,
+    folder: Option<&VerifiedFolder>,
+) -> Result<(), Failure> {
+    let mut standing = options.max_age.standing(list, known);
+    if folder.is_some_and(|folder| folder.pages > 0 && !folder.pages_proven) && !options.files_only {
+        standing.doubts.push(ListDoubt::UnprovenPages);
+    }
+    if let Some(path) = &options.report {
+        let only_proof = || vec![("files", vec!["only the list's proof was checked".to_owned()])];
+        let files = folder.map_or_else(only_proof, folder_fields);
+        let checked = CheckedList { list, genesis, standing: &standing, files, now: comity_system::now() };
+        verdicts::write_report(session.output, path, &checked.report(verdicts::advised)?)?;
+    }
+    let view = VerifiedView::new(list, genesis, folder, &standing);
+    let shown = if options.all { usize::MAX } else { SHOWN_MAX };
+    session.output.show(&view, |style| {
+        let mut page = Page::new(style);
+        page.heading(&standing.heading(genesis));
+        let of_list = verdict::fields(list, genesis, comity_system::now(), local_core);
+        for (label, lines) in [of_list, view.command_fields(), folder.map(folder_fields).unwrap_or_default()].concat() {
+            page.fields(label, lines);
+        }
+        page.finish() + "\n" + &entries_page(style, list, &view, shown)
+    })?;
+    known_voters::ensure_confirmed(session.output, &options.file, &standing, "")
+}
+
+/// What was checked of a folder's other files.
+fn folder_fields(folder: &VerifiedFolder) -> Vec<Field> {
+    let files = counted(folder.index.files.len() + 1, "file");
+    let deltas = counted(folder.index.deltas.len(), "delta");
+    let site = match (folder.pages, folder.pages_proven) {
+        (0, _) => None,
+        (pages, true) => Some(format!("{pages} files: each is what follows from the proof")),
+        (pages, false) => Some(format!("{pages} files of another version are UNCHECKED: nobody signs pages.sha256")),
+    };
+    vec![
+        ("folder", vec![format!("{files} and {deltas}: each is what follows from the proof")]),
+        ("site", site.into_iter().collect()),
+    ]
 }
 
 /// Takes proven entries as today's list, and remembers them.
 pub fn accept_as_current(
     session: &mut Session<'_>,
     dir: &Path,
-    entries: &ProvenEntries,
+    (entries, known): (&ProvenEntries, &Known),
     older: OlderOption,
 ) -> Result<(), Failure> {
-    older.check(dir, entries.proven().list())?;
+    older.check(dir, entries.proven().list(), known)?;
     match entries {
         ProvenEntries::Folder(folder) => accept_folder(session, dir, folder, false),
         ProvenEntries::OnlyProof(proven, _) => {
@@ -109,56 +179,14 @@ fn unproven_pages(dir: &Path, folder: &VerifiedFolder) -> Failure {
             "fetch a folder with the site, or leave out --require-pages",
         ),
         _ => (
-            format!(
-                "its pages are not proven: they are of edition {}, which this version does not make",
-                folder.index.edition_number()
-            ),
+            "its pages are not proven, because another version made them".to_owned(),
             "fetch a newer folder from a member, or verify this one with the version that published it",
         ),
     };
     Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {problem}", dir.display())).next(next)
 }
 
-fn page(style: &Style, genesis: &Genesis, verified: &VerifiedList, view: &VerifiedView, shown: usize) -> String {
-    let mut page = Page::new(style);
-    let pages = view.pages.unwrap_or_default();
-    let has_unproven_pages = pages > 0 && view.pages_proven != Some(true);
-    let but = if has_unproven_pages { ", but its pages are not proven" } else { "" };
-    page.heading(&format!("{}{but}", verdict::heading(genesis)));
-    for (label, lines) in verdict::fields(verified, genesis, comity_system::now(), local_core) {
-        page.fields(label, lines);
-    }
-    page.field(
-        "commands",
-        match (view.replayed_commands, view.state_commands) {
-            (Some(commands), Some(before)) => {
-                format!("{commands} replayed, after a cosigned state that replaces the first {before}")
-            }
-            (Some(commands), None) => {
-                format!("{commands}, all replayed: they lead to these publications and no others")
-            }
-            (None, _) => "not in this file: the decisions were not replayed (comity list export --commands)".to_owned(),
-        },
-    );
-    if let Some(commands) = view.compared_state_commands {
-        page.field("cosigned state", format!("it is the result of the first {commands} commands"));
-    }
-    if let Some(index) = &view.folder {
-        let (files, deltas) = (index.files.len() + 1, index.deltas.len());
-        page.field(
-            "folder",
-            format!("{} and {}: each is what follows from the proof", counted(files, "file"), counted(deltas, "delta")),
-        );
-        if has_unproven_pages {
-            let edition = index.edition_number();
-            page.field(
-                "site",
-                format!("{pages} files of the older edition {edition}: they match pages.sha256, which nobody signs"),
-            );
-        } else if pages > 0 {
-            page.field("site", format!("{pages} files: each is what follows from the proof"));
-        }
-    }
+fn entries_page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usize) -> String {
     let entries = || view.entries.iter().zip(verified.list.entries()).take(shown);
     let rows = entries().map(|(entry, proved)| {
         vec![
@@ -172,10 +200,8 @@ fn page(style: &Style, genesis: &Genesis, verified: &VerifiedList, view: &Verifi
             day_of(&local_core(proved.list_time)),
         ]
     });
-    let mut text = page.finish();
-    text.push('\n');
     let headings = ["SUBJECT", "ENTRY", "STATUS", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];
-    text.push_str(&table(style, &headings, rows.collect()));
+    let mut text = table(style, &headings, rows.collect());
     if view.entries.len() > shown {
         text.push_str(&format!(
             "\n\nand {} more, verified like these: --all shows every one",
@@ -204,7 +230,10 @@ fn page(style: &Style, genesis: &Genesis, verified: &VerifiedList, view: &Verifi
 /// What was proved, as `-o json` writes it.
 #[derive(Debug, Clone, Serialize)]
 struct VerifiedView {
+    /// Whether it is authentic. `verdict` says whether it can be relied on.
     proven: bool,
+    verdict: Tone,
+    doubts: Vec<ListDoubt>,
     federation: String,
     name: String,
     size: u64,
@@ -309,7 +338,26 @@ impl EntryView {
 }
 
 impl VerifiedView {
-    fn new(verified: &VerifiedList, genesis: &Genesis, folder: Option<Index>) -> Self {
+    fn command_fields(&self) -> Vec<Field> {
+        let commands = match (self.replayed_commands, self.state_commands) {
+            (Some(commands), Some(before)) => {
+                format!("{commands} replayed, after a cosigned state that replaces the first {before}")
+            }
+            (Some(commands), None) => {
+                format!("{commands}, all replayed: they lead to these publications and no others")
+            }
+            (None, _) => "not in this file: the decisions were not replayed (comity list export --commands)".to_owned(),
+        };
+        let state = self.compared_state_commands.map(|count| format!("it is the result of the first {count} commands"));
+        vec![("commands", vec![commands]), ("cosigned state", state.into_iter().collect())]
+    }
+
+    fn new(
+        verified: &VerifiedList,
+        genesis: &Genesis,
+        folder: Option<&VerifiedFolder>,
+        standing: &ListStanding,
+    ) -> Self {
         let members = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
         let (state_commands, compared_state_commands) = match verified.state_use {
             Some(StateUse::StartedFrom(commands)) => (Some(commands), None),
@@ -318,6 +366,8 @@ impl VerifiedView {
         };
         Self {
             proven: true,
+            verdict: standing.tone(),
+            doubts: standing.doubts.clone(),
             federation: genesis.federation().to_string(),
             name: genesis.document().name.clone(),
             size: verified.size,
@@ -335,9 +385,9 @@ impl VerifiedView {
             compared_state_commands,
             entries: verified.list.entries().map(EntryView::new).collect(),
             withheld: verified.list.withheld().map(ToString::to_string).collect(),
-            folder,
-            pages: None,
-            pages_proven: None,
+            folder: folder.map(|folder| folder.index.clone()),
+            pages: folder.map(|folder| folder.pages),
+            pages_proven: folder.map(|folder| folder.pages_proven),
         }
     }
 }

@@ -70,12 +70,13 @@ impl ListOptions {
         &self,
         session: &mut Session<'_>,
         now: Timestamp,
-        accept: impl FnOnce(&mut Session<'_>, &Path, &ProvenEntries) -> Result<(), Failure>,
+        accept: impl FnOnce(&mut Session<'_>, &Path, (&ProvenEntries, &Known)) -> Result<(), Failure>,
     ) -> Result<Vec<List>, Failure> {
         let mut agreed = None;
         if let Some(folder) = self.folder()? {
-            let entries = ProvenEntries::of(&folder.dir, &folder.genesis, &folder.known(session)?)?;
-            accept(session, &folder.dir, &entries)?;
+            let known = folder.known(session)?;
+            let entries = ProvenEntries::of(&folder.dir, &folder.genesis, &known)?;
+            accept(session, &folder.dir, (&entries, &known))?;
             entries.warning(&folder.dir).iter().for_each(|warning| session.output.note(&format!("warning: {warning}")));
             agreed = Some(List::agreed(entries.proven(), now));
         }

@@ -80,7 +80,7 @@ fn find(options: &RenewOptions, receipts: &Receipts, session: &mut Session<'_>) 
     let settings = with_defaults(options.file.settings()?, run.file);
     let customers = options.customers.open(&settings, None, session.output)?;
     session.output.working("reading the lists");
-    let lists = options.lists.read(session, run.at, |session, dir, entries| {
+    let lists = options.lists.read(session, run.at, |session, dir, (entries, _)| {
         known_voters::warn(session.output, dir, entries.proven().list());
         Ok(())
     })?;

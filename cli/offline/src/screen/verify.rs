@@ -73,7 +73,7 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     session.output.working("reading the lists");
     // The folder may be older than what this machine has verified since, so it is not compared with later editions.
     let mut older_list = None;
-    let lists = options.lists.read(session, run.at, |session, dir, entries| {
+    let lists = options.lists.read(session, run.at, |session, dir, (entries, _)| {
         known_voters::warn(session.output, dir, entries.proven().list());
         older_list.clone_from(&entries.proven().list().older);
         Ok(())

@@ -112,13 +112,15 @@ impl Source {
         };
         match self.clone() {
             Self::Folder(folder, older) => {
-                let (known, dir) = (folder.known(session)?, folder.dir.clone());
-                let entries = off_thread(move || ProvenEntries::of(&folder.dir, &folder.genesis, &known)).await??;
+                let known = folder.known(session)?;
+                let dir = folder.dir.clone();
+                let prove = move || ProvenEntries::of(&folder.dir, &folder.genesis, &known).map(|it| (it, known));
+                let (entries, known) = off_thread(prove).await??;
                 if served.is_some_and(|(served, _)| !continues(entries.proven(), &served.info.content)) {
                     return Err(refused(&dir, "is older, or has another history"));
                 }
                 session.output.record_notes();
-                let accepted = accept_as_current(session, &dir, &entries, older);
+                let accepted = accept_as_current(session, &dir, (&entries, &known), older);
                 entries.warning(&dir).iter().for_each(|warning| session.output.note(&format!("warning: {warning}")));
                 let about_proof = session.output.recorded_notes();
                 accepted?;

@@ -18,7 +18,7 @@ use super::reasons::Reasons;
 use super::sorted::Site;
 use super::ties::Ties;
 use super::words::Language;
-use crate::agreement::not_objecting;
+use crate::agreement::{Others, not_objecting};
 use crate::proven::Standing;
 
 #[derive(Template)]
@@ -119,6 +119,11 @@ impl<'a> EntryPage<'a> {
         decided.add(words.proposed_by, [Value::own(language.member(entry.proposer))]);
         decided.add(words.consented, members(&entry.consents));
         decided.add(words.no_objection, members(&not_objecting(standing)));
+        let others = Others::of(entry);
+        let mut not_consenting = members(&others.not_consenting);
+        let last = not_consenting.pop().map(|last| last.noted(words.not_consented_note));
+        decided.add(words.not_consented, not_consenting.into_iter().chain(last));
+        decided.add(words.absent, members(&others.absent));
         decided.add(
             words.asked_of_members,
             part.measures.iter().map(|sought| match &sought.note {

@@ -152,7 +152,7 @@ impl Site<'_> {
         let text = match &file.content {
             Content::Fixed(text) => Ok((*text).to_owned()),
             Content::SearchIndex => Ok(search::index(self)),
-            Content::ListTime => Ok(format!("var comityListTime = \"{}\";\n", self.now)),
+            Content::ListTime => Ok(frame::list_time_script(self.now)),
             Content::ListTimeStyle => Ok(frame::list_time_style(self.now)),
             Content::Start => single::StartPage::new(self.proven.name()).render(),
             Content::Workbook(language) => {

@@ -36,9 +36,15 @@ pub(crate) struct Frame<'a> {
 pub(crate) fn list_time_style(now: Timestamp) -> String {
     let rule = |language: Language| {
         // INVARIANT: no language's words for a time hold a quotation mark or a backslash.
-        format!(".list-time:lang({})::after {{ content: \"{}\"; }}\n", language.code(), language.instant(now))
+        format!(".list-time:lang({}):empty::after {{ content: \"{}\"; }}\n", language.code(), language.instant(now))
     };
     std::iter::once("@charset \"UTF-8\";\n".to_owned()).chain(Language::ALL.map(rule)).collect()
+}
+
+/// A script with the time of the last change, also in the words of each language.
+pub(crate) fn list_time_script(now: Timestamp) -> String {
+    let in_words = Language::ALL.map(|language| format!("{}: \"{}\"", language.code(), language.instant(now)));
+    format!("var comityListTime = \"{now}\";\nvar comityListTimes = {{ {} }};\n", in_words.join(", "))
 }
 
 pub(crate) struct Link {

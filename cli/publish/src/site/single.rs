@@ -7,7 +7,7 @@ use super::frame::{Frame, Link};
 use super::history::{Event, events};
 use super::sorted::Site;
 use super::words::Language;
-use crate::files::{CONTACTS, INDEX};
+use crate::files::{CONTACTS, PROOF};
 
 /// The number of publications on a page of changes. A publication always stays on the same page.
 pub(crate) const CHANGES_ON_A_PAGE: usize = 200;
@@ -51,6 +51,14 @@ struct Section {
     steps: &'static [&'static str],
     /// Shell commands, the same in every language.
     commands: String,
+    /// A file of the published folder that its steps need.
+    file: Option<&'static str>,
+}
+
+impl Section {
+    fn new(title: &'static str, note: &'static str, steps: &'static [&'static str], commands: &str) -> Self {
+        Self { title, note, steps, commands: commands.to_owned(), file: None }
+    }
 }
 
 impl<'a> TextPage<'a> {
@@ -73,8 +81,7 @@ pub(crate) fn position<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
     // INVARIANT: no page names the cosigners. Each member has collected other signatures, and all must publish the same pages.
     facts.add(words.signed_by, list.voters.iter().map(|member| Value::own(language.member(*member))));
     facts.add(words.signers_needed, [Value::own(language.number(list.cosigners_needed as u64))]);
-    facts.add(words.confirmed, [Value::own(words.confirmed_where).leading_to(format!("../{INDEX}"))]);
-    let who = Section { title: words.who_signed, note: words.who_signed_note, steps: &[], commands: VERIFY.to_owned() };
+    let who = Section::new(words.who_signed, words.who_signed_note, &[], VERIFY);
     TextPage {
         sections: vec![who],
         facts: facts.0,
@@ -85,7 +92,7 @@ pub(crate) fn position<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
 
 pub(crate) fn data<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
     let words = frame.words;
-    let section = |title, note, commands: &str| Section { title, note, steps: &[], commands: commands.to_owned() };
+    let section = |title, note, commands: &str| Section::new(title, note, &[], commands);
     let python = "import csv\n\nwith open(\"targets.simple.csv\", encoding=\"utf-8\", newline=\"\") as table:\n    for row in csv.DictReader(table):\n        print(row[\"id\"], row[\"name\"])";
     let command_line =
         "grep -i abbas names.txt\njq -r 'select(.schema == \"Passport\") | .properties.number[]' entities.ftm.json";
@@ -118,16 +125,16 @@ fn example_number(site: &Site<'_>) -> String {
 
 pub(crate) fn check<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
     let words = frame.words;
-    let section = |title, note, steps, commands: &str| Section { title, note, steps, commands: commands.to_owned() };
     let hashes = "jq -r '(.files + .deltas)[] | \"\\(.sha256)  \\(.name)\"' index.json | sha256sum -c --quiet\nsha256sum -c --quiet pages.sha256";
     // Each block of commands begins and ends beside the folder.
     let python = "python3 docs/examples/verify_list.py list genesis.json";
     let whole = format!("sha256sum genesis.json\ncd list\n{hashes}\ncd ..\n{python}");
     let one = format!("sed -n '/^<entry id=\"{}\"/,/^<\\/entry>/p' list/list.xml", example_number(site));
     let sections = vec![
-        section(words.with_comity, "", words.with_comity_steps, VERIFY),
-        section(words.without_comity, "", words.without_comity_steps, &whole),
-        section(words.one_entry, words.one_entry_note, &[], &one),
+        Section { file: Some(PROOF), ..Section::new(words.with_checker, "", words.with_checker_steps, "") },
+        Section::new(words.with_comity, "", words.with_comity_steps, VERIFY),
+        Section::new(words.without_comity, "", words.without_comity_steps, &whole),
+        Section::new(words.one_entry, words.one_entry_note, &[], &one),
     ];
     TextPage {
         sections,

@@ -28,7 +28,7 @@ fn each_state_counts_once_for_each_listed_entry_on_which_its_measure_is_in_force
     let (table, front) = (text(&files, "en/states.html"), text(&files, "en/index.html"));
     let in_order = |page: &str, texts: &[&str]| {
         texts.iter().fold(page, |rest, text| rest.split_once(text).unwrap_or_else(|| panic!("{text} in {page}")).1);
-        assert!(!page.contains("Former"), "{page}");
+        assert!(!page.replace("Former entries are", "").contains("Former"), "{page}");
     };
     let rows = ["<td>2</td><td>✓</td><td></td><td>✓</td>", "<td>1</td><td></td><td></td><td>✓</td>"];
     in_order(&table, &["Canada", "France", "Germany", "Ada &#60;b", rows[0], "Bob", rows[1]]);

@@ -569,7 +569,7 @@ fn unknown_and_edited_files_are_detected_despite_a_bad_list_of_pages() {
         (dir.join("pages.sha256"), dir.join(format!("en/entry/{ada}.html")), dir.join("en/entry/note.html"));
     let replacing = How { replaces_edited: true, ..SITE };
     let said = fs::read_to_string(&names).unwrap();
-    let other_edition = said.replacen("edition 11", "edition 999", 1);
+    let other_edition = said.replacen("edition 12", "edition 999", 1);
     assert_ne!(other_edition, said);
     let damaged = said.replacen("  en/entry/", "  en entry/", 1);
     let edit = |path: &Path, text: &str| {

@@ -72,12 +72,15 @@ pub(super) async fn once(
         _ => Pages::AsBefore,
     };
     let before = list.checked().cloned();
+    let known = list.known().clone();
     let proven = proven(&source, genesis, list.prove(bytes))?;
     match options.from {
         Some(_) => {
+            options.older.check(&source, proven.list(), &known)?;
             known_voters::warn(session.output, &source, proven.list());
-            known_voters::warn_if_old(session.output, &source, proven.list());
             known_voters::remember(session, genesis, proven.list());
+            let standing = options.max_age.standing(proven.list(), &known);
+            known_voters::ensure_confirmed(session.output, &source, &standing, ", so nothing was published")?;
         }
         None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),
     }

@@ -4,20 +4,26 @@ use std::path::PathBuf;
 
 use clap::Args;
 use comity_offline::failure::Failure;
-use comity_offline::known_voters::ComparedOption;
+use comity_offline::known_voters::{ComparedOption, MaxAgeOption, OlderOption};
 use comity_publish::Edition;
 
 /// What is published, and how.
 #[derive(Debug, Clone, Args)]
 #[command(mut_arg("compared", |compared| compared.requires("from")))]
+#[command(mut_arg("allow_older", |older| older.requires("from")))]
+#[command(mut_arg("max_age", |max_age| max_age.requires("from")))]
 pub(crate) struct PublishOptions {
     /// The folder, which must contain nothing but the published list
     pub(super) dir: PathBuf,
-    /// Publish this export file instead of the node's list
+    /// Publish this export file instead of the node's list, if `list verify` gives exit code 0 for it
     #[arg(long, value_name = "FILE")]
     pub(super) from: Option<PathBuf>,
     #[command(flatten)]
     pub(super) compared: ComparedOption,
+    #[command(flatten)]
+    pub(super) older: OlderOption,
+    #[command(flatten)]
+    pub(super) max_age: MaxAgeOption,
     /// The genesis that the list is verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     pub(super) genesis: Option<PathBuf>,

@@ -43,7 +43,7 @@ fn a_true_a_forged_and_an_older_list_get_the_commands_verdicts() {
     page.open_with(&["public", "genesis.json", "memory.json"]);
     let said = page.comity("reader", &format!("screen --name Ada --folder public {GENESIS}"));
     assert_eq!(page.text(".bad h3").replace("/proof.json", ""), said.error());
-    let said = page.comity("reader", &format!("list verify public/proof.json {GENESIS}"));
+    let said = page.comity("reader", &format!("list verify public/proof.json {GENESIS} --allow-older"));
     assert!(in_one_line(&said.out).contains(&page.text(".bad :is(dt, dd)")), "{}", said.out);
     assert!(page.text("#obstacle").starts_with("Nobody is screened"));
 

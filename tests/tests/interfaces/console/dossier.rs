@@ -54,7 +54,7 @@ async fn a_lawyer_checks_the_material_and_downloads_a_dossier_that_verifies() {
 
     let genesis = desk.setup.file_at("genesis.json");
     let verify = ["dossier", "verify", file.to_str().unwrap(), "--genesis", genesis.to_str().unwrap()];
-    let verified = desk.setup.ok("FR", Operator, &verify).await;
+    let verified = desk.setup.verdict(comity_cli::Exit::Incomplete, "FR", Operator, &verify).await;
     desk.open("/dossiers").says(verified["sha256"].as_str().unwrap()).says("Given");
     let seen = desk.setup.ok("FR", Auditor, &["audit", "who-saw", tape["id"].as_str().unwrap()]).await;
     assert_eq!(seen["dossiers"][0]["authority"], "The prosecutor");

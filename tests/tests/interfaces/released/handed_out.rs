@@ -3,7 +3,6 @@
 
 use std::process::Command;
 
-use comity_publish::Edition;
 use jiff::SignedDuration;
 use serde_json::Value;
 
@@ -25,16 +24,19 @@ fn what_was_handed_out_stays_valid() {
             for [name, code, arguments] in questions(&release.read("handed-out/questions.tsv")) {
                 let mut command = Command::new(program());
                 command.args(["--state", "state", "-o", "json"]).args(arguments.split(' '));
+                if arguments.starts_with("list verify") {
+                    command.args(["--files-only", "--max-age", "60000"]);
+                }
                 let output = command.envs(clock.variables()).current_dir(&root).output().unwrap();
                 let case = format!("the {name} of {} after {age:#}", release.name);
                 let message = String::from_utf8_lossy(&output.stderr);
                 let mut then: Value = serde_json::from_str(&release.read(&format!("handed-out/{name}.json"))).unwrap();
                 let code = if unseal_decisions(&mut then) { "10" } else { code };
+                // Without today's list, a dossier is not confirmed.
+                let code = if arguments.starts_with("dossier verify") { "11" } else { code };
                 assert_eq!(output.status.code(), Some(code.parse().unwrap()), "{case}: {message}");
-                // Only the pages of the newest edition can be made again, and the answer must say so.
-                if then["folder"]["edition"] != Edition::NEWEST.number()
-                    && let Some(pages_proven) = then.get_mut("pages_proven")
-                {
+                // Only the pages of this version can be made again, and the answer must say so.
+                if let Some(pages_proven) = then.get_mut("pages_proven") {
                     *pages_proven = false.into();
                 }
                 // A list's age is that of the day on which it is verified.

@@ -1,4 +1,4 @@
-//! Folders that released versions published: their data is still proven, their pages only in the newest edition, and
+//! Folders that released versions published: their data is still proven, but not their pages, and
 //! today's version can update them.
 
 use std::fs;
@@ -37,7 +37,7 @@ fn released_folders_are_valid_and_can_be_updated() {
     for release in kept {
         count += 1;
         let machine = Machine::with(&release.name);
-        assert!(machine.ok("verify list").starts_with("PROVEN"), "{}", release.name);
+        assert!(machine.ok("verify list --files-only").starts_with("PROVEN"), "{}", release.name);
         let columns = || machine.read("targets.simple.csv").lines().next().unwrap().replace('"', "");
         let (before, deltas) = (columns(), changes(&machine.read("delta-1.json")));
 
@@ -71,17 +71,15 @@ fn changes(delta: &str) -> Vec<Value> {
 
 #[test]
 fn the_pages_of_an_older_edition_are_not_proven() {
-    for (release, edition, pages) in [(FIFTH, 5, 52), (SIXTH, 6, 64), (SEVENTH, 7, 64), (EIGHTH, 8, 73)] {
+    for (release, pages) in [(FIFTH, 52), (SIXTH, 64), (SEVENTH, 64), (EIGHTH, 73)] {
         let machine = Machine::with(release);
         let assert_unproven = || {
-            let said = machine.ok("verify list");
-            assert_eq!(said.lines().next().unwrap(), format!("{PROVEN}, but its pages are not proven"));
-            let site = format!("{pages} files of the older edition {edition}: they match pages.sha256");
-            assert!(flat(&said).contains(&site), "{said}");
-            let json = machine.json("verify list");
+            let (code, said, _) = machine.run(&program(), "verify list");
+            assert!(code == 11 && said.starts_with("NOT CONFIRMED"), "{said}");
+            assert!(flat(&said).contains(&format!("{pages} files of another version are UNCHECKED")), "{said}");
+            let json = machine.json("verify list --files-only");
             assert!(json["proven"] == true && json["pages"] == pages && json["pages_proven"] == false, "{json}");
-            let problem = format!("its pages are not proven: they are of edition {edition}");
-            machine.refused("verify list --require-pages", &problem);
+            machine.refused("verify list --require-pages", "its pages are not proven");
         };
         assert_unproven();
         // A mirror can change a page together with its hash.
@@ -92,16 +90,22 @@ fn the_pages_of_an_older_edition_are_not_proven() {
 
 #[test]
 #[ignore = "slow; needs xz, outside test data"]
-fn the_last_release_proves_todays_folders_and_shares_the_state_folder() {
+fn the_last_release_screens_against_todays_folders_and_shares_the_state_folder() {
     let old = released_program("comity");
     let machine = Machine::with(NINTH);
     machine.publish("files --files-only");
     machine.publish("list");
     machine.ok("verify list --require-pages");
-    for arguments in ["verify files", "verify list --require-pages", "publish list --from proof.json"] {
+    for arguments in ["verify files", "verify list/proof.json", "publish files --from proof.json"] {
         let (code, _, message) = machine.run(&old, arguments);
         assert_eq!(code, 0, "{arguments}: {message}");
     }
+    for folder in ["files", "list"] {
+        let arguments = format!("--state state screen --name Zyxwel --folder {folder} --genesis genesis.json");
+        let output = Command::new(&old).args(arguments.split(' ')).current_dir(machine.home.path()).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+    }
+    machine.ok("verify files");
 }
 
 #[test]
@@ -126,9 +130,9 @@ fn an_older_edition_is_refused_only_for_files_alone() {
         assert!(flat(&message).contains("leave out --edition"), "{message}");
     }
     assert_eq!(machine.read("index.json"), released);
-    for options in ["--edition 7", "--edition 10", "--files-only --edition 11"] {
+    for (options, edition) in [("--edition 7", 12), ("--edition 10", 12), ("--files-only --edition 11", 11)] {
         machine.publish(&format!("list {options}"));
-        assert_eq!(machine.json("verify list")["folder"]["edition"], Edition::NEWEST.number(), "{options}");
+        assert_eq!(machine.json("verify list")["folder"]["edition"], edition, "{options}");
     }
 }
 
@@ -205,7 +209,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         // Only a folder that passes is remembered.
         fs::write(machine.path("newer/more.html"), "").unwrap();
         machine.refused("verify newer", "more.html");
-        let position = &machine.json("verify list")["size"];
+        let position = &machine.json("verify list --files-only")["size"];
         fs::remove_file(machine.path("newer/more.html")).unwrap();
         machine.ok("verify newer");
         let problem = format!("edition {edition} at position {position}, and this machine has verified edition 11");
@@ -219,7 +223,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         // The list of another federation is not concerned.
         let other = Machine::with(if release == FIRST { FIFTH } else { FIRST });
         fs::rename(machine.path("state"), other.path("state")).unwrap();
-        other.ok("verify list");
+        other.ok("verify list --files-only");
     }
 }
 
@@ -227,7 +231,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
 fn a_state_folder_that_cannot_be_used_gives_a_warning() {
     let machine = Machine::with(FIFTH);
     fs::write(machine.path("state"), "not a folder").unwrap();
-    let (code, _, warning) = machine.run(&program(), "verify list");
+    let (code, _, warning) = machine.run(&program(), "verify list --files-only");
     assert!(code == 0 && warning.contains("verified editions cannot be remembered"), "{code}: {warning}");
 }
 
@@ -260,6 +264,10 @@ impl Machine {
     fn run(&self, comity: &Path, arguments: &str) -> (i32, String, String) {
         let mut command = Command::new(comity);
         command.args(["--state", "state", "list"]).args(arguments.split(' ')).args(["--genesis", "genesis.json"]);
+        // The stored lists age. The last release has no such option, and no need of it.
+        if comity == program() {
+            command.args(["--max-age", "60000"]);
+        }
         let output = command.current_dir(self.home.path()).output().unwrap();
         let text = |bytes| String::from_utf8(bytes).unwrap();
         (output.status.code().unwrap(), text(output.stdout), text(output.stderr))

@@ -17,7 +17,8 @@ fn mirror(home: &TempDir, history: &History) {
 }
 
 async fn list(home: &TempDir, options: &str) -> (Exit, Captured) {
-    let mut arguments = arguments(home, &format!("{options} --genesis ~/genesis.json --state ~/state"));
+    let any_age = if options.starts_with("verify") { " --max-age 60000" } else { "" };
+    let mut arguments = arguments(home, &format!("{options}{any_age} --genesis ~/genesis.json --state ~/state"));
     arguments[1] = "list".to_owned();
     let (mut output, captured) = Output::captured();
     (crate::run(arguments, &mut output).await, captured)
@@ -44,7 +45,7 @@ async fn an_older_list_is_refused_as_todays_and_named_as_older_in_the_past() {
     for ((exit, said), place) in [
         (screen(&home, ONE, "--allow-older -o json").await, "/screening/lists/0/older"),
         (comity(&home, &repeated).await, "/older"),
-        (list(&home, "verify ~/list -o json").await, "/older"),
+        (list(&home, "verify ~/list --allow-older -o json").await, "/older"),
     ] {
         assert!(exit == Exit::Ok && said.err().contains("is older"), "{}", said.err());
         assert_eq!(serde_json::from_str::<Value>(&said.out()).unwrap().pointer(place), Some(&older));
@@ -76,9 +77,15 @@ async fn a_starting_point_counts_beside_the_genesis_and_not_in_the_folder() {
     list_person(&mut history, "TERN, Ada");
     let start = StartingPoint::new(&history.federation.genesis, digest(&history));
     fs::write(home.path().join("genesis.json.start"), comity_core::canonical::to_vec(&start)).unwrap();
-    assert!(screen(&home, ONE, "").await.1.err().contains("ends before the starting point"));
-    let (exit, said) = list(&home, "verify ~/list").await;
-    assert!(exit == Exit::Ok && said.err().contains("rests on 3 of the 3 founders"), "{}", said.err());
+    for (exit, said) in [screen(&home, ONE, "--allow-older").await, list(&home, "verify ~/list --allow-older").await] {
+        assert!(exit == Exit::VerificationFailed && said.err().contains("ends before the starting"), "{}", said.err());
+    }
+    // Once today's list is verified, the earlier one is known to be a part of it.
+    mirror(&home, &history);
+    assert_eq!(list(&home, "verify ~/list").await.0, Exit::Ok);
+    mirror(&home, &before);
+    assert_eq!(list(&home, "verify ~/list --allow-older").await.0, Exit::Ok);
+    fs::remove_dir_all(home.path().join("state")).unwrap();
 
     mirror(&home, &history);
     for file in ["genesis.json", "genesis.json.start"] {

@@ -6,6 +6,7 @@ use super::texts::Words;
 pub(super) const WORDS: Words = Words {
     colon: ": ",
     menu: "Menu",
+    close_menu: "Close the menu",
     skip: "Skip to the content",
     pages: "Pages",
     languages: "Languages",
@@ -29,8 +30,9 @@ pub(super) const WORDS: Words = Words {
     search_loading: "The list is being read…",
     search_found: "Found:",
     search_more: "There are more: add another word.",
-    search_partly: "only some of the words fit",
-    search_nothing: "Nothing on this list matches. That does not prove that no state has a measure: the name may be written in another way, and states impose measures that are not on this list.",
+    search_partly: "only a partial match",
+    search_nothing: "Nothing on this list matches. That does not prove that no state has a measure: the name may be written in another way, and states impose measures that are not on this list. \
+        Former entries are found only by their number and primary name, even if a measure is still in force.",
     search_matched: "Matches",
     search_reasons: "In the reasons",
     search_only_reasons: "No listed name or number matches. These entries only have the words in their reasons or \
@@ -128,6 +130,9 @@ pub(super) const WORDS: Words = Words {
     decided: "Who decided it",
     proposed_by: "Proposed by",
     consented: "Agreed by vote",
+    not_consented: "Had not voted yes when the ballot closed",
+    not_consented_note: "A ballot closes as soon as enough states have voted yes. The proof does not show whether the others had voted.",
+    absent: "Absent, and not counted",
     no_objection: "Did not object (abstained or did not vote)",
     history: "History",
     by_members: "the members",
@@ -199,9 +204,7 @@ pub(super) const WORDS: Words = Words {
     signed_by: "Members whose nodes sign it",
     signers_needed: "Signatures that it needs",
     who_signed: "Who signed this copy",
-    who_signed_note: "Each member publishes the signatures that its own node has collected. This command checks those of this copy, and names the members behind “cosigned by”:",
-    confirmed: "When a node last confirmed this copy",
-    confirmed_where: "“cosigned” in index.json",
+    who_signed_note: "Each member publishes the signatures that its own node has collected. This command checks those of this copy, and says who cosigned it, and when:",
     federation: "Fingerprint of genesis.json",
     entries_listed: "Entries on the list",
     entries_left: "Entries no longer listed",
@@ -226,6 +229,12 @@ pub(super) const WORDS: Words = Words {
         proof.json. You need two more things: the genesis file of the federation, and the digest of a member’s own \
         copy of the list. Without the digest, a few founding members could forge a list for you. Ask a member state \
         for both, and take neither from here.",
+    with_checker: "In your browser",
+    with_checker_steps: &[
+        "Ask a member state for the checker, comity-checker.html, and for genesis.json and genesis.json.start. The checker is one file, and needs no installation.",
+        "Save proof.json from the link below.",
+        "Open the checker, and add the three files. “PROVEN” means that the members agreed on this list. You can then screen names against it, and save a report.",
+    ],
     with_comity: "With comity",
     with_comity_steps: &[
         "Ask a member state for genesis.json and for comity. The program is free software (Apache 2.0): you may have its source code, too.",

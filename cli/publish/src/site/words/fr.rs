@@ -6,6 +6,7 @@ use super::texts::Words;
 pub(super) const WORDS: Words = Words {
     colon: " : ",
     menu: "Menu",
+    close_menu: "Fermer le menu",
     skip: "Aller au contenu",
     pages: "Pages",
     languages: "Langues",
@@ -29,8 +30,9 @@ pub(super) const WORDS: Words = Words {
     search_loading: "Lecture de la liste…",
     search_found: "Résultats :",
     search_more: "Il y en a d’autres : ajoutez un mot.",
-    search_partly: "seuls certains mots correspondent",
-    search_nothing: "Rien ne correspond sur cette liste. Cela ne prouve pas qu’aucun État n’a pris de mesure : le nom peut s’écrire autrement, et des États prennent des mesures qui ne figurent pas sur cette liste.",
+    search_partly: "correspondance partielle seulement",
+    search_nothing: "Rien ne correspond sur cette liste. Cela ne prouve pas qu’aucun État n’a pris de mesure : le nom peut s’écrire autrement, et des États prennent des mesures qui ne figurent pas sur cette liste. \
+        Les anciennes inscriptions ne se trouvent que par leur numéro et leur nom principal, même si une mesure reste en vigueur.",
     search_matched: "Correspond à",
     search_reasons: "Dans les motifs",
     search_only_reasons: "Aucun nom ni numéro inscrit ne correspond. Ces mots figurent seulement dans les motifs ou \
@@ -129,6 +131,9 @@ pub(super) const WORDS: Words = Words {
     decided: "Qui l’a décidé",
     proposed_by: "Proposition de",
     consented: "Accord par vote",
+    not_consented: "N’avaient pas voté oui à la clôture du scrutin",
+    not_consented_note: "Un scrutin est clos dès qu’assez d’États ont voté oui. La preuve ne montre pas si les autres avaient voté.",
+    absent: "Absents, et non comptés",
     no_objection: "Sans objection (abstention ou absence de vote)",
     history: "Historique",
     by_members: "les membres",
@@ -202,9 +207,7 @@ pub(super) const WORDS: Words = Words {
     signed_by: "Membres dont les nœuds la signent",
     signers_needed: "Signatures nécessaires",
     who_signed: "Qui a signé cette copie",
-    who_signed_note: "Chaque membre publie les signatures recueillies par son propre nœud. Cette commande vérifie celles de cette copie et nomme les signataires après « cosigned by » :",
-    confirmed: "Dernière confirmation de cette copie par un nœud",
-    confirmed_where: "« cosigned » dans index.json",
+    who_signed_note: "Chaque membre publie les signatures recueillies par son propre nœud. Cette commande vérifie celles de cette copie et dit qui l’a cosignée, et quand :",
     federation: "Empreinte de genesis.json",
     entries_listed: "Inscriptions sur la liste",
     entries_left: "Inscriptions ne figurant plus sur la liste",
@@ -229,6 +232,12 @@ pub(super) const WORDS: Words = Words {
         et leurs signatures se trouvent dans proof.json. Il vous faut encore le fichier genesis de la fédération, et \
         l’empreinte (digest) de la liste que détient un membre. Sans cette empreinte, quelques membres fondateurs \
         pourraient vous présenter une fausse liste. Demandez les deux à un État membre, ne les prenez pas ici.",
+    with_checker: "Dans votre navigateur",
+    with_checker_steps: &[
+        "Demandez à un État membre le vérificateur, comity-checker.html, ainsi que genesis.json et genesis.json.start. Le vérificateur est un seul fichier, qui ne demande aucune installation.",
+        "Enregistrez proof.json à partir du lien ci-dessous.",
+        "Ouvrez le vérificateur et ajoutez les trois fichiers. « PROVEN » signifie que les membres ont approuvé cette liste. Vous pouvez ensuite y rechercher des noms et enregistrer un rapport.",
+    ],
     with_comity: "Avec comity",
     with_comity_steps: &[
         "Demandez à un État membre le fichier genesis.json et le programme comity. C’est un logiciel libre (Apache 2.0) : vous pouvez aussi en obtenir le code source.",
