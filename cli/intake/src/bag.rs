@@ -7,7 +7,7 @@ use crate::folder::{Folder, lines};
 use crate::hashing::{Algorithm, Hash};
 use crate::listing::{Line, Listing, is_within, unicode};
 use crate::report::{Problem, Warning};
-use crate::sums_format;
+use crate::sums_format::{self, SIGNATURE_ENDINGS};
 
 pub(crate) const DECLARATION: &str = "bagit.txt";
 pub(crate) const INFO: &str = "bag-info.txt";
@@ -15,8 +15,6 @@ pub(crate) const PAYLOAD: &str = "data/";
 /// The folder of a new bag that keeps the manifests and tag files that were delivered.
 pub(crate) const ORIGINAL: &str = "original/";
 const FETCH: &str = "fetch.txt";
-/// How the names of hash algorithms begin, also of those that comity cannot compute.
-const ALGORITHM_STARTS: [&str; 4] = ["sha", "md", "blake", "ripemd"];
 
 #[derive(Clone, Copy, Default)]
 struct Declaration {
@@ -36,14 +34,22 @@ fn manifest_of(name: &str) -> Option<(&'static str, &str)> {
     Some((prefix, name.strip_prefix("manifest-")?.strip_suffix(".txt").filter(|it| !it.contains('/'))?))
 }
 
-/// Whether a file beside the payload is one of BagIt's own, or a manifest that was kept when its delivery was packed.
-fn is_own_file(path: &str) -> bool {
+/// Whether a file beside the payload is one of BagIt's own, or a manifest or its signature, also one that was kept when
+/// its delivery was packed. Anybody can name a file like a manifest, so its lines decide.
+fn is_own_file(folder: &Folder, path: &str) -> Result<bool, IntakeError> {
     let name = path.trim_start_matches(ORIGINAL);
-    let is_algorithm = |word: &str| ALGORITHM_STARTS.iter().any(|start| word.starts_with(start));
-    let is_kept_manifest = name != path && !name.contains('/') && sums_format::is_manifest_or_its_signature(name);
-    [DECLARATION, INFO, FETCH].contains(&name)
-        || manifest_of(name).is_some_and(|(_, algorithm)| is_algorithm(algorithm))
-        || is_kept_manifest
+    if [DECLARATION, INFO, FETCH].contains(&name) {
+        return Ok(true);
+    }
+    let is_kept = name != path && !name.contains('/');
+    let signed = SIGNATURE_ENDINGS.iter().find_map(|ending| path.strip_suffix(ending)).filter(|_| is_kept);
+    let manifest = signed.unwrap_or(path);
+    match manifest_of(name) {
+        // Each of its lines is checked when it is read.
+        Some((_, algorithm)) if !is_kept && algorithm.parse::<Algorithm>().is_ok() => Ok(true),
+        None if !is_kept || !sums_format::is_named_so(manifest.trim_start_matches(ORIGINAL)) => Ok(false),
+        _ => Ok(sums_format::is_manifest(&folder.description(manifest, unicode)?)),
+    }
 }
 
 pub(crate) fn read(listing: &mut Listing) -> Result<(), IntakeError> {
@@ -61,8 +67,10 @@ pub(crate) fn read(listing: &mut Listing) -> Result<(), IntakeError> {
         }
     }
     // A tag manifest proves nothing here, because whoever adds a file can add a line to it.
-    for name in tags.iter().filter(|name| !is_own_file(name)) {
-        report.warn(Warning::NotChecked, name);
+    for name in tags.iter() {
+        if !is_own_file(folder, name)? {
+            report.warn(Warning::NotChecked, name);
+        }
     }
     let fetched = declaration.text(folder, FETCH)?;
     let is_valid = |line: &str| line.split_whitespace().nth(2).is_some_and(|path| is_within(path, PAYLOAD));

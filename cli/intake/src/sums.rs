@@ -41,10 +41,6 @@ pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
     if has_any {
         // What a manifest has was delivered, whatever it looks like.
         listing.tags.retain(|name| !listing.listed.contains_key(name));
-        // Any of several may have been added since.
-        if listing.tags.len() > 1 {
-            listing.tags.iter().for_each(|name| listing.report.warn(Warning::NotChecked, name));
-        }
         listing.finish();
     }
     Ok(has_any)

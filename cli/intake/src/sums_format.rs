@@ -1,10 +1,13 @@
 //! The names and lines of manifests, as `sha256sum` and its relatives write them.
 
+use crate::folder::lines;
 use crate::hashing::Hash;
 use crate::listing::Line;
 
 /// A manifest has one of these in its name, and begins with a hash and a path.
 const IN_NAME: [&str; 9] = ["sha1", "sha2", "sha384", "sha512", "md5", "sums", "checksum", "hashes", "manifest"];
+/// MD5 has so many.
+const HASH_DIGITS_MIN: usize = 32;
 pub(crate) const SIGNATURE_ENDINGS: [&str; 4] = [".asc", ".sig", ".gpg", ".minisig"];
 
 /// Whether the name of a file is that of a manifest. macOS writes a file `._NAME` beside each one.
@@ -14,12 +17,11 @@ pub(crate) fn is_named_so(name: &str) -> bool {
     !is_beside && IN_NAME.iter().any(|part| name.contains(part))
 }
 
-/// Whether a name is that of a manifest or of its signature. A recording or a document has another ending.
-pub(crate) fn is_manifest_or_its_signature(name: &str) -> bool {
-    let name = name.to_lowercase();
-    let signed = SIGNATURE_ENDINGS.iter().find_map(|ending| name.strip_suffix(ending)).unwrap_or(&name);
-    let ending = signed.rsplit_once('.').map(|(_, ending)| ending);
-    is_named_so(signed) && ending.is_none_or(|ending| ending == "txt" || is_named_so(ending))
+/// Whether a text has lines, and each is a hash of any algorithm with a path.
+pub(crate) fn is_manifest(text: &str) -> bool {
+    let is_hash = |word: &str| word.len() >= HASH_DIGITS_MIN && word.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let is_line = |text: &str| line(text).is_some() || text.split_once([' ', '\t']).is_some_and(|it| is_hash(it.0));
+    lines(text).next().is_some() && lines(text).all(|(_, text)| is_line(text))
 }
 
 /// `HASH  path`, `HASH *path` or `SHA256 (path) = HASH`. After a `\` at the beginning, the path has escapes.

@@ -107,7 +107,7 @@ fn every_difference_is_named_and_nothing_damaged_is_packed() {
     for (change, expected) in [
         ("printf x > a; rm b; touch d", "changed a, missing b, extra d"),
         (": > SHA256SUMS", "extra a, extra b, extra é, invalid_line SHA256SUMS"),
-        ("sha256sum a > manifest-notes.txt", "(not_checked SHA256SUMS), (not_checked manifest-notes.txt)"),
+        ("sha256sum a > manifest-notes.txt; touch SHA256SUMS.asc", ""),
         ("echo x > ._SHA256SUMS", "extra ._SHA256SUMS"),
         ("mv a A", "missing a, extra A"),
         ("cp a A; sha256sum A >> SHA256SUMS", "(similar_name a)"),
@@ -285,15 +285,15 @@ fn a_manifest_with_more_lines_than_a_delivery_can_have_files_is_refused() {
 #[test]
 fn a_file_beside_the_payload_is_uncovered_also_in_a_tag_manifest_and_after_packing() {
     let home = delivery(&["a"]);
-    shell(&home.path().join("in"), "sha256sum a > SHA256SUMS");
+    shell(&home.path().join("in"), "sha256sum a > hashes.csv; echo signed > hashes.csv.asc");
     let uncovered = |bag: &str| Vec::from_iter(check(&home.path().join(bag)).uncovered().map(str::to_owned));
     pack(&home, "in", "first").unwrap();
     pack(&home, "first", "second").unwrap();
     assert_eq!([uncovered("first"), uncovered("second")], [[""; 0]; 2]);
 
-    let add = "touch tape.wav original/md5-tape.wav; sha256sum tape.wav >> tagmanifest-sha256.txt";
+    let add = "echo words | tee tape.wav original/sums.txt; sha256sum tape.wav >> tagmanifest-sha256.txt";
     shell(&home.path().join("first"), add);
-    assert_eq!(uncovered("first"), ["original/md5-tape.wav", "tape.wav"]);
+    assert_eq!(uncovered("first"), ["original/sums.txt", "tape.wav"]);
     assert_eq!(pack(&home, "first", "third").unwrap().uncovered().count(), 2);
-    assert_eq!(uncovered("third"), ["original/original/md5-tape.wav", "original/tape.wav"]);
+    assert_eq!(uncovered("third"), ["original/original/sums.txt", "original/tape.wav"]);
 }

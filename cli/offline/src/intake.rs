@@ -83,12 +83,11 @@ pub fn run(command: &IntakeCommand, output: &mut Output) -> Result<(), Failure> 
         None => problems(&report),
     })?;
     ensure_intact(dir, &report, if out.is_some() { ", and no bag was made" } else { "" })?;
-    ensure_covered(dir, &report)
+    ensure_covered(dir, report.uncovered().count())
 }
 
 /// Fails if a delivery has files that its sha256 does not cover. The warnings have named them.
-fn ensure_covered(dir: &Path, report: &Report) -> Result<(), Failure> {
-    let count = report.uncovered().count();
+pub fn ensure_covered(dir: &Path, count: usize) -> Result<(), Failure> {
     if count == 0 {
         return Ok(());
     }

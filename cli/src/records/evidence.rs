@@ -267,7 +267,8 @@ async fn check(session: &mut Session<'_>, id: RecordId, material: &Path) -> Resu
     };
     let found = hashing::hash(session, material)?;
     ensure_same(id, material, expected, &found)?;
-    session.output.line(&format!("{}  is the material of {id}: sha256 {}", material.display(), found.sha256))
+    session.output.line(&format!("{}  is the material of {id}: sha256 {}", material.display(), found.sha256))?;
+    comity_offline::intake::ensure_covered(material, found.uncovered)
 }
 
 /// The hash in a partner's reference. It reveals the source, so it is only in the view `read_sources`.

@@ -16,6 +16,8 @@ const STEP_BYTES: usize = 1024 * 1024;
 pub(super) struct Hashed {
     pub(super) sha256: Hex32,
     pub(super) bytes: u64,
+    /// How many further files of a delivery the hash does not cover.
+    pub(super) uncovered: usize,
 }
 
 /// Hashes a file, or the manifest of a folder.
@@ -28,7 +30,7 @@ pub(super) fn hash(session: &mut Session<'_>, path: &Path) -> Result<Hashed, Fai
     let metadata = file.metadata().map_err(failed)?;
     if metadata.is_dir() {
         let report = comity_offline::intake::intact(session.output, path)?;
-        return Ok(Hashed { sha256: report.sha256(), bytes: report.bytes() });
+        return Ok(Hashed { sha256: report.sha256(), bytes: report.bytes(), uncovered: report.uncovered().count() });
     }
     let bar = session.output.progress_bar("hashing".to_owned(), metadata.len());
     let (mut hasher, mut bytes, mut buffer) = (Sha256::new(), 0_u64, vec![0; STEP_BYTES]);
@@ -40,5 +42,5 @@ pub(super) fn hash(session: &mut Session<'_>, path: &Path) -> Result<Hashed, Fai
         bar.set_position(bytes);
     }
     bar.finish_and_clear();
-    Ok(Hashed { sha256: Hex32(hasher.finalize().into()), bytes })
+    Ok(Hashed { sha256: Hex32(hasher.finalize().into()), bytes, uncovered: 0 })
 }
