@@ -664,6 +664,7 @@ def main():
         sys.exit(f"NOT PROVEN: a field is missing or of another form: {problem!r}")
     print(f"PROVEN: {proven.genesis['name']}, {proven.size} publications, {len(proven.listed())} entries, {files} files")
     print(f"{cosigned}. Its digest is {proven.size}:{proven.root}")
+    print("Its age was not checked: index.json says when it was cosigned, and a mirror may hold back a newer list.")
     if proven.withheld():
         print(f"Annulled and withheld, not yet agreed: {', '.join(proven.withheld())}")
     if (folder / "pages.sha256").exists():

@@ -31,7 +31,7 @@ interface Card {
   changes: ChangeRow[];
   checked: Field[];
   /** The HTML file to save. Only a proven dossier has one. */
-  report: string | null;
+  report: { subject: string; html: string } | null;
 }
 
 interface Recognised {

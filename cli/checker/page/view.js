@@ -51,8 +51,9 @@ function cardOf({ tone, heading, text, warnings, fields, changes, checked, repor
   }
   if (fields.length > 0) card.append(termsOf(fields));
   if (report) {
-    const name = `report-${new Date().toISOString().slice(0, 10)}.html`;
-    card.append(button("Save the report", () => save(name, new Blob([report], { type: "text/html" }))));
+    const name = `${report.subject}-report-${new Date().toISOString().slice(0, 10)}.html`;
+    const file = new Blob([report.html], { type: "text/html" });
+    card.append(button(`Save the ${report.subject}’s report`, () => save(name, file)));
   }
   if (changes.length > 0) card.append(element("h4", ["Changed since"]), tableOf(changes));
   if (checked.length > 0) card.append(element("h4", ["What was checked"]), termsOf(checked));

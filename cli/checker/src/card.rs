@@ -30,8 +30,15 @@ pub(crate) struct Tables {
     pub(crate) changes: Vec<ChangeRow>,
     /// The last section: what was checked, with hashes, positions and cosigners.
     pub(crate) checked: Vec<Field>,
-    /// The HTML file to save. Only a proven dossier or list has one.
-    pub(crate) report: Option<String>,
+    /// Only a proven dossier or list has one.
+    pub(crate) report: Option<SavedReport>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct SavedReport {
+    /// What it is about, for its button and the name of its file.
+    pub(crate) subject: &'static str,
+    pub(crate) html: String,
 }
 
 impl Card {

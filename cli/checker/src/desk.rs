@@ -9,7 +9,6 @@ use comity_import::text::Encoding;
 use comity_names::DEFAULT_MIN_SCORE;
 use comity_publish::Proven;
 use comity_screen::{List, ListFile, Screening};
-use comity_verdict::Tone;
 use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
@@ -114,7 +113,8 @@ impl Desk {
                     (words, None)
                 }
                 Err(Unusable { problem, proposed_map, .. }) => {
-                    unusable.push(Card::not_checked(format!("{}: {problem}", path.display())));
+                    let name = format!("{}: ", path.display());
+                    unusable.push(Card::not_checked(name.clone() + problem.strip_prefix(&name).unwrap_or(&problem)));
                     (format!("NOT CHECKED: {problem}"), proposed_map)
                 }
             };
@@ -180,9 +180,6 @@ impl Desk {
             let (proven, card) = trust.list(path, now)?;
             self.agreed = Some(proven);
             self.about_proof.clone_from(&card.warnings);
-            if card.tone == Tone::Caution {
-                self.about_proof.insert(0, card.heading.clone());
-            }
             self.overview.verdicts.push(card);
             self.overview.memory = Some(trust.memory_file());
         }

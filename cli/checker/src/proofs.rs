@@ -17,7 +17,7 @@ use comity_verdict::{
     Caveat, ListDoubt, ListStanding, MaxAge, ProvenDossier, Received, Refusal, TodaysList, Tone, in_utc,
 };
 
-use crate::card::{Card, Progress, advised};
+use crate::card::{Card, Progress, SavedReport, advised};
 use crate::memory_file;
 use crate::role::{FILE_MAX_BYTES, too_large};
 
@@ -104,7 +104,7 @@ impl Trust {
         let mut files = vec![("files", vec![ONLY_PROOF.to_owned()])];
         files.extend((!self.has_memory()).then(|| ("memory", vec![NO_MEMORY.to_owned()])));
         let checked = CheckedList { list: verified, genesis: &self.genesis, standing: &standing, files, now };
-        card.tables.report = Some(checked.report(advised)?);
+        card.tables.report = Some(SavedReport { subject: "list", html: checked.report(advised)? });
         self.known.memory.remember(verified);
         self.doubts = standing.doubts;
         Ok((proven, card))
@@ -148,7 +148,7 @@ impl Trust {
         let mut card = Card::new(dossier.verdict, &dossier.heading(in_utc), &text)
             .with_fields(dossier.fields(in_utc), dossier.checked(in_utc))
             .with_changes(dossier.change_rows(in_utc));
-        card.tables.report = Some(dossier.report(advised)?);
+        card.tables.report = Some(SavedReport { subject: "dossier", html: dossier.report(advised)? });
         card.warn(dossier.caveats);
         Ok(card)
     }

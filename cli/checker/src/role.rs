@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::export::{ListExport, StartingPoint};
 use comity_core::genesis::Genesis;
-use comity_dossier::{PROOF, STATEMENT, is_zipped_dossier};
+use comity_dossier::{CONTENTS, PROOF, STATEMENT, is_zipped_dossier};
 use comity_import::spreadsheet::{ColumnMap, MAP_MAX_BYTES, parse_map};
 use comity_import::text::Encoding;
 use comity_import::{Format, Hints, ImportError, Progress, ensure_text, ofac_csv};
@@ -174,9 +174,7 @@ fn of_own_file(path: &Path) -> io::Result<Option<Role>> {
     let mut start = Vec::new();
     gzip::text_of(File::open(path)?)?.take(START_BYTES).read_to_end(&mut start)?;
     if start.starts_with(b"PK") {
-        // The name of its first file is all that is left to go by if the table of contents is damaged.
-        let begins_as_dossier = String::from_utf8_lossy(&start).contains("manifest-sha256.txt");
-        return Ok((begins_as_dossier || is_zipped_dossier(File::open(path)?)).then_some(Role::Dossier));
+        return Ok((is_zipped_dossier(File::open(path)?) || is_damaged_dossier(path)?).then_some(Role::Dossier));
     }
     let start = String::from_utf8_lossy(&start);
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
@@ -190,6 +188,14 @@ fn of_own_file(path: &Path) -> io::Result<Option<Role>> {
     let by_format = kinds.iter().find(|(format, ..)| start.contains(format.trim_end_matches(char::is_numeric)));
     let by_name = kinds.iter().find(|(_, ending, _)| name.ends_with(ending));
     Ok(by_format.or(by_name).map(|(.., role)| role.clone()))
+}
+
+/// Whether a ZIP file has lost its table of contents, and begins with the names of a bag's files.
+fn is_damaged_dossier(path: &Path) -> io::Result<bool> {
+    let start = start_of(File::open(path)?, SHEET_NAMES_BYTES)?;
+    let has_name =
+        ["manifest-sha256.txt", "bag-info.txt", "bagit.txt", CONTENTS].iter().any(|name| start.contains(name));
+    Ok(has_name && ZipArchive::new(File::open(path)?).is_err())
 }
 
 /// Whether a file is a table of a published list, or a ZIP file of its folder. A bank's own `list.xlsx` is none, so

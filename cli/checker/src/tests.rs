@@ -150,7 +150,7 @@ fn a_file_that_was_not_used_is_named_with_the_result() {
     write(&home, "cut.zip", b"PK\x03\x04");
     let verdicts = desk(&home, &["tuesday", "genesis", "cut.zip"]).overview.verdicts;
     assert!(verdicts[0].heading.starts_with("NOT CHECKED") && verdicts[1].heading.starts_with("NOT CONFIRMED"));
-    assert!(verdicts[1].tables.report.as_ref().unwrap().contains("NOT CONFIRMED"));
+    assert!(verdicts[1].tables.report.as_ref().unwrap().html.contains("NOT CONFIRMED"));
 
     write(&home, "own-list.csv", "name\nAda Tern\n");
     write(&home, "customers.csv", "name\nAda Tern\n");

@@ -84,7 +84,7 @@ pub(crate) fn advised(advice: &Advice) -> String {
         Advice::FetchOrAcceptAge => {
             "fetch the list again, from a second member if it stays so. To accept its age, add --max-age DAYS".into()
         }
-        Advice::FetchOrIgnorePages => "verify it with the version of comity that published it, or fetch a newer \
+        Advice::FetchOrIgnorePages => "verify it with the version that published it, or fetch a newer \
             folder. If you do not use its pages, add --files-only"
             .to_owned(),
         Advice::RenewStartingPoint => {

@@ -253,6 +253,9 @@
     const hasYear = looked.some(([word]) => isYear(word));
     const isDate = looked.map(([word]) => hasYear && (isYear(word) || /^(\d\d?|1er)$/.test(word) || months.flatMap(words).includes(word)));
     const fits = looked.map(([word, other]) => fitsName(word, other, isDate.filter((is) => !is).length === 1));
+    // A word of another script may lack its vowels, so it is shorter and fits less well: عمر is "mr".
+    const isLatin = looked.map(([word]) => unmarked(text).toLowerCase().includes(word));
+    const telling = isLatin.map((is) => (is ? { fit: TELLING, letters: 4 } : { fit: CLOSE + 0.1, letters: 3 }));
     const byWords = (thing) => {
       const ofName = fits.map((fit) => thing.words.reduce((best, known) => Math.max(best, fit(known)), 0));
       // A date never hides an entry whose name fits, since the list may have none or another. It puts those first that have it.
@@ -261,12 +264,12 @@
       const mean = each.reduce((sum, one) => sum + one, 0) / each.length;
       if (!each.includes(0)) return (each.includes(MISSPELT) ? mean / 10 : mean) || 0;
       // A title, a legal form or one word that the list does not have hides nobody. Nor do more, if half of all fit.
-      const main = [...looked.keys()].filter((at) => !isDate[at] && !MINOR.has(looked[at][0]));
+      const main = [...looked.keys()].filter((at) => !isDate[at] && !(isLatin[at] && MINOR.has(looked[at][0])));
       const unfit = main.filter((at) => !each[at]).length;
       const close = main.filter((at) => ofName[at] >= CLOSE).length;
       // Many share a given name, which stands after the comma if there is one.
-      const isSurname = (at) => thing.names.some((name) => wordsOfName(name.split(",")[0]).some((known) => fits[at](known) >= TELLING));
-      const isTelling = (at) => ofName[at] >= TELLING && looked[at][0].length > 3 && isSurname(at);
+      const isSurname = (at) => thing.names.some((name) => wordsOfName(name.split(",")[0]).some((known) => fits[at](known) >= telling[at].fit));
+      const isTelling = (at) => ofName[at] >= telling[at].fit && looked[at][0].length >= telling[at].letters && isSurname(at);
       const isEnough = close >= 2 ? unfit <= close : close === 1 && (unfit === 0 || (unfit === 1 && main.some(isTelling)));
       return isEnough ? mean / 10 : 0;
     };

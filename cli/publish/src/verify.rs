@@ -364,9 +364,9 @@ mod tests {
     fn the_site_has_the_same_pages_on_every_machine() {
         let pages_of = |sample| sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES);
         let pinned = [
-            "fefec0df847591696d5c1877cbfa50250f2687178b9da06842ea8964b1ee79f0",
-            "e3bf6cc70bdb5ff99d54eca226ca3be56f593430c006e7b039b5b22ed52f8453",
-            "7e30642401236c48df8bfb2011b822c08358e4e84f50049bc56f95febbf9be20",
+            "97887a0743563357b8a3ec3f0bee01bdcc00cb1b3c9cb245a38ab68385f980e7",
+            "cfe40a23a797c6e42cfee0bee5e2148c68b4ef67b5661ae11fba0930b4b7fd7b",
+            "9e6760ce7e13d437aea9bcd92c445ffbc8d927643340e6b873c68b4a53a8ad56",
         ];
         assert_eq!([FIRST_RULES, FOURTH_RULES, MERGER].map(pages_of), pinned);
     }

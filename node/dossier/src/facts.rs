@@ -1,6 +1,6 @@
 //! The labelled values of a subject and of an exhibit, in English.
 
-use comity_core::citation::citation;
+use comity_core::citation::{citation, official_number};
 use comity_core::code::ToArgument;
 use comity_core::contact::Contact;
 use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
@@ -9,7 +9,7 @@ use comity_core::list::Measure;
 use comity_core::marking::Handling;
 use comity_core::network::Tie;
 use comity_core::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};
-use comity_core::subject::{Identifier, Name, NameKind, NameQuality, Subject, state_name};
+use comity_core::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, state_name};
 use comity_core::whole_text::{Detail, MergedDetail};
 use comity_core::{MemberId, Timestamp};
 use serde_json::{Value, json};
@@ -45,7 +45,7 @@ impl Facts {
         facts.add("Position", &subject.positions);
         facts.lines("Identifiers", subject.identifiers.iter().map(identifier_parts));
         facts.add("Addresses", subject.addresses.iter().map(|address| address.one_line()));
-        facts.add("On official lists", subject.source_records.iter().map(citation));
+        facts.add("On official lists", subject.source_records.iter().map(record_in_words));
         facts.add("Involvement", text.involvement.iter().map(|involvement| involvement_in_words(*involvement)));
         facts.add("Statement of case", [&text.statement_of_case]);
         facts.add("Its language", &text.language);
@@ -161,6 +161,14 @@ impl Facts {
             }
         }
         facts
+    }
+}
+
+/// It keeps an id that is not the authority's own number, because changes are found by comparing these words.
+fn record_in_words(record: &SourceRecord) -> String {
+    match official_number(record) {
+        Some(number) if number == record.id => citation(record),
+        _ => format!("{}, recorded as {}", citation(record), record.id),
     }
 }
 

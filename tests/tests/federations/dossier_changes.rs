@@ -17,7 +17,7 @@ const OF_ENTRY: &[(&str, &str, &str)] = &[
     ("/subject/positions/0", "Major", "was “Colonel”, now “Major”"),
     ("/subject/identifiers/0/value", "N0071055", "now “passport; N0071055”"),
     ("/subject/addresses/0/city", "Aleppo", "was “Damascus”, now “Aleppo”"),
-    ("/subject/source_records/0/id", "8", "was “us:7”, now “us:8”"),
+    ("/subject/source_records/0/id", "8", "was “List us (no. 7)”, now “List us (no. 8)”"),
     ("/subject/links/0/name", "Another firm", "Another firm; Named only"),
     ("/subject/notes/0", "Retired.", "was “Active.”, now “Retired.”"),
     ("/involvement/0", "assists", "Involvement: was"),

@@ -198,7 +198,10 @@ fn record_of(format: &str, files: &str, words: &[&str]) -> String {
         Ok(())
     };
     let files = [PathBuf::from(files)];
-    comity_import::read(format, format.list().parse().unwrap(), &files, &Progress::default(), &mut take).unwrap();
+    let encoding = comity_testkit::list_encoding(format.name()).parse().ok();
+    let hints = comity_import::Hints { encoding, ..Default::default() };
+    let list = format.list().parse().unwrap();
+    comity_import::read_with(&hints, format, list, &files, &Progress::default(), &mut take).unwrap();
     found.unwrap_or_else(|| panic!("{words:?} in {files:?}")).to_string()
 }
 

@@ -271,6 +271,7 @@ fn assert_spellings_and_births_are_found(browser: &mut Browser) {
         // Additional words that the list does not have do not prevent a match.
         ("General Amjad Abbas, Amjad Mustafa Abbas, M/V Sea Star", "correspondance partielle"),
         ("Colonel Chevtchenko, Anwar Shevchenko, Shevchenko Trading Ltd, Dr Shevhcenko, Shevchento", "Шевченко"),
+        ("العقيد عمر جمال, العقيد جمال", "جمال عمر"),
         ("Anwar Shevchenko, Shevchento", "correspondance partielle"),
         ("Chevtchenko 1980, Chevtchenko 13.04.1980, Chevtchenko 13 avril 1980", "CW-2026-0031 · 13 avril 1980"),
         // Another year of birth does not prevent a match.

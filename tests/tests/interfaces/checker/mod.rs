@@ -66,7 +66,7 @@ fn a_true_and_a_changed_dossier_get_the_commands_verdicts() {
         let verify = format!("dossier verify {dossier} {GENESIS} --list today --report {dossier}.html");
         let said = page.comity(&format!("of-{dossier}"), &verify);
         let written = String::from_utf8(page.read(&format!("{dossier}.html"))).unwrap();
-        assert_eq!(proven_sections(&page.save("Save the report", "html")), proven_sections(&written));
+        assert_eq!(proven_sections(&page.save("Save the dossier’s report", "html")), proven_sections(&written));
         assert_eq!(page.verdict(), without_sections(&said.out));
         assert_eq!(page.text(".card tbody").is_empty(), !said.out.contains("CHANGED SINCE"));
     }

@@ -25,7 +25,7 @@ fn what_was_handed_out_stays_valid() {
                 let mut command = Command::new(program());
                 command.args(["--state", "state", "-o", "json"]).args(arguments.split(' '));
                 if arguments.starts_with("list verify") {
-                    command.args(["--files-only", "--max-age", "60000"]);
+                    command.args(["--files-only", "--allow-older", "--max-age", "60000"]);
                 }
                 let output = command.envs(clock.variables()).current_dir(&root).output().unwrap();
                 let case = format!("the {name} of {} after {age:#}", release.name);
