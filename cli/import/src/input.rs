@@ -112,7 +112,7 @@ impl Input {
         };
         let start = bytes.fill_buf().map_err(failed)?;
         // These stay as they are, for the readers of workbooks and for a message that says what the file is.
-        if is_gzip(start) || [&archive::START[..], COMPOUND_FILE, b"%PDF"].iter().any(|it| start.starts_with(it)) {
+        if is_gzip(start) || [archive::START, COMPOUND_FILE, b"%PDF"].iter().any(|it| start.starts_with(it)) {
             return Ok(input(bytes, false, None));
         }
         let (encoding, mark_bytes) = encoding::of(start, named).map_err(refused)?;

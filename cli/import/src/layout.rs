@@ -1,5 +1,5 @@
-//! Detects how a table was saved: its separator, header row and order of day and month. Files do not declare these, and they
-//! depend on the spreadsheet's language, so the whole file is examined once.
+//! Detects how a table was saved: its separator, header row and order of day and month. Files do not declare these, and
+//! they depend on the spreadsheet's language, so the whole file is examined once.
 
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};

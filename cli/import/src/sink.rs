@@ -66,7 +66,8 @@ pub struct Tally {
 pub enum PossibleCut {
     /// No file ends with the closing mark, so any of them can have been cut between two rows.
     NoClosingMarks,
-    /// A remark has the greatest length that the main file allows, and no continuation. Remarks have aliases and numbers.
+    /// A remark has the greatest length that the main file allows, and no continuation. Remarks have aliases and
+    /// numbers.
     RemarkWithoutContinuation,
 }
 

@@ -2,7 +2,8 @@
 //!
 //! The folder contains the list's proof. Every byte of the other files is derived from it: no clock or setting of the
 //! machine is used, and entries keep their order. So anybody who has the genesis can verify the whole folder offline.
-//! Of an older edition or another version of the site, the data files are proven, and the pages are only compared with their hashes.
+//! Of an older edition or another version of the site, the data files are proven, and the pages are only compared with
+//! their hashes.
 //!
 //! May use `comity-core` and files, but no node and no network.
 #![cfg_attr(not(unix), allow(dead_code, unused_imports, reason = "only Linux publishes"))]

@@ -19,7 +19,8 @@ pub(crate) const PAGES: &str = "pages.sha256";
 pub(crate) const PAGES_MAX_BYTES: u64 = 256 * 1024 * 1024;
 const HEADING: &str = "# Pages of a list that comity published, edition ";
 const BEFORE_VERSION: &str = ", site ";
-/// The version of the pages that this program makes, and so can prove. Raise it once in each release that changes a page.
+/// The version of the pages that this program makes, and so can prove. Raise it once in each release that changes a
+/// page.
 ///
 /// INVARIANT: every version keeps its files below the names of [`Site::has_at_top`], so that a reader can tell them
 /// from data files.

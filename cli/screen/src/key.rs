@@ -128,7 +128,8 @@ impl ReceiptKey {
     }
 }
 
-/// The cells on which codes rest. The readings that only repeat a cell are left out, because released versions lack them.
+/// The cells on which codes rest. The readings that only repeat a cell are left out, because released versions lack
+/// them.
 fn cells<'a>(answer: &'a Answer<'_>) -> impl Iterator<Item = &'a FurtherCell> {
     answer.cells.iter().filter(|cell| !matches!(cell.reading, Reading::Ship | Reading::OfParty))
 }

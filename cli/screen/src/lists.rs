@@ -249,7 +249,7 @@ impl List {
     /// Those of [`comity_import::read`].
     pub(crate) fn official(format: Format, file: &ListFile, now: Timestamp) -> Result<Self, ImportError> {
         let ListFile { path, encoding, .. } = file;
-        let files = &[path.to_owned()];
+        let files = std::slice::from_ref(path);
         let all_files = format.files_at(path);
         let before = FileTimes::of(&all_files);
         let name = format.list_in(files, *encoding);

@@ -1,5 +1,5 @@
 //! No subject of the real lists is cleared by a name, a date or a number that its own record gives.
-#![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
+#![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;

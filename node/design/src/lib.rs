@@ -15,6 +15,6 @@ pub use crate::state_table::{StateRow, StateTable};
 
 /// Colours, type scale, header, buttons, messages, tags, forms and tables: light and dark, on paper, and in both directions of writing.
 ///
-/// INVARIANT: the public site publishes these bytes and `comity list verify` compares them, so once an edition of the site is released,
-/// a change here needs a new edition.
+/// INVARIANT: the public site publishes these bytes and `comity list verify` compares them, so once a version of the
+/// site is released, a change here needs a new one.
 pub const STYLE: &str = include_str!("../assets/design.css");

@@ -21,7 +21,8 @@ const WORD_MIN_LETTERS: usize = 3;
 /// The most ordinary words that can stand together in any other name by chance.
 const PHRASE_MAX_WORDS: usize = 2;
 
-/// The names on each side of a slash or a semicolon, and inside and outside of brackets. Empty if the text has only one.
+/// The names on each side of a slash or a semicolon, and inside and outside of brackets. Empty if the text has only
+/// one.
 pub(crate) fn further_names(text: &str, class: Class) -> Vec<String> {
     if !text.contains(['/', '(', '[', '（', ';']) {
         return Vec::new();
@@ -67,8 +68,8 @@ pub(crate) fn is_ordinary_phrase(text: &str, class: Class) -> bool {
     class != Class::Person && words.len() <= PHRASE_MAX_WORDS && words.iter().all(|word| is_ordinary(word))
 }
 
-/// After `also known as`, several names can be enumerated. But `and` also stands within a name, so such a part must have
-/// a rare word.
+/// After `also known as`, several names can be enumerated. But `and` also stands within a name, so such a part must
+/// have a rare word.
 fn without_remarks(text: &str) -> Vec<String> {
     let mut names = pieces(text);
     let enumerated = names.iter().skip(1).flat_map(|names| enumerated(names));

@@ -77,8 +77,8 @@ fn is_misread_utf_8(word: &str) -> bool {
     })
 }
 
-/// Ordinary words can be valid UTF-8 by chance, as `SPÓŁKA` and `L’école` are. They then have a letter of another script
-/// among Latin ones, or a phonetic sign.
+/// Ordinary words can be valid UTF-8 by chance, as `SPÓŁKA` and `L’école` are. They then have a letter of another
+/// script among Latin ones, or a phonetic sign.
 fn may_be_word(word: &str) -> bool {
     let has_latin = word.contains(|c: char| c.is_ascii_alphabetic());
     word.chars().filter(|c| !c.is_ascii()).all(|c| match c {

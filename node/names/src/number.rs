@@ -37,8 +37,8 @@ pub(crate) fn is_registration(text: &str) -> bool {
     has_lengths && is_part(state) && is_part(mark) && state.contains(char::is_alphabetic)
 }
 
-/// [`plain`], if it may be a registration, a call sign or a ticker: `EP-MMH`, `EQKF`, `QRVX.MM`. These are short and need
-/// no digit, so a listed one is compared only if it is known to be such a code.
+/// [`plain`], if it may be a registration, a call sign or a ticker: `EP-MMH`, `EQKF`, `QRVX.MM`. These are short and
+/// need no digit, so a listed one is compared only if it is known to be such a code.
 pub(crate) fn short_code(identifier: &str) -> Option<String> {
     let without_exchange = identifier.rsplit_once('.').filter(|(_, exchange)| matches!(exchange.len(), 1 | 2));
     let code = with_zeros(without_exchange.map_or(identifier, |(ticker, _)| ticker));

@@ -1,6 +1,7 @@
 //! Turns bytes into UTF-8, piece by piece.
 //!
-//! INVARIANT: no byte is replaced or left out, and no other encoding is tried. A name in other letters would be cleared.
+//! INVARIANT: no byte is replaced or left out, and no other encoding is tried. A name in other letters would be
+//! cleared.
 
 use std::io::{self, BufRead, Read};
 
@@ -80,7 +81,8 @@ impl<R: BufRead> Decoding<R> {
 }
 
 impl Decoder {
-    /// Returns how many bytes it has read, or `None` once it has decoded all before an invalid one. No bytes mean the end.
+    /// Returns how many bytes it has read, or `None` once it has decoded all before an invalid one. No bytes mean the
+    /// end.
     fn decode(&mut self, bytes: &[u8], text: &mut String) -> Option<usize> {
         match self {
             Self::Web(decoder) => {

@@ -79,8 +79,8 @@ struct Calculation {
 }
 
 impl Calculation {
-    /// LibreOffice has every formula calculated on loading, and writes its result all the same. So one result other than
-    /// 0 shows that the others are results, too.
+    /// LibreOffice has every formula calculated on loading, and writes its result all the same. So one result other
+    /// than 0 shows that the others are results, too.
     fn is_done(&self) -> bool {
         !self.is_denied && (self.has_result || !self.is_left_to_loading)
     }

@@ -51,7 +51,8 @@ impl WatchedList {
         Ok(Self { source, list, former: Vec::new(), about_proof, tried: seen.clone(), looked: seen, failure: None })
     }
 
-    /// Returns whether the list was read again. Files that have changed since the last call may still be written, and are left alone.
+    /// Returns whether the list was read again. Files that have changed since the last call may still be written, and
+    /// are left alone.
     pub(super) async fn renew(&mut self, session: &mut Session<'_>) -> bool {
         let now = comity_system::now();
         self.list.info.update_age(now);

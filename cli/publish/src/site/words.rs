@@ -135,7 +135,8 @@ mod tests {
 
     use super::*;
 
-    /// If this fails, pages have changed. Change the hash only together with the site's version, or while that is not released.
+    /// If this fails, pages have changed. Change the hash only together with the site's version, or while that is not
+    /// released.
     #[test]
     fn regions_scripts_and_languages_keep_their_names() {
         let names = |line: &'static str| {

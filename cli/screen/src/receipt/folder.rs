@@ -63,8 +63,8 @@ impl ReceiptFolder {
         Decisions::read(&self.path, &self.key, &named)
     }
 
-    /// Seals and adds the lines that change something, and returns them. A decision on an alert in `repeatable` is added
-    /// even if that alert is decided.
+    /// Seals and adds the lines that change something, and returns them. A decision on an alert in `repeatable` is
+    /// added even if that alert is decided.
     ///
     /// # Errors
     /// As [`Self::decisions`], or an alert has the other kind of decision.

@@ -837,7 +837,7 @@ fn a_date_that_the_record_allows_for_excludes_nobody_and_confirms_nothing() {
         let listed = ListedSubject { other_births, ..ListedSubject::new(oskar("1955-03-04"), false) };
         Screener::new(vec![listed]).screen(&customer("Oscar Dravene", born, ""), DEFAULT_MIN_SCORE).verdict()
     };
-    let span = || crate::OtherBirths::Within(vec![1955..=1965]);
+    let span = || crate::OtherBirths::Within(Vec::from([1955..=1965, 1930..=1930]));
     assert_eq!(verdict(span(), "1960-05-06"), Verdict::Possible);
     assert_eq!(verdict(span(), "1990-05-06"), Verdict::None);
     assert_eq!(verdict(crate::OtherBirths::Unknown, "1990-05-06"), Verdict::Possible);
