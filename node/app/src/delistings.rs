@@ -14,7 +14,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Marking, MemberId, RecordId, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::NationalStore;
-use comity_store::judgements::{Judgement, JudgementError};
+use comity_store::judgements::{Judgement, NoteKind};
 use comity_store::records::NewRecord;
 use jiff::civil::Date;
 
@@ -24,9 +24,6 @@ use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::records::Records;
 use crate::room::room;
-
-/// The kind of the stored note that names the petitioner. It is never shared.
-const PETITIONER: &str = "delisting_wrote";
 
 room! {
     /// Requests for delisting, and their refusals.
@@ -129,7 +126,7 @@ impl Delistings {
 
     /// Who wrote each request that this member received, by the request's id.
     pub(crate) async fn petitioners(&self) -> Result<BTreeMap<String, String>, AppError> {
-        let notes = self.store.judgements().in_force(PETITIONER).await.map_err(InternalError::Store)?;
+        let notes = self.store.judgements().in_force(NoteKind::Petitioner).await.map_err(InternalError::Store)?;
         Ok(notes.into_iter().map(|it| (it.matter, String::from_utf8_lossy(&it.document).into_owned())).collect())
     }
 
@@ -224,31 +221,25 @@ impl Delistings {
         violations.into_result()?;
         document.check()?;
         let new = self.records.new_record(author, document)?;
-        if !from.is_empty() {
-            // Stored first, so that no request lacks its petitioner.
-            self.note_petitioner(&new, from).await?;
-        }
-        let row = self.store.records().create(new).await?;
+        let notes = Vec::from_iter((!from.is_empty()).then(|| note_on_petitioner(&new, from)));
+        let row = self.store.records().create_with_notes(new, notes).await?;
         if is_own {
             return Ok(DelistingOutcome::Done(row.id));
         }
         let asked = self.records.ask_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
         Ok(DelistingOutcome::Waits { asked: Box::new(asked), to })
     }
+}
 
-    async fn note_petitioner(&self, request: &NewRecord, petitioner: String) -> Result<(), AppError> {
-        let note = Judgement {
-            position: 0,
-            kind: PETITIONER,
-            matter: request.id.to_string(),
-            document: petitioner.into_bytes(),
-            author: request.author.clone(),
-            at: request.at,
-        };
-        self.store.judgements().add(vec![note], None).await.map_err(|error| match error {
-            JudgementError::Store(error) => AppError::from(InternalError::Store(error)),
-            other => AppError::Exhausted { reason: Reason::TooManyRequests, problem: other.to_string() },
-        })
+/// The petitioner's name is a note and no part of the request, so that it is never shared.
+fn note_on_petitioner(request: &NewRecord, petitioner: String) -> Judgement {
+    Judgement {
+        position: 0,
+        kind: NoteKind::Petitioner,
+        matter: request.id.to_string(),
+        document: petitioner.into_bytes(),
+        author: request.author.clone(),
+        at: request.at,
     }
 }
 

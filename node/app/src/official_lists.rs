@@ -5,6 +5,7 @@
 mod corrections;
 mod deciding;
 mod dismissals;
+pub(crate) mod dismissing;
 pub(crate) mod drafted;
 mod entry_gaps;
 pub(crate) mod gap_drafts;

@@ -17,7 +17,7 @@ use crate::columns;
 use crate::database::{Connection, Database, Dialect};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, AMENDS, ERASED_DRAFT, GAP_DRAFT, Judgement, REVIEW_REASONS};
+use crate::judgements::{self, ErasedBy, Judgement, NoteKind};
 use crate::open_error::OpenError;
 use crate::outbox::queue;
 use crate::records::{RecordError, Revision, rows};
@@ -160,13 +160,22 @@ async fn not_erased(connection: &mut Connection, ids: &[String]) -> Result<BTree
 
 /// Returns whether any of these reviews had reasons.
 async fn delete_reasons(connection: &mut Connection, reviews: &[String]) -> Result<bool, StoreError> {
-    let delete = "DELETE FROM judgement WHERE matter IN ";
-    let kind = Some(REVIEW_REASONS.into());
-    let deleted = select_in(connection, delete, kind, reviews, " AND kind = $1 RETURNING id").await?;
-    if !deleted.is_empty() {
+    let has_deleted = delete_notes(connection, ErasedBy::ReviewErasure, reviews).await?;
+    if has_deleted {
         connection.note_erasure();
     }
-    Ok(!deleted.is_empty())
+    Ok(has_deleted)
+}
+
+/// Deletes the notes about these matters that go with this cause. Returns whether there were any.
+async fn delete_notes(connection: &mut Connection, cause: ErasedBy, matters: &[String]) -> Result<bool, StoreError> {
+    let delete = "DELETE FROM judgement WHERE kind = $1 AND matter IN ";
+    let mut has_deleted = false;
+    for kind in NoteKind::all_erased_by(cause) {
+        let deleted = select_in(connection, delete, Some(kind.as_str().into()), matters, " RETURNING id").await?;
+        has_deleted |= !deleted.is_empty();
+    }
+    Ok(has_deleted)
 }
 
 async fn erase(
@@ -192,10 +201,9 @@ async fn erase(
     ] {
         query(sql).bind(id.to_string()).execute(connection).await?;
     }
-    // INVARIANT: a draft stays in its entry's case, as a tabled proposal does. Otherwise an annulment would no longer
-    // pause the evidence that links to it.
-    let notes = query("DELETE FROM judgement WHERE matter LIKE $1 || '%' AND kind <> $2");
-    notes.bind(id.to_string()).bind(AMENDS).execute(connection).await?;
+    delete_notes(connection, ErasedBy::RecordErasure, &[id.to_string()]).await?;
+    let of_parties = query("DELETE FROM judgement WHERE matter LIKE $1 || '/%'");
+    of_parties.bind(id.to_string()).execute(connection).await?;
     let update =
         query("UPDATE record SET state = 'withdrawn', seal_key = $2, title = NULL, updated_at = $3 WHERE id = $1");
     update.bind(id.to_string()).bind(Vec::new()).bind(at.as_micros()).execute(connection).await?;
@@ -217,11 +225,13 @@ async fn gaps_of(
     if let Some(Document::Proposal(proposal)) = row.map(|row| row.document) {
         gaps.extend(proposal.subject.source_records.iter().map(|record| GapId::of_subject(record).to_string()));
     }
-    for row in query("SELECT * FROM judgement WHERE kind = $1").bind(GAP_DRAFT).fetch_all(connection).await? {
-        let note = judgements::read(sealer, GAP_DRAFT, &row).ok();
-        if let Some(note) = note.filter(|note| String::from_utf8_lossy(&note.document).contains(&id.to_string())) {
-            notes.push(columns::text(&row, "id")?);
-            gaps.insert(note.matter);
+    for kind in NoteKind::all_erased_by(ErasedBy::ProposalErasure) {
+        for row in query("SELECT * FROM judgement WHERE kind = $1").bind(kind.as_str()).fetch_all(connection).await? {
+            let note = judgements::read(sealer, kind, &row).ok();
+            if let Some(note) = note.filter(|note| String::from_utf8_lossy(&note.document).contains(&id.to_string())) {
+                notes.push(note.id());
+                gaps.insert(note.matter);
+            }
         }
     }
     Ok((gaps, notes))
@@ -242,8 +252,14 @@ async fn dismiss_gaps(
     let marking = draft.map_or_else(|| Marking::originator_only(Tier::TopSecret), |row| row.document.marking().clone());
     for matter in gaps {
         let (position, author) = (judgements::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);
-        let note =
-            Judgement { position, kind: ERASED_DRAFT, matter, document: canonical::to_vec(&marking), author, at };
+        let note = Judgement {
+            position,
+            kind: NoteKind::ErasedDraft,
+            matter,
+            document: canonical::to_vec(&marking),
+            author,
+            at,
+        };
         judgements::insert(connection, sealer, note).await?;
     }
     Ok(())

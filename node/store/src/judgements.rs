@@ -2,9 +2,15 @@
 //! as a match or a dismissed gap, and others are what a service must remember, such as the draft for a gap. No note is
 //! ever changed. The last one about a matter counts.
 
+pub(crate) mod gap_notes;
+mod kind;
+
 use std::collections::BTreeMap;
 
 use comity_core::{SpiffeId, Timestamp};
+
+pub use gap_notes::GapNote;
+pub use kind::{ErasedBy, NoteKind};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
@@ -16,18 +22,6 @@ use crate::sql::{Row, query, select_in};
 
 /// The most matters of one kind. A matter is what a note is about, such as a gap or a record.
 pub const MATTERS_MAX: usize = 100_000;
-
-/// The kind of the note that a proposal was drafted for a gap. Its document has the proposal's id.
-pub const GAP_DRAFT: &str = "draft";
-/// The kind of the note that dismisses a gap, because its draft was erased. Its document is the draft's marking.
-/// Up to 0.8.0 it was empty.
-pub const ERASED_DRAFT: &str = "erased_draft";
-
-/// The kind of the note on the entry that a draft is meant to amend. Its document has only that entry's number.
-pub const AMENDS: &str = "amends";
-
-/// The kind of the note with the reasons of a review. Its matter is the id of the review's approval.
-pub const REVIEW_REASONS: &str = "review_reasons";
 
 const DOCUMENT: &str = "document";
 
@@ -43,14 +37,20 @@ pub struct Judgements {
 pub struct Judgement {
     /// Later decisions have greater numbers. 0 for one that is not stored yet.
     pub position: u64,
-    /// `match`, `scope`, …
-    pub kind: &'static str,
+    pub kind: NoteKind,
     /// The ids of what it is about. Not encrypted.
     pub matter: String,
     /// The decision and its reason.
     pub document: Vec<u8>,
     pub author: SpiffeId,
     pub at: Timestamp,
+}
+
+impl Judgement {
+    /// The key of its row, and the owner of its encryption key.
+    pub(crate) fn id(&self) -> String {
+        format!("judgement/{}", self.position)
+    }
 }
 
 /// Why nothing was added.
@@ -71,10 +71,11 @@ impl Judgements {
 
     /// The position of the last decision of one of these kinds, or 0.
     #[boxed]
-    pub async fn last_position(&self, kinds: &[&'static str]) -> Result<u64, StoreError> {
+    pub async fn last_position(&self, kinds: &[NoteKind]) -> Result<u64, StoreError> {
         let (mut connection, mut last) = (self.database.read().await?, 0);
         for kind in kinds {
-            let select = query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement WHERE kind = $1").bind(*kind);
+            let select =
+                query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement WHERE kind = $1").bind(kind.as_str());
             last = last.max(columns::count(&select.fetch_one(&mut connection).await?, "last")?);
         }
         Ok(last)
@@ -95,13 +96,13 @@ impl Judgements {
 
     /// The last decision about each matter of a kind, oldest first.
     #[boxed]
-    pub async fn in_force(&self, kind: &'static str) -> Result<Vec<Judgement>, StoreError> {
+    pub async fn in_force(&self, kind: NoteKind) -> Result<Vec<Judgement>, StoreError> {
         let rows = query(
             "SELECT * FROM judgement j WHERE kind = $1 AND position =
              (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)
              ORDER BY position",
         )
-        .bind(kind)
+        .bind(kind.as_str())
         .fetch_all(&mut self.database.read().await?)
         .await?;
         rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
@@ -109,7 +110,7 @@ impl Judgements {
 
     /// The last decision about each of these matters.
     #[boxed]
-    pub async fn last_of(&self, kind: &'static str, matters: &[String]) -> Result<Vec<Judgement>, StoreError> {
+    pub async fn last_of(&self, kind: NoteKind, matters: &[String]) -> Result<Vec<Judgement>, StoreError> {
         if matters.is_empty() {
             return Ok(Vec::new());
         }
@@ -120,7 +121,7 @@ impl Judgements {
     #[boxed]
     pub async fn history(
         &self,
-        kind: &'static str,
+        kind: NoteKind,
         matter: &str,
         before: Option<u64>,
         limit: usize,
@@ -128,7 +129,7 @@ impl Judgements {
         let rows = query(
             "SELECT * FROM judgement WHERE kind = $1 AND matter = $2 AND position < $3 ORDER BY position DESC LIMIT $4",
         )
-        .bind(kind)
+        .bind(kind.as_str())
         .bind(matter)
         .bind(before.map_or(i64::MAX, sql_int))
         .bind(sql_limit(limit))
@@ -147,7 +148,7 @@ pub(crate) async fn add(
 ) -> Result<(), JudgementError> {
     let mut position = newest_position(connection).await?;
     // Counting reads all matters of a kind, so it is done once.
-    let mut matters: BTreeMap<&'static str, u64> = BTreeMap::new();
+    let mut matters: BTreeMap<NoteKind, u64> = BTreeMap::new();
     for judgement in new {
         let last = last_position(connection, judgement.kind, &judgement.matter).await?;
         if let Some(expected) = expected
@@ -156,7 +157,7 @@ pub(crate) async fn add(
             return Err(JudgementError::Conflict);
         }
         if last == 0 {
-            let before = match matters.get(judgement.kind) {
+            let before = match matters.get(&judgement.kind) {
                 Some(before) => *before,
                 None => count_matters(connection, judgement.kind).await?,
             };
@@ -174,17 +175,17 @@ pub(crate) async fn add(
 pub(crate) async fn last_of(
     connection: &mut Connection,
     sealer: &Sealer,
-    kind: &'static str,
+    kind: NoteKind,
     matters: &[String],
 ) -> Result<Vec<Judgement>, StoreError> {
     let select = "SELECT * FROM judgement j WHERE matter IN ";
     let is_last = " AND kind = $1 AND position =
                    (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)";
-    let rows = select_in(connection, select, Some(kind.into()), matters, is_last).await?;
+    let rows = select_in(connection, select, Some(kind.as_str().into()), matters, is_last).await?;
     rows.iter().map(|row| read(sealer, kind, row)).collect()
 }
 
-pub(crate) fn read(sealer: &Sealer, kind: &'static str, row: &Row) -> Result<Judgement, StoreError> {
+pub(crate) fn read(sealer: &Sealer, kind: NoteKind, row: &Row) -> Result<Judgement, StoreError> {
     let key = sealer.key(&columns::text(row, "id")?, &columns::bytes(row, "seal_key")?)?;
     Ok(Judgement {
         position: columns::count(row, "position")?,
@@ -202,7 +203,7 @@ pub(crate) async fn insert(
     sealer: &Sealer,
     judgement: Judgement,
 ) -> Result<(), StoreError> {
-    let id = format!("judgement/{}", judgement.position);
+    let id = judgement.id();
     let (key, wrapped) = sealer.new_key(&id)?;
     query(
         "INSERT INTO judgement (id, position, kind, matter, seal_key, document, author, at)
@@ -210,7 +211,7 @@ pub(crate) async fn insert(
     )
     .bind(id)
     .bind(sql_int(judgement.position))
-    .bind(judgement.kind)
+    .bind(judgement.kind.as_str())
     .bind(judgement.matter)
     .bind(wrapped)
     .bind(key.seal(DOCUMENT, &judgement.document)?)
@@ -241,14 +242,14 @@ pub(crate) async fn append(
 }
 
 /// The position of the last decision about a matter; 0 if there is none.
-async fn last_position(connection: &mut Connection, kind: &'static str, matter: &str) -> Result<u64, StoreError> {
+async fn last_position(connection: &mut Connection, kind: NoteKind, matter: &str) -> Result<u64, StoreError> {
     let last = query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement WHERE kind = $1 AND matter = $2");
-    columns::count(&last.bind(kind).bind(matter).fetch_one(connection).await?, "last")
+    columns::count(&last.bind(kind.as_str()).bind(matter).fetch_one(connection).await?, "last")
 }
 
-async fn count_matters(connection: &mut Connection, kind: &'static str) -> Result<u64, StoreError> {
+async fn count_matters(connection: &mut Connection, kind: NoteKind) -> Result<u64, StoreError> {
     let count = query("SELECT COUNT(DISTINCT matter) AS matters FROM judgement WHERE kind = $1");
-    columns::count(&count.bind(kind).fetch_one(connection).await?, "matters")
+    columns::count(&count.bind(kind.as_str()).fetch_one(connection).await?, "matters")
 }
 
 #[cfg(test)]
@@ -256,7 +257,7 @@ mod tests {
     use super::*;
     use crate::test_store::{TestStore, at, person};
 
-    fn judged(kind: &'static str, matter: &str, says: &str, second: i64) -> Judgement {
+    fn judged(kind: NoteKind, matter: &str, says: &str, second: i64) -> Judgement {
         Judgement {
             position: 0,
             kind,
@@ -275,18 +276,18 @@ mod tests {
     async fn the_latest_judgement_counts_and_earlier_ones_are_kept() {
         let test = TestStore::new().await;
         let judgements = test.store.judgements();
-        let first = vec![judged("match", "a=b", "same", 1), judged("match", "a=c", "same", 1)];
+        let first = vec![judged(NoteKind::Match, "a=b", "same", 1), judged(NoteKind::Match, "a=c", "same", 1)];
         judgements.add(first, None).await.unwrap();
-        judgements.add(vec![judged("gap", "a=b", "none", 2)], None).await.unwrap();
-        judgements.add(vec![judged("match", "a=b", "different", 3)], Some(1)).await.unwrap();
+        judgements.add(vec![judged(NoteKind::Gap, "a=b", "none", 2)], None).await.unwrap();
+        judgements.add(vec![judged(NoteKind::Match, "a=b", "different", 3)], Some(1)).await.unwrap();
         let test = test.reopen().await;
         let judgements = test.store.judgements();
-        assert_eq!(says(&judgements.in_force("match").await.unwrap()), [("a=c", "same"), ("a=b", "different")]);
-        assert_eq!(says(&judgements.in_force("gap").await.unwrap()), [("a=b", "none")]);
-        let history = judgements.history("match", "a=b", None, 10).await.unwrap();
+        assert_eq!(says(&judgements.in_force(NoteKind::Match).await.unwrap()), [("a=c", "same"), ("a=b", "different")]);
+        assert_eq!(says(&judgements.in_force(NoteKind::Gap).await.unwrap()), [("a=b", "none")]);
+        let history = judgements.history(NoteKind::Match, "a=b", None, 10).await.unwrap();
         assert_eq!(says(&history), [("a=b", "different"), ("a=b", "same")]);
         assert_eq!((history[0].position, history[0].at, &history[0].author), (4, at(3), &person("operator", "desk-7")));
-        let before = judgements.history("match", "a=b", Some(4), 10).await.unwrap();
+        let before = judgements.history(NoteKind::Match, "a=b", Some(4), 10).await.unwrap();
         assert_eq!(says(&before), [("a=b", "same")]);
     }
 
@@ -294,19 +295,19 @@ mod tests {
     async fn a_judgement_based_on_an_old_position_is_refused() {
         let test = TestStore::new().await;
         let judgements = test.store.judgements();
-        judgements.add(vec![judged("scope", "", "one", 1)], Some(0)).await.unwrap();
-        let two = vec![judged("scope", "", "two", 2), judged("scope", "other", "two", 2)];
+        judgements.add(vec![judged(NoteKind::Scope, "", "one", 1)], Some(0)).await.unwrap();
+        let two = vec![judged(NoteKind::Scope, "", "two", 2), judged(NoteKind::Scope, "other", "two", 2)];
         assert!(matches!(judgements.add(two, Some(0)).await, Err(JudgementError::Conflict)));
-        assert_eq!(says(&judgements.in_force("scope").await.unwrap()), [("", "one")]);
+        assert_eq!(says(&judgements.in_force(NoteKind::Scope).await.unwrap()), [("", "one")]);
     }
 
     #[tokio::test]
     async fn reasons_are_encrypted_and_readable_after_a_key_rotation() {
         let test = TestStore::new().await;
-        test.store.judgements().add(vec![judged("gap", "G-1", "a quiet reason", 1)], None).await.unwrap();
+        test.store.judgements().add(vec![judged(NoteKind::Gap, "G-1", "a quiet reason", 1)], None).await.unwrap();
         assert_eq!(test.store.rotate_key().await.unwrap(), 1);
         let test = test.reopen().await;
-        assert_eq!(says(&test.store.judgements().in_force("gap").await.unwrap()), [("G-1", "a quiet reason")]);
+        assert_eq!(says(&test.store.judgements().in_force(NoteKind::Gap).await.unwrap()), [("G-1", "a quiet reason")]);
         if test.is_on_sqlite() {
             let path = test.path();
             test.store.close().await;

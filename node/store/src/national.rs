@@ -22,7 +22,7 @@ use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::expulsions::Expulsions;
 use crate::feed_steps::FeedSteps;
-use crate::judgements::Judgements;
+use crate::judgements::{Judgements, gap_notes};
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
@@ -399,6 +399,7 @@ async fn prepare(
     rotation::finish(database, &sealer, key_file).await?;
     marking_backfill::run(database, &sealer).await?;
     reasons::seal_earlier(database, &sealer).await?;
+    gap_notes::remove_names(database, &sealer).await?;
     // INVARIANT: an erased record is erased again before anybody reads, whichever backup the database comes from.
     let eraser = Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() };
     eraser.erase_again(comity_system::now()).await?;

@@ -32,6 +32,7 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
+use crate::judgements::{self, Judgement};
 use crate::markings;
 use crate::outbox::{queue, withheld};
 use crate::page::Page;
@@ -61,9 +62,25 @@ impl Records {
     /// The request id was used before, the record id is taken or belongs to another member, or the database failed.
     #[boxed]
     pub async fn create(&self, new: NewRecord) -> Result<StoredRecord, RecordError> {
+        self.create_with_notes(new, Vec::new()).await
+    }
+
+    /// Stores a draft together with notes about it, so that no note is left without the record whose erasure deletes it.
+    ///
+    /// # Errors
+    /// As [`Records::create`].
+    #[boxed]
+    pub async fn create_with_notes(&self, new: NewRecord, notes: Vec<Judgement>) -> Result<StoredRecord, RecordError> {
         self.ensure_ours(&new)?;
         let sealer = self.sealer.clone();
-        self.database.changing([new.id]).write(move |connection| Box::pin(create(connection, sealer, new))).await
+        let database = self.database.changing([new.id]);
+        let written = database.write(move |connection| {
+            Box::pin(async move {
+                judgements::append(connection, &sealer, notes).await?;
+                create(connection, sealer, new).await
+            })
+        });
+        written.await
     }
 
     /// Stores many drafts, all of them or none.

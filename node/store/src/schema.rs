@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 32;
+pub const SCHEMA_VERSION: i64 = 33;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -54,6 +54,7 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(30, "unsettled approvals", include_str!("../migrations/0030_unsettled_approvals.sql")),
         step(31, "authors of approvals", include_str!("../migrations/0031_authors_of_approvals.sql")),
         step(32, "restrictions", include_str!("../migrations/0032_restrictions.sql")),
+        step(33, "notes without names", include_str!("../migrations/0033_notes_without_names.sql")),
     ]
 }
 

@@ -7,14 +7,14 @@ use comity_core::list::{EntryId, PublicText};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Profile;
 use comity_core::subject::Subject;
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 
 use crate::agreed_list::AgreedList;
 use crate::agreed_list::names::NamedEntry;
 use crate::error::{AppError, InternalError};
 
 /// The kind of the stored note. Its key is the number of the delisted entry.
-const KIND: &str = "same_subject_entries";
+const KIND: NoteKind = NoteKind::SameSubjectEntries;
 
 impl AgreedList {
     /// The entries that seemed to be about the subject of a delisted one when its last text was erased.

@@ -5,14 +5,14 @@ use comity_core::gaps::{Removed, RemovedDigests};
 use comity_core::list::EntryId;
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 
 use crate::agreed_list::AgreedList;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 
 /// The kind of the stored note. Its key is the digest of the erased text.
-const KIND: &str = "removed_details";
+const KIND: NoteKind = NoteKind::RemovedDetails;
 
 impl AgreedList {
     /// What the earlier texts of an entry had, and `present` lacks.

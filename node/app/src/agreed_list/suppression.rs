@@ -4,14 +4,14 @@ use comity_core::canonical;
 use comity_core::list::{EntryId, PublicText};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{SubjectDigests, SuppressionList};
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 
 use crate::agreed_list::AgreedList;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 
 /// The kind of the stored note. Its key is the number of the annulled entry.
-pub(crate) const KIND: &str = "annulled_subject";
+const KIND: NoteKind = NoteKind::AnnulledSubject;
 
 impl AgreedList {
     /// `texts` are those that the annulment has just erased.

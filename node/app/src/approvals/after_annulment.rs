@@ -1,5 +1,6 @@
 //! What a node does when an entry is annulled or another text is gone, beside erasing that.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::list::{EntryId, PublicText};
@@ -16,7 +17,7 @@ const GATHER_FOR: Duration = Duration::from_secs(2);
 
 impl Approvals {
     /// Notes which entries still name each annulled subject, and removes the names of erased texts from the stored
-    /// approvals. It begins with the approvals, for what an older version applied.
+    /// approvals and notes. It begins with that, for what an older version applied or a restore has brought back.
     #[boxed]
     pub async fn follow_annulments(self, shutdown: CancellationToken) {
         let follow = async {
@@ -65,6 +66,7 @@ impl Approvals {
         if self.agreed_list.consensus().read(count_erasures) == 0 {
             return Ok(());
         }
+        self.erase_notes_on_annulled().await?;
         let stored = self.store.approvals();
         let mut below = None;
         loop {
@@ -78,5 +80,14 @@ impl Approvals {
             let Some(last) = found.last() else { return Ok(()) };
             below = Some(last.position);
         }
+    }
+
+    /// This looks at all annulled entries, also at every start, because a restore brings their notes back.
+    async fn erase_notes_on_annulled(&self) -> Result<(), AppError> {
+        let annulled: BTreeSet<EntryId> = self.agreed_list.consensus().read(|list| {
+            let ids = list.entries_after(None).map(|entry| &entry.id);
+            ids.filter(|id| list.is_annulled(id)).cloned().collect()
+        });
+        Ok(self.store.judgements().erase_for_annulled(&annulled).await.map_err(InternalError::Store)?)
     }
 }

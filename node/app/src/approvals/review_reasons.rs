@@ -15,7 +15,7 @@ use comity_core::marking::Compartment;
 use comity_core::outcome::Outcome;
 use comity_core::{FieldProblem, Marking, RecordKind, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::approvals::Approval;
-use comity_store::judgements::{Judgement, REVIEW_REASONS};
+use comity_store::judgements::{Judgement, NoteKind};
 use serde::{Deserialize, Serialize};
 
 use crate::action::Asked;
@@ -46,11 +46,11 @@ struct ReviewOfEntry {
 }
 
 impl Note for ReviewReasons {
-    const KIND: &'static str = REVIEW_REASONS;
+    const KIND: NoteKind = NoteKind::ReviewReasons;
 }
 
 impl Note for ReviewOfEntry {
-    const KIND: &'static str = "review_of_entry";
+    const KIND: NoteKind = NoteKind::ReviewOfEntry;
 }
 
 /// Reasons as one person may read them.

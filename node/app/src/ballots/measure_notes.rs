@@ -5,6 +5,7 @@ use comity_core::approval::Attention;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{CommandId, EntryId, MeasureId};
 use comity_core::reason::Reason;
+use comity_store::judgements::NoteKind;
 use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;
@@ -23,7 +24,7 @@ pub(crate) struct TypedDate {
 }
 
 impl Note for TypedDate {
-    const KIND: &'static str = "typed_date";
+    const KIND: NoteKind = NoteKind::TypedDate;
 }
 
 /// An attempt to correct a measure, whose id is the key.
@@ -36,7 +37,7 @@ pub(crate) struct Replacement {
 }
 
 impl Note for Replacement {
-    const KIND: &'static str = "replacement";
+    const KIND: NoteKind = NoteKind::Replacement;
 }
 
 impl Ballots {

@@ -9,6 +9,7 @@ use comity_core::list::{
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Mention, NameDigests};
 use comity_core::sha256;
+use comity_store::judgements::NoteKind;
 use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;
@@ -50,7 +51,7 @@ impl StillNamed {
 }
 
 impl Note for StillNamed {
-    const KIND: &'static str = "still_named";
+    const KIND: NoteKind = NoteKind::StillNamed;
 }
 
 impl Ballots {
@@ -77,7 +78,7 @@ impl Ballots {
             note.words.extend(words.map(|words| (id.clone(), words)));
             note.passages.insert(id, passages);
         }
-        let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND, note)));
+        let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND.as_str(), note)));
         self.records.add_notes(&self.members.node_id()?, notes).await
     }
 
@@ -90,7 +91,7 @@ impl Ballots {
     #[boxed]
     pub async fn naming_annulled(&self, only_own: bool) -> Result<BTreeMap<EntryId, BTreeSet<EntryId>>, AppError> {
         let mut found: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for note in self.records.notes::<StillNamed>(StillNamed::KIND, NOTES_MAX).await? {
+        for note in self.records.notes::<StillNamed>(StillNamed::KIND.as_str(), NOTES_MAX).await? {
             let annulled = note.annulled.clone();
             let since = note.since;
             for (id, named) in note.into_entries() {
@@ -120,7 +121,7 @@ impl Ballots {
     /// and for which it could table the erasure now.
     pub(crate) async fn named_annulled_before(&self) -> Result<BTreeSet<(EntryId, usize)>, AppError> {
         let mut found = BTreeSet::new();
-        for note in self.records.notes::<StillNamed>(StillNamed::KIND, NOTES_MAX).await? {
+        for note in self.records.notes::<StillNamed>(StillNamed::KIND.as_str(), NOTES_MAX).await? {
             for (id, named) in note.into_entries() {
                 let texts = self.consensus.read(|list| {
                     list.entry(&id).filter(|entry| entry.proposer == self.members.member())?;

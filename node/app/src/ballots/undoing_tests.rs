@@ -6,6 +6,7 @@ use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};
+use comity_store::judgements::NoteKind;
 use serde_json::{Value, json};
 
 use crate::action::Asked;
@@ -167,6 +168,28 @@ async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_an
     assert_eq!(node.official_lists.dismissed_gaps(&operator()).await.unwrap().len(), 1);
     assert!(node.official_lists.dismissed_gaps(&low).await.unwrap().is_empty());
     assert_eq!(kinds(&node, &low).await, ["missing_entry", "delisted_before"]);
+}
+
+#[tokio::test]
+async fn a_dismissal_goes_with_its_annulled_entry_and_does_not_return_with_a_backup() {
+    let node = TestNode::with_rules(3).await;
+    import(&node, &[("7", "VERIK, Tolan", "2020-02-03")]).await;
+    let entry = listed(&node, &["VERIK, Tolan"], Some("7")).await;
+    let report = node.official_lists.survey(&operator()).await.unwrap().report;
+    let gap = report.gaps.into_iter().find(|gap| gap.entry.as_ref() == Some(&entry)).unwrap();
+    node.official_lists.judge_gaps(&operator(), &[gap.id], "Verik has none.".into(), false).await.unwrap();
+    let dismissed = node.official_lists.dismissed_gaps(&operator()).await.unwrap().remove(0).gap;
+    assert_eq!((dismissed.subject, dismissed.what), (gap.subject, gap.what));
+    let backup = node.back_up();
+    delist(&node, &entry, "mistaken_identity").await;
+    let mut node = node;
+    for _ in ["the annulment", "the restore"] {
+        assert!(node.official_lists.dismissed_gaps(&operator()).await.unwrap().is_empty());
+        assert_eq!(node.store.judgements().in_force(NoteKind::Gap).await.unwrap().len(), 1);
+        node.approvals.after_annulments(&mut Vec::new()).await.unwrap();
+        assert_eq!(node.store.judgements().in_force(NoteKind::Gap).await.unwrap(), []);
+        node = node.restore(&backup).await;
+    }
 }
 
 /// Lists and annuls a subject, and erases its proposal. Only the digests know it afterwards.

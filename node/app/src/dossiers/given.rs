@@ -13,6 +13,7 @@ use comity_core::task::Tick;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, Given, named_entries};
 use comity_store::approvals::Approval;
+use comity_store::judgements::NoteKind;
 use comity_store::markings::MarkedVersion;
 use comity_store::restriction_lines::{GivenDossier, Restriction};
 use comity_store::ticks::Ticked;
@@ -39,7 +40,7 @@ pub(crate) struct Written {
 }
 
 impl Note for Written {
-    const KIND: &'static str = "dossier_written";
+    const KIND: NoteKind = NoteKind::DossierWritten;
 }
 
 #[derive(Debug, Clone)]

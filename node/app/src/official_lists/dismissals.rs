@@ -4,16 +4,55 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::Timestamp;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::subject::SourceRecord;
+use comity_core::{SpiffeId, Timestamp};
+use comity_store::judgements::{GapNote, NoteKind};
 
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
+use crate::official_lists::judgements::parse_judgement;
 use crate::official_lists::subjects::Subjects;
 
+/// The dismissal of a gap that counts, unless it has lapsed.
+pub(super) struct Dismissal {
+    /// Its kind is empty if the erasure of a draft has dismissed the gap.
+    pub(super) note: GapNote,
+    pub(super) author: SpiffeId,
+    pub(super) at: Timestamp,
+}
+
 impl OfficialLists {
+    /// When each gap was dismissed, as far as a person may know.
+    pub(super) async fn times_of_dismissals(&self, person: &SpiffeId) -> Result<BTreeMap<GapId, Timestamp>, AppError> {
+        let dismissals = self.dismissals(person).await?;
+        Ok(dismissals.iter().filter_map(|it| Some((it.note.id.parse().ok()?, it.at))).collect())
+    }
+
+    /// The dismissals that nobody has reopened, as far as a person may know, oldest first.
+    pub(super) async fn dismissals(&self, person: &SpiffeId) -> Result<Vec<Dismissal>, AppError> {
+        let mut last = BTreeMap::<String, (u64, Dismissal)>::new();
+        for stored in self.store.judgements().in_force(NoteKind::Gap).await.map_err(InternalError::Store)? {
+            let note: GapNote = parse_judgement(&stored)?;
+            // The notes of an annulled entry are deleted only a moment after its annulment, or after a start.
+            if !note.entry.as_ref().is_some_and(|entry| self.consensus.read(|list| list.is_annulled(entry))) {
+                last.insert(stored.matter, (stored.position, Dismissal { note, author: stored.author, at: stored.at }));
+            }
+        }
+        for (id, erased) in self.records.erased_drafts(person).await? {
+            if last.get(&id).is_none_or(|(position, _)| *position < erased.position) {
+                // The draft and its author are erased, so neither is named.
+                let because = "two people have decided that it is not to be drafted".to_owned();
+                let note = GapNote { id: id.clone(), because, is_dismissed: true, ..GapNote::default() };
+                last.insert(id, (erased.position, Dismissal { note, author: self.members.node_id()?, at: erased.at }));
+            }
+        }
+        let mut found: Vec<_> = last.into_values().filter(|(_, it)| it.note.is_dismissed).collect();
+        found.sort_by_key(|(position, _)| *position);
+        Ok(found.into_iter().map(|(_, dismissal)| dismissal).collect())
+    }
+
     /// Finds out when the cause was imported, for the gaps that are about whether a list has a subject. That needs the
     /// store, so it is done only for those that a dismissal or a review may have closed.
     pub(super) async fn date_causes(

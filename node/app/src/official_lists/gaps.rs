@@ -1,26 +1,22 @@
-//! Finds the gaps, and stores people's decisions to dismiss false gaps.
+//! Finds the gaps.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use comity_core::designation::Designation;
 use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, close_reviewed, duplicate_entry};
 use comity_core::list::{Entry, EntryId, Motion};
 use comity_core::same_subject::Group;
 use comity_core::subject::{SourceRecord, SubjectKind};
-use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
+use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_names::NameSearch;
-use serde::{Deserialize, Serialize};
 
 use crate::agreed_list::EntryView;
-use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::judgements::{check_because, judgement, parse_judgement};
 use crate::official_lists::subjects::Subjects;
 
-pub(super) const KIND: &str = "gap";
 /// The kinds that are found together, from the texts of records.
 const OF_TEXTS: [GapKind; 6] = [
     GapKind::MissingDetail,
@@ -55,35 +51,6 @@ impl GapFilter {
     }
 }
 
-/// What a person decided on a gap.
-#[derive(Debug, Clone)]
-pub struct GapJudged {
-    /// The gap as it was at the time of the decision.
-    pub gap: JudgedGap,
-    pub author: SpiffeId,
-    pub at: Timestamp,
-}
-
-/// A gap as it was when somebody decided on it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct JudgedGap {
-    pub id: String,
-    /// The kind of the gap.
-    pub kind: String,
-    /// The entry that lacked it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub entry: Option<EntryId>,
-    /// The subject's name, or the member's code.
-    pub subject: String,
-    /// What was missing, in words.
-    pub what: String,
-    /// Why it was dismissed or reopened.
-    pub because: String,
-    /// `false` if it was reopened.
-    pub is_dismissed: bool,
-}
-
 /// The report, and the data that it was computed from.
 pub(crate) struct SurveyResult {
     pub(crate) subjects: Subjects,
@@ -104,10 +71,7 @@ impl OfficialLists {
     /// Kinds that the filter does not want may be left out.
     pub(super) async fn survey_of(&self, person: &SpiffeId, filter: &GapFilter) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
-        let judged = self.judged_gaps(person).await?;
-        let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);
-        let dismissed: BTreeMap<GapId, Timestamp> =
-            dismissed.filter_map(|judged| Some((judged.gap.id.parse().ok()?, judged.at))).collect();
+        let dismissed = self.times_of_dismissals(person).await?;
         let (members, now) = self.contributors();
         let own = self.members.member();
         let with_duplicates = filter.wants(GapKind::DuplicateEntry);
@@ -206,110 +170,11 @@ impl OfficialLists {
             (members.collect(), list.list_time())
         })
     }
-
-    /// Dismisses gaps, or reopens dismissed ones: all of them, or none.
-    ///
-    /// # Errors
-    /// There is no such gap, or the reason is missing.
-    #[boxed]
-    pub async fn judge_gaps(
-        &self,
-        author: &SpiffeId,
-        ids: &[GapId],
-        because: String,
-        reopen: bool,
-    ) -> Result<Vec<GapJudged>, AppError> {
-        let mut violations = Violations::default();
-        check_because(&because, &mut violations);
-        violations.into_result()?;
-        let SurveyResult { report: Report { gaps, dismissed }, dismissed: valid, .. } = self.survey(author).await?;
-        let among = if reopen { dismissed } else { gaps };
-        let among = BTreeMap::from_iter(among.iter().map(|gap| (gap.id, gap)));
-        let (mut judgements, mut all) = (Vec::new(), Vec::new());
-        for id in ids {
-            let mut gap = Gap::clone(among.get(id).ok_or(AppError::NotFound("gap"))?);
-            // INVARIANT: nothing that is stored has a name beside an annulled entry. Its digests only confirm a guess.
-            if gap.entry.take_if(|entry| self.consensus.read(|list| list.is_annulled(entry))).is_some() {
-                gap.what = "the members have delisted it".to_owned();
-            }
-            let judged = JudgedGap {
-                id: id.to_string(),
-                kind: gap.kind.to_string(),
-                entry: gap.entry,
-                subject: gap.subject,
-                what: gap.what,
-                because: because.clone(),
-                is_dismissed: !reopen,
-            };
-            // The gap of a subject is dismissed as long as that of any of its records is.
-            for other in gap.known_as.intersection(&valid).filter(|other| reopen && *other != id) {
-                let reopened = JudgedGap { id: other.to_string(), ..judged.clone() };
-                judgements.push(judgement(KIND, other.to_string(), canonical::to_vec(&reopened), author));
-            }
-            let judgement = judgement(KIND, judged.id.clone(), canonical::to_vec(&judged), author);
-            all.push(GapJudged { gap: judged, author: author.clone(), at: judgement.at });
-            judgements.push(judgement);
-        }
-        self.store.judgements().add(judgements, None).await?;
-        Ok(all)
-    }
-
-    /// The dismissals that have not lapsed, oldest first.
-    ///
-    /// # Errors
-    /// The store cannot be read.
-    #[boxed]
-    pub async fn dismissed_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
-        let SurveyResult { dismissed: valid, report, .. } = self.survey(person).await?;
-        let own: BTreeSet<GapId> = report.dismissed.iter().map(|gap| gap.id).collect();
-        let mut judged = self.judged_gaps(person).await?;
-        // INVARIANT: that a subject was delisted is shown only to people who recognise it themselves.
-        judged.retain(|GapJudged { gap, .. }| {
-            let among = if gap.kind == GapKind::DelistedBefore.as_str() { &own } else { &valid };
-            gap.id.parse().is_ok_and(|id: GapId| among.contains(&id))
-        });
-        describe_erased(&mut judged, &report.dismissed);
-        Ok(judged)
-    }
-
-    /// What people last decided on each gap, as far as a person may know, oldest first.
-    async fn judged_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
-        let mut last = BTreeMap::<String, (u64, GapJudged)>::new();
-        for note in self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)? {
-            let judged = GapJudged { gap: parse_judgement(&note)?, author: note.author, at: note.at };
-            last.insert(note.matter, (note.position, judged));
-        }
-        for (id, erased) in self.records.erased_drafts(person).await? {
-            if last.get(&id).is_none_or(|(position, _)| *position < erased.position) {
-                // The draft and its author are erased, so neither is named.
-                let because = "two people have decided that it is not to be drafted".to_owned();
-                let gap = JudgedGap { id: id.clone(), because, is_dismissed: true, ..JudgedGap::default() };
-                last.insert(id, (erased.position, GapJudged { gap, author: self.members.node_id()?, at: erased.at }));
-            }
-        }
-        let mut found: Vec<_> = last.into_values().collect();
-        found.sort_by_key(|(position, _)| *position);
-        Ok(found.into_iter().map(|(_, judged)| judged).collect())
-    }
 }
 
 /// Whether a note can be a cell after the name of its column, as earlier versions stored an unknown one.
 fn may_be_column(note: &str) -> bool {
     note.contains(": ")
-}
-
-/// Completes the dismissals by erasures, which store no name, from today's gaps. Those without a gap are removed.
-fn describe_erased(judged: &mut Vec<GapJudged>, dismissed: &[Gap]) {
-    let ids =
-        dismissed.iter().flat_map(|gap| gap.known_as.iter().chain([&gap.id]).map(move |id| (id.to_string(), gap)));
-    let (gaps, mut described) = (BTreeMap::from_iter(ids), BTreeSet::new());
-    for GapJudged { gap: judged, .. } in judged.iter_mut().filter(|it| it.gap.kind.is_empty()) {
-        if let Some(gap) = gaps.get(&judged.id).filter(|gap| described.insert(gap.id)) {
-            (judged.kind, judged.entry) = (gap.kind.to_string(), gap.entry.clone());
-            (judged.id, judged.subject, judged.what) = (gap.id.to_string(), gap.subject.clone(), gap.what.clone());
-        }
-    }
-    judged.retain(|it| !it.gap.kind.is_empty());
 }
 
 impl SurveyResult {

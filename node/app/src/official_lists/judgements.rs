@@ -3,12 +3,12 @@
 use comity_core::reason::Reason;
 use comity_core::scope::Scope;
 use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
-use comity_store::judgements::{Judgement, JudgementError};
+use comity_store::judgements::{Judgement, JudgementError, NoteKind};
 
 use crate::error::{AppError, InternalError};
 
 /// A new judgement with the current time.
-pub(crate) fn judgement(kind: &'static str, matter: String, document: Vec<u8>, author: &SpiffeId) -> Judgement {
+pub(crate) fn judgement(kind: NoteKind, matter: String, document: Vec<u8>, author: &SpiffeId) -> Judgement {
     Judgement { position: 0, kind, matter, document, author: author.clone(), at: comity_system::now() }
 }
 

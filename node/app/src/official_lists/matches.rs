@@ -5,7 +5,7 @@
 use comity_core::same_subject::Decision;
 use comity_core::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp, canonical};
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;
@@ -13,7 +13,7 @@ use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 use crate::official_lists::judgements::{judgement, parse_judgement};
 
-pub(super) const KIND: &str = "match";
+const KIND: NoteKind = NoteKind::Match;
 
 /// A decision, and who made it.
 #[derive(Debug, Clone)]

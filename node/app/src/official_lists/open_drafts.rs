@@ -6,6 +6,7 @@ use comity_core::action::CommandAction;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::list::{BallotState, EntryId};
 use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_store::judgements::NoteKind;
 use comity_store::records::RecordState;
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +15,7 @@ use crate::official_lists::OfficialLists;
 use crate::official_lists::judgements::parse_judgement;
 
 /// The kind of the stored judgement. Its key is the gap's id.
-pub(super) const KIND: &str = comity_store::judgements::GAP_DRAFT;
+pub(super) const KIND: NoteKind = NoteKind::GapDraft;
 /// Proposals that are read at a time.
 const STEP_ROWS: usize = 200;
 

@@ -9,8 +9,8 @@ use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, SpiffeId};
 use comity_store::approvals::ApprovalState;
+use comity_store::judgements::NoteKind;
 
-use crate::agreed_list::suppression;
 use crate::approvals::view::ApprovalView;
 use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
@@ -18,9 +18,7 @@ use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::status::lists_that;
 use crate::official_lists::subjects::Subjects;
-use crate::official_lists::{
-    InputVersions, KeptGaps, KnownToPerson, OfficialLists, OwnGaps, OwnTasks, gaps, matches, scopes,
-};
+use crate::official_lists::{InputVersions, KeptGaps, KnownToPerson, OfficialLists, OwnGaps, OwnTasks};
 
 /// How long every caller waits for a comparison that needs no new index of the official lists.
 const SHORT_WAIT: Duration = Duration::from_millis(250);
@@ -141,7 +139,7 @@ impl OfficialLists {
         let statuses = self.statuses().await?;
         let snapshots = statuses.iter().map(|status| status.newest.clone()).collect();
         // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
-        let kinds = [matches::KIND, scopes::KIND, gaps::KIND, suppression::KIND];
+        let kinds = [NoteKind::Match, NoteKind::Scope, NoteKind::Gap, NoteKind::AnnulledSubject];
         let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions {

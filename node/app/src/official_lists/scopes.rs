@@ -4,14 +4,14 @@
 
 use comity_core::scope::Scope;
 use comity_core::{SpiffeId, Timestamp};
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 use crate::official_lists::judgements::{judgement, parse_judgement};
 
-pub(super) const KIND: &str = "scope";
+const KIND: NoteKind = NoteKind::Scope;
 
 /// A version of the scope.
 #[derive(Debug, Clone)]

@@ -10,15 +10,16 @@ use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
 use comity_core::scope::{Scope, Standing};
 use comity_core::subject::{NameQuality, Slug};
+use comity_store::judgements::NoteKind;
 use comity_store::official::Snapshot;
 
 use crate::agreed_list::EntryView;
 use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::official_lists::OfficialLists;
 use crate::official_lists::kept::{ImportedList, Joined};
 use crate::official_lists::status::{ListStatus, lists_that};
-use crate::official_lists::{OfficialLists, matches, scopes};
 
 /// Records that are read at a time.
 const STEP_ROWS: usize = 500;
@@ -147,7 +148,7 @@ impl OfficialLists {
     async fn renew_joined(&self) -> Result<Arc<Joined>, AppError> {
         let mut kept = self.kept.lock().await;
         // INVARIANT: the versions are read before the data, so a change in between is seen by the next call.
-        let judged = self.store.judgements().last_position(&[matches::KIND, scopes::KIND]).await;
+        let judged = self.store.judgements().last_position(&[NoteKind::Match, NoteKind::Scope]).await;
         let judged = judged.map_err(InternalError::Store)?;
         let (snapshots, agreed) = (self.snapshots(None, None).await?, self.agreed_list.names().await?);
         let (mut current, now) =

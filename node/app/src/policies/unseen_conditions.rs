@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, canonical};
 use comity_policy::Cap;
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
@@ -24,7 +24,7 @@ pub(crate) enum ShareCap {
 }
 
 impl ShareCap {
-    pub(crate) const NOTE_KIND: &str = "share_cap";
+    pub(crate) const NOTE_KIND: NoteKind = NoteKind::ShareCap;
 
     pub(crate) fn key(record: RecordId, party: MemberId) -> String {
         format!("{record}/{party}")

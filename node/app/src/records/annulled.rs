@@ -7,6 +7,7 @@ use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::{RecordId, SpiffeId};
+use comity_store::judgements::NoteKind;
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
@@ -16,7 +17,7 @@ use crate::records::shared_by::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Note for SharedAgain {
-    const KIND: &'static str = Self::NOTE_KIND;
+    const KIND: NoteKind = Self::NOTE_KIND;
 }
 
 impl Records {

@@ -8,6 +8,7 @@ use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_policy::Cap;
+use comity_store::judgements::NoteKind;
 use comity_store::records::StoredRecord;
 use comity_store::restriction_lines::Restriction;
 
@@ -19,11 +20,11 @@ use crate::records::notes::Note;
 
 /// Its key is the id of the evidence.
 impl Note for Conditions {
-    const KIND: &'static str = "conditions";
+    const KIND: NoteKind = NoteKind::Conditions;
 }
 
 impl Note for ShareCap {
-    const KIND: &'static str = Self::NOTE_KIND;
+    const KIND: NoteKind = Self::NOTE_KIND;
 }
 
 /// For each record, the parties that a policy would give more of it, with the caps that prevent that.

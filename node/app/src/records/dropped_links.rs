@@ -2,6 +2,7 @@
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, canonical};
+use comity_store::judgements::NoteKind;
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +18,7 @@ struct DroppedLinks {
 }
 
 impl Note for DroppedLinks {
-    const KIND: &'static str = "dropped_links";
+    const KIND: NoteKind = NoteKind::DroppedLinks;
 }
 
 impl Records {

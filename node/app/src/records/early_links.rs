@@ -12,6 +12,7 @@ use comity_core::view::{Change, LinksView, ViewName};
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations, canonical};
 use comity_store::NationalStore;
 use comity_store::copies::ReceivedPage;
+use comity_store::judgements::NoteKind;
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +29,7 @@ struct EarlyLinks {
 }
 
 impl Note for EarlyLinks {
-    const KIND: &'static str = "early_links";
+    const KIND: NoteKind = NoteKind::EarlyLinks;
 }
 
 /// The numbers that this node did not know when a partner's evidence first linked to them, each with that time. The
@@ -40,7 +41,7 @@ struct EarlyLinksOfCopy {
 }
 
 impl Note for EarlyLinksOfCopy {
-    const KIND: &'static str = "early_links_of_copy";
+    const KIND: NoteKind = NoteKind::EarlyLinksOfCopy;
 }
 
 /// The links to some entries that count for nothing.

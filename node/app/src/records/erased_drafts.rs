@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::{Marking, SpiffeId, Timestamp, canonical};
-use comity_store::judgements::{ERASED_DRAFT, Judgement};
+use comity_store::judgements::{Judgement, NoteKind};
 
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
@@ -28,10 +28,10 @@ impl Records {
     pub(crate) async fn erased_drafts(&self, person: &SpiffeId) -> Result<BTreeMap<String, ErasedDraft>, AppError> {
         let notes = self.store.judgements();
         let mut found = BTreeMap::new();
-        for last in notes.in_force(ERASED_DRAFT).await.map_err(InternalError::Store)? {
+        for last in notes.in_force(NoteKind::ErasedDraft).await.map_err(InternalError::Store)? {
             let mut known = self.if_known(person, &last)?;
             if known.is_none() {
-                let history = notes.history(ERASED_DRAFT, &last.matter, None, DRAFTS_OF_GAP_MAX).await;
+                let history = notes.history(NoteKind::ErasedDraft, &last.matter, None, DRAFTS_OF_GAP_MAX).await;
                 let history = history.map_err(InternalError::Store)?;
                 known = history.iter().find_map(|note| self.if_known(person, note).transpose()).transpose()?;
             }

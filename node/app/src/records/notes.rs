@@ -7,7 +7,7 @@ use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
 use comity_store::NationalStore;
-use comity_store::judgements::{AMENDS, Judgement};
+use comity_store::judgements::{Judgement, NoteKind};
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ use crate::records::Records;
 
 /// The document of a stored judgement. Its key is a proposal's id, unless its type names another.
 pub(crate) trait Note: Serialize + DeserializeOwned {
-    const KIND: &'static str;
+    const KIND: NoteKind;
 
     fn to_stored(&self, key: String, author: &SpiffeId) -> Judgement {
         Judgement {
@@ -33,7 +33,7 @@ pub(crate) trait Note: Serialize + DeserializeOwned {
 }
 
 impl Note for Amends {
-    const KIND: &'static str = AMENDS;
+    const KIND: NoteKind = NoteKind::Amends;
 }
 
 /// The text of an entry from which an amendment was drafted, or with which a person has compared it.
@@ -45,7 +45,7 @@ pub(crate) struct Base {
 }
 
 impl Note for Base {
-    const KIND: &'static str = "amendment_base";
+    const KIND: NoteKind = NoteKind::AmendmentBase;
 }
 
 /// An approver struck this version of a draft from a set.
@@ -57,7 +57,7 @@ pub(crate) struct Struck {
 }
 
 impl Note for Struck {
-    const KIND: &'static str = "struck";
+    const KIND: NoteKind = NoteKind::Struck;
 }
 
 /// A filter left a draft out, because this marking was higher than that of most others.
@@ -75,7 +75,7 @@ impl LeftOut {
 }
 
 impl Note for LeftOut {
-    const KIND: &'static str = "left_out";
+    const KIND: NoteKind = NoteKind::LeftOut;
 }
 
 /// The official records of a draft that a person joined by name alone.
@@ -86,7 +86,7 @@ pub(crate) struct JoinedByName {
 }
 
 impl Note for JoinedByName {
-    const KIND: &'static str = "joined_by_name";
+    const KIND: NoteKind = NoteKind::JoinedByName;
 }
 
 /// One page of an export. Its key is the export's name.
@@ -97,7 +97,7 @@ pub(crate) struct Exported {
 }
 
 impl Note for Exported {
-    const KIND: &'static str = "exported";
+    const KIND: NoteKind = NoteKind::Exported;
 }
 
 /// Whether one person may see each set that was looked at so far, by its id.

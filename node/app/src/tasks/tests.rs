@@ -4,7 +4,7 @@ use comity_core::outcome::Outcome;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, Timestamp};
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{Judgement, NoteKind};
 use serde_json::json;
 
 use super::*;
@@ -140,7 +140,7 @@ async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notification
     let (node, author) = (TestNode::new().await, operator());
     let note = Judgement {
         position: 0,
-        kind: "still_named",
+        kind: NoteKind::StillNamed,
         matter: "still_named".into(),
         document: b"damaged".to_vec(),
         author: author.clone(),

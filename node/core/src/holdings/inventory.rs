@@ -141,7 +141,7 @@ pub static INVENTORY: &[Kept] = &[
         tables: &["judgement:scope", "judgement:gap", "judgement:match"],
         is_sealed: true,
         search: Search::Skips(NotSearched::Decisions),
-        removed_by: "nothing",
+        removed_by: "an annulment removes the decisions on that entry's gaps. The others stay",
     },
     Kept {
         what: "other fields and earlier versions of official lists",

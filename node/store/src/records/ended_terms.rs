@@ -14,12 +14,12 @@ use super::types::{StoredRecord, StoredShare};
 use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::judgements::{self, Judgement};
+use crate::judgements::{self, Judgement, NoteKind};
 use crate::seal::Sealer;
 use crate::sql::select_in;
 
 /// The kind of the note. Its matter is the id of the record, and its document has the terms of each party.
-const KIND: &str = "last_terms";
+const KIND: NoteKind = NoteKind::LastTerms;
 /// How many records are in memory at once.
 const RECORDS_PER_STEP: usize = 200;
 
