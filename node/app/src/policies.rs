@@ -443,6 +443,8 @@ fn invalid(error: &InvalidPolicy) -> AppError {
 #[cfg(test)]
 mod delivery_tests;
 #[cfg(test)]
+mod saved_run_tests;
+#[cfg(test)]
 mod shared_tests;
 #[cfg(test)]
 mod tests;

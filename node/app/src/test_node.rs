@@ -68,6 +68,29 @@ impl TestNode {
         Self::start(members, folder, version, None).await
     }
 
+    /// FR's node of a saved run, with its list. This thread's clock is set to the time of that run.
+    pub(crate) async fn of_saved_run(name: &str) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path();
+        comity_testkit::unpack_saved_run(name, path);
+        let read = |file| std::fs::read_to_string(path.join(file)).unwrap();
+        let clock = comity_system::simulation::Clock::default();
+        clock.set(read("time").parse().unwrap());
+        clock.use_on_this_thread();
+        for (saved, file) in [("national.db", "store.db"), ("store.key", "store.key"), ("erasures", "erasures")] {
+            // A run in which nothing was taken back has no file of erasures.
+            if saved != "erasures" || path.join("FR/erasures").exists() {
+                std::fs::rename(path.join("FR").join(saved), path.join(file)).unwrap();
+            }
+        }
+        let genesis = federation(3, 4).genesis;
+        let consensus = Consensus::start_alone(genesis, member("FR")).await.unwrap();
+        for command in serde_json::from_str::<Vec<_>>(&read("list.json")).unwrap() {
+            consensus.submit(command).await.unwrap();
+        }
+        Self::start(3, folder, 4, Some(consensus)).await
+    }
+
     /// Closes the store and opens it again. The members' log stays as it is. Only for a node [`Self::with_rules`].
     pub(crate) async fn restart(self) -> Self {
         self.restart_after(|_| {}).await
@@ -98,12 +121,7 @@ impl TestNode {
 
     async fn start(members: usize, folder: TempDir, version: u32, consensus: Option<Consensus>) -> Self {
         let fr = member("FR");
-        let federation = Federation::with(members, |document| {
-            document.rules_version = version;
-            for row in &mut document.members {
-                row.voting = row.member == fr;
-            }
-        });
+        let federation = federation(members, version);
         let (own, keys) = (roster_member(0, fr), federation.keys(fr));
         let path = folder.path();
         let (location, key) = (StoreLocation::File(path.join("store.db")), KeyFile::at(path.join("store.key")));
@@ -227,6 +245,16 @@ impl TestNode {
     pub(crate) async fn stored(&self, record: RecordId) -> StoredRecord {
         self.store.records().get(record).await.unwrap().unwrap()
     }
+}
+
+/// Only FR votes in it.
+fn federation(members: usize, rules_version: u32) -> Federation {
+    Federation::with(members, |document| {
+        document.rules_version = rules_version;
+        for row in &mut document.members {
+            row.voting = row.member == member("FR");
+        }
+    })
 }
 
 fn copy_database(from: &Path, to: &Path) {

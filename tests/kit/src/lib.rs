@@ -6,11 +6,13 @@
 mod data;
 mod generated;
 mod need;
+mod saved_runs;
 mod seed;
 mod wait;
 
 pub use data::{list_encoding, test_data};
 pub use generated::assert_generated;
 pub use need::{LAST_RELEASE, Need, need};
+pub use saved_runs::{SAVED_RUNS, saved_runs_file, unpack_saved_run};
 pub use seed::{SEED_VARIABLE, seed};
 pub use wait::{Condition, PATIENCE, try_wait_until_blocking, wait_until, wait_until_blocking, wait_up_to};

@@ -5,6 +5,7 @@ mod model;
 mod nodes;
 mod people;
 mod run;
+mod saved_runs;
 mod steps;
 
 use comity_core::release::Action as View;

@@ -3,13 +3,14 @@
 //! Where the manual leaves two results open, the model allows both and follows the node.
 
 use comity_core::release::Action as View;
+use serde::{Deserialize, Serialize};
 
 use super::steps::{Hour, PARTIES, Pair, Policy, RECORDS, Request};
 
 /// Steps have numbers. A version has that of the step that made it, and a grant that of its request.
 pub(super) type Number = usize;
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Model {
     pub(super) now: Hour,
     pub(super) step: Number,
@@ -22,7 +23,7 @@ pub(super) struct Model {
 }
 
 /// What a backup has.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Store {
     records: [Record; RECORDS],
     policies: [Option<Policy>; PARTIES.len()],
@@ -30,7 +31,7 @@ struct Store {
     policies_since: [Number; PARTIES.len()],
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Record {
     version: Number,
     earlier_versions: Vec<Number>,
@@ -46,7 +47,7 @@ struct Record {
     is_with: [bool; PARTIES.len()],
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 struct Share {
     terms: Terms,
     approved: Number,
@@ -56,7 +57,7 @@ struct Share {
     restored: Restored,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Restored {
     No,
     Paused,
@@ -64,20 +65,20 @@ enum Restored {
     MayBePaused,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Terms {
     pub(super) until: Option<Hour>,
     pub(super) grant: Option<Number>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Held {
     pub(super) version: Number,
     pub(super) view: View,
     pub(super) terms: Terms,
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Party {
     pub(super) is_suspended: bool,
     pub(super) is_cut_off: bool,
@@ -100,7 +101,7 @@ pub(super) struct Party {
     reported: Number,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Erasure {
     Replaced(usize, Number),
     Withdrawn(usize),

@@ -14,6 +14,7 @@ use comity_consensus::simulation::Dialler;
 use comity_core::access::certificate::{LoggedCertificate, Port};
 use comity_core::canonical::Hex32;
 use comity_core::clearance::People;
+use comity_core::list::Submission;
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::peer_problem::ExchangeProblem;
 use comity_core::testing::{Federation, member};
@@ -53,13 +54,16 @@ pub(super) struct Running {
 }
 
 impl Nodes {
-    pub(super) async fn start() -> Self {
+    /// Starts with the stores that this folder has, and with the list that these commands give.
+    pub(super) async fn start(folder: TempDir, commands: Vec<Submission>) -> Self {
         let federation = Federation::with(3, |document| {
             document.rules_version = 4;
             document.members.iter_mut().for_each(|row| row.voting = row.member == member("FR"));
         });
-        let folder = tempfile::tempdir().unwrap();
         let voter = Consensus::start_alone(Arc::clone(&federation.genesis), member("FR")).await.unwrap();
+        for command in commands {
+            voter.submit(command).await.unwrap();
+        }
         let fr = Running::start(&federation, member("FR"), voter, folder.path()).await;
         let served = watch::Sender::new(Arc::downgrade(&fr.node));
         let mut parties = Vec::new();
@@ -110,6 +114,14 @@ impl Nodes {
         }
         std::fs::write(self.fr.folder.join(RESTORED_FILE), "").unwrap();
         self.restart_fr().await;
+    }
+
+    /// Closes all stores, and returns their folder.
+    pub(super) async fn stop(self) -> TempDir {
+        for running in self.parties.iter().chain([&self.fr]) {
+            running.store.close().await;
+        }
+        self.folder
     }
 
     pub(super) async fn lose_store_of(&mut self, party: usize) {

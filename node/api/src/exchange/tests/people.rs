@@ -12,16 +12,19 @@ use comity_core::reached::Reached;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::approvals::ApprovalState;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::nodes::person;
 use super::steps::{Hour, PARTIES, Policy, RECORDS, Request, VIEWS};
 
 /// FR's records and entry.
+#[derive(Serialize, Deserialize)]
 pub(super) struct Desk {
     pub(super) records: Vec<RecordId>,
     pub(super) entry: EntryId,
-    began: jiff::Timestamp,
+    /// When the run began, in seconds.
+    began: i64,
 }
 
 /// What an approver was shown, and what came of the yes.
@@ -61,13 +64,13 @@ impl Desk {
         }
         let condition = ConditionChange::Add("Ask the witness first.".to_owned());
         node.records.change_conditions(&operator(), records[0], condition).await.unwrap();
-        let began = jiff::Timestamp::from_second(comity_system::now().as_micros() / 1_000_000).unwrap();
+        let began = comity_system::now().as_seconds();
         Self { records, entry, began }
     }
 
     /// The end time of a share or rule that lasts until this hour.
     pub(super) fn time(&self, hour: Hour) -> Timestamp {
-        Timestamp::from_jiff(self.began + jiff::SignedDuration::from_mins(i64::from(hour) * 60 - 1))
+        Timestamp::from_micros((self.began + i64::from(hour) * 3_600 - 60) * 1_000_000).unwrap()
     }
 
     pub(super) async fn read(&self, node: &Node, record: usize) -> Option<ShownRecord> {

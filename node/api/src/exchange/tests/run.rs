@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
-use std::time::Duration;
 
 use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
 use comity_core::VersionId;
@@ -37,31 +36,87 @@ struct Waiting {
     asked: Number,
 }
 
+/// What `run.json` has in a saved run.
+type SavedRun = (Desk, Model, BTreeMap<VersionId, Number>);
+
 /// Panics at the first difference. Both parties may read at the beginning, and nothing is shared.
 pub(super) fn run(steps: &[Step]) {
+    with_clock(async |clock| Run::start(clock).await.take_all(steps).await);
+}
+
+/// As [`run`], but it goes on from a saved run, whose stores and backup have an older schema.
+pub(super) fn resume(saved_run: &str, steps: &[Step]) {
+    with_clock(async |clock| Run::resume(clock, saved_run).await.take_all(steps).await);
+}
+
+/// Takes these steps, and writes the archive of a saved run.
+pub(super) fn save(name: &str, steps: &[Step]) {
+    with_clock(async |clock| {
+        let mut run = Run::start(clock).await;
+        let consensus = run.fr().agreed_list.consensus().clone();
+        let mut commands = Vec::new();
+        // An annulment erases a text, so the commands are read before each step.
+        for step in steps {
+            commands.extend(consensus.submissions(commands.len() as u64).await.unwrap());
+            run.take_all(&[*step]).await;
+        }
+        commands.extend(consensus.submissions(commands.len() as u64).await.unwrap());
+        let folder = run.nodes.stop().await;
+        let saved: SavedRun = (run.desk, run.model, run.versions);
+        std::fs::write(folder.path().join("run.json"), serde_json::to_vec(&saved).unwrap()).unwrap();
+        std::fs::write(folder.path().join("list.json"), serde_json::to_vec(&commands).unwrap()).unwrap();
+        std::fs::write(folder.path().join("time"), comity_system::now().to_string()).unwrap();
+        let mut tar = std::process::Command::new("tar");
+        tar.args(["-c", "-I", "zstd -19", "--exclude=.tmp*", "--owner=0", "--group=0", "--numeric-owner", "-f"]);
+        tar.arg(comity_testkit::saved_runs_file(&format!("{name}.tar.zst"))).arg("-C").arg(folder.path()).arg(".");
+        assert!(tar.status().unwrap().success());
+    });
+}
+
+fn with_clock(test: impl AsyncFnOnce(Clock)) {
     let clock = Clock::default();
     clock.use_on_this_thread();
     let of_threads = clock.clone();
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.enable_all().on_thread_start(move || of_threads.use_on_this_thread()).build().unwrap();
-    let policy = Policy::always(Some(View::Read));
-    let policies = (0..PARTIES.len()).map(|party| Step::Decide(Request::Policy { party, policy, is_hidden: false }));
-    runtime.block_on(Box::pin(async {
-        let mut run = Run::start(clock).await;
-        for step in policies.chain([Step::Backup]).chain(steps.iter().copied()) {
-            run.model.step += 1;
-            run.take(step).await;
-            run.exchange_and_compare().await;
-        }
-    }));
+    runtime.block_on(Box::pin(test(clock)));
 }
 
 impl Run {
     async fn start(clock: Clock) -> Self {
-        let nodes = Nodes::start().await;
+        let nodes = Nodes::start(tempfile::tempdir().unwrap(), Vec::new()).await;
         let desk = Desk::set_up(&nodes.fr.node).await;
-        let model = Model::default();
-        Self { nodes, desk, clock, model, versions: BTreeMap::new(), waiting: VecDeque::new(), promises: Vec::new() }
+        let mut run = Self::new(nodes, clock, (desk, Model::default(), BTreeMap::new()));
+        let policy = Policy::always(Some(View::Read));
+        for party in 0..PARTIES.len() {
+            run.take_all(&[Step::Decide(Request::Policy { party, policy, is_hidden: false })]).await;
+        }
+        run.take_all(&[Step::Backup]).await;
+        run
+    }
+
+    async fn resume(clock: Clock, name: &str) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        comity_testkit::unpack_saved_run(name, folder.path());
+        let read = |file| std::fs::read_to_string(folder.path().join(file)).unwrap();
+        clock.set(read("time").parse().unwrap());
+        let saved = serde_json::from_str(&read("run.json")).unwrap();
+        let commands = serde_json::from_str(&read("list.json")).unwrap();
+        let mut run = Self::new(Nodes::start(folder, commands).await, clock, saved);
+        run.exchange_and_compare().await;
+        run
+    }
+
+    fn new(nodes: Nodes, clock: Clock, (desk, model, versions): SavedRun) -> Self {
+        Self { nodes, desk, clock, model, versions, waiting: VecDeque::new(), promises: Vec::new() }
+    }
+
+    async fn take_all(&mut self, steps: &[Step]) {
+        for step in steps {
+            self.model.step += 1;
+            Box::pin(self.take(*step)).await;
+            Box::pin(self.exchange_and_compare()).await;
+        }
     }
 
     fn fr(&self) -> &Arc<Node> {
@@ -96,7 +151,7 @@ impl Run {
             }
             Step::HourPasses => {
                 let before = comity_system::now();
-                self.clock.advance(Duration::from_secs(3_600));
+                self.clock.advance(jiff::SignedDuration::from_hours(1));
                 self.model.pass_hour();
                 self.fr().exchange.requeue_expired(before).await.unwrap();
             }

@@ -4,6 +4,7 @@ use comity_core::release::Action as View;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use serde::{Deserialize, Serialize};
 
 /// Evidence of FR. The first is about an entry, and has a provider's condition.
 pub(super) const RECORDS: usize = 2;
@@ -57,7 +58,7 @@ pub(super) enum Request {
 }
 
 /// It allows one view until a rule ends, and another one afterwards.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Policy {
     pub(super) first: Option<View>,
     pub(super) until: Hour,
