@@ -17,7 +17,6 @@ pub(crate) mod situations;
 pub(crate) mod terms;
 pub(crate) mod trials;
 mod unconfirmed;
-pub(crate) mod unseen_conditions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -90,7 +89,6 @@ pub struct PolicyView {
 struct SeenMemberships {
     /// The version of the roster that they were last compared with.
     roster_version: Option<u64>,
-    ever_expelled: BTreeSet<MemberId>,
 }
 
 impl Policies {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use comity_core::MemberId;
 use comity_core::genesis::Genesis;
-use comity_core::list::{ListState, Submission};
+use comity_core::list::ListState;
 use comity_core::roster::node_id;
 
 use crate::boxed::boxed;
@@ -83,16 +83,6 @@ impl Consensus {
         consensus.start().await?;
         consensus.check_start_with_leader().await;
         Ok(consensus)
-    }
-
-    /// The accepted commands from this leaf on, with their texts. Submitted to a new node, they give the same list.
-    ///
-    /// # Errors
-    /// The log cannot be read.
-    #[boxed]
-    pub async fn submissions(&self, first: u64) -> std::io::Result<Vec<Submission>> {
-        let Some(part) = &self.part else { return Ok(Vec::new()) };
-        part.log.commands(first, 1_000, crate::wire::MESSAGE_MAX_BYTES).await
     }
 
     /// For a recipient's node on a simulated network.

@@ -72,6 +72,7 @@ pub mod rule;
 pub mod same_subject;
 pub mod scope;
 pub mod sentences;
+pub mod share_row;
 pub mod share_terms;
 pub mod shown_text;
 pub mod spiffe;

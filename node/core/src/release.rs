@@ -89,7 +89,7 @@ impl RecordHeader {
 }
 
 /// A decision by two people to share a record with a party. Marking and policy can still forbid it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Share {
     /// The share has ended at this time.
     pub until: Option<Timestamp>,

@@ -1,8 +1,10 @@
 //! What a party gets of a record. The sender of pages and every answer to a person ask [`deliver`].
 
-use comity_core::Timestamp;
+use comity_core::list::EntryId;
 use comity_core::no_access::NoAccess;
 use comity_core::release::{Action, PartyStatus, Share};
+use comity_core::share_row::{ReportedCopy, ShareRow};
+use comity_core::{Timestamp, VersionId};
 
 /// What the hard rules and the policy allow an active party, or why they allow nothing.
 pub type Permission = Result<Action, NoAccess>;
@@ -65,7 +67,7 @@ pub enum Holding {
 pub enum Loss {
     /// The copy may be the last one of its version.
     Version,
-    /// The copy has the present version, and the store has no share in force for it.
+    /// The copy has the present version, and the store has no share in force for it, or one that ends earlier.
     Share,
 }
 
@@ -305,6 +307,18 @@ impl Situation {
 }
 
 impl Pauses {
+    /// The pauses of a row. `annulled` is the entry whose annulment concerns the shared record.
+    pub fn of(row: &ShareRow, annulled: Option<&EntryId>) -> Self {
+        let share = row.share();
+        let known_annulment = share.and_then(|share| share.after_annulment.as_ref());
+        Self {
+            by_annulment: annulled.is_some() && annulled != known_annulment,
+            by_expulsion: share.is_some_and(|share| share.is_before_expulsion),
+            by_condition: share.and_then(|share| share.cap).map(|cap| Cap(cap.most)),
+            by_restore: row.is_paused,
+        }
+    }
+
     /// The cause if the party keeps what it has, and gets no more. Everybody may know of an expulsion, so it comes
     /// first.
     pub fn freezing(self) -> Option<NoAccess> {
@@ -323,6 +337,17 @@ impl HeldCopy {
     }
 }
 
+impl Loss {
+    /// What a reported copy shows to be lost. `None` if a share in force covers it, or the policy has ended it.
+    pub fn of(reported: ReportedCopy, present: VersionId, is_shared: bool) -> Option<Self> {
+        if reported.version != present {
+            return Some(Self::Version);
+        }
+        let is_covered = is_shared && !reported.extends_share;
+        (!is_covered && !reported.is_ended_by_policy).then_some(Self::Share)
+    }
+}
+
 impl LostCopy {
     /// INVARIANT: the party keeps the copy for as long as it may have that much. It gets nothing in its place, because
     /// this store has no decision of two people, or only an older text and marking, or one whose author did not know of it.
@@ -333,11 +358,12 @@ impl LostCopy {
         if !self.terms.holds(at) {
             return Delivery::Nothing(NoAccess::Expired);
         }
+        let has_expired = matches!(share, ShareState::Shared(terms) if !terms.holds(at));
         match permission {
             Err(cause) => Delivery::Nothing(cause),
             Ok(permitted) if permitted < self.view => Delivery::Nothing(NoAccess::Policy),
             Ok(_) if share == ShareState::NotShared => Delivery::Keep(NoAccess::NotReleasable),
-            Ok(_) if self.loss == Loss::Share => Delivery::Keep(NoAccess::Expired),
+            Ok(_) if self.loss == Loss::Share && has_expired => Delivery::Keep(NoAccess::Expired),
             Ok(_) => Delivery::Keep(NoAccess::Withheld),
         }
     }

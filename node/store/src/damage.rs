@@ -9,22 +9,18 @@ use crate::seal::Sealer;
 
 /// For each table with sealed values: a statement that selects owner, key and values, and the place for which each
 /// value is sealed.
-const SEALED: [(&str, &str, &[&str]); 11] = [
+const SEALED: [(&str, &str, &[&str]); 10] = [
     (
         "record_version",
         "SELECT v.record, r.seal_key, v.document, v.views FROM record_version v LEFT JOIN record r ON r.id = v.record",
         &["document", "views"],
     ),
     (
-        "record_share",
-        "SELECT r.id, r.seal_key, s.purpose FROM record_share s JOIN record r ON r.id = s.record
-         WHERE s.purpose IS NOT NULL",
-        &["purpose"],
-    ),
-    (
-        "lost_copy.purpose",
-        "SELECT r.id, r.seal_key, c.purpose FROM lost_copy c JOIN record r ON r.id = c.record WHERE c.purpose IS NOT NULL",
-        &["purpose"],
+        "share",
+        "SELECT r.id, r.seal_key, s.purpose, s.reported_purpose, s.after_annulment, s.kept
+         FROM share s JOIN record r ON r.id = s.record
+         WHERE COALESCE(s.purpose, s.reported_purpose, s.after_annulment, s.kept) IS NOT NULL",
+        &["purpose", "purpose", "after_annulment", "kept"],
     ),
     ("copy", "SELECT record, seal_key, item FROM copy", &["item"]),
     ("copy_retained", "SELECT id, seal_key, item FROM copy_retained", &["item"]),
@@ -42,6 +38,21 @@ const SEALED: [(&str, &str, &[&str]); 11] = [
         "answered_call",
         "SELECT id, seal_key, answer, CASE WHEN LENGTH(digest) <> 32 THEN digest END FROM answered_call",
         &["answer", "digest"],
+    ),
+];
+
+/// The same for the tables that `share` has replaced. A backup is checked without a migration.
+const SEALED_BEFORE_SHARE: [(&str, &str, &[&str]); 2] = [
+    (
+        "record_share",
+        "SELECT r.id, r.seal_key, s.purpose FROM record_share s JOIN record r ON r.id = s.record
+         WHERE s.purpose IS NOT NULL",
+        &["purpose"],
+    ),
+    (
+        "lost_copy.purpose",
+        "SELECT r.id, r.seal_key, c.purpose FROM lost_copy c JOIN record r ON r.id = c.record WHERE c.purpose IS NOT NULL",
+        &["purpose"],
     ),
 ];
 
@@ -67,7 +78,8 @@ pub(crate) async fn first(
     let Some(sealer) = sealer else { return Ok(None) };
     // The store may not be migrated yet.
     let tables: Vec<String> = sqlx::query_scalar(PARTS).fetch_all(&mut *connection).await?;
-    for (table, select, places) in SEALED.into_iter().filter(|(table, ..)| tables.iter().any(|it| it == table)) {
+    let of_all_versions = SEALED.into_iter().chain(SEALED_BEFORE_SHARE);
+    for (table, select, places) in of_all_versions.filter(|(table, ..)| tables.iter().any(|it| it == table)) {
         let mut rows = sqlx::query(select).fetch(&mut *connection);
         while let Some(row) = poll_fn(|context| rows.as_mut().poll_next(context)).await.transpose()? {
             if !opens(&row, places, sealer)? {

@@ -10,6 +10,7 @@ use comity_core::document::{Document, Recall};
 use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
 use comity_core::gaps::GapId;
 use comity_core::marking::{Marking, Tier};
+use comity_core::share_row::ShareEvent;
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::boxed::boxed;
@@ -24,7 +25,7 @@ use crate::records::{RecordError, Revision, rows};
 use crate::request_id::{self, ANSWER, NEVER_DELETED};
 use crate::seal::Sealer;
 use crate::sql::{query, select_in};
-use crate::{approvals, recalls};
+use crate::{approvals, recalls, shares};
 
 /// Erases own records, and knows which are erased.
 #[derive(Debug, Clone)]
@@ -191,19 +192,16 @@ async fn erase(
     approvals::erasing::erase_texts(connection, sealer, erased).await?;
     erase_answers(connection, sealer, erased).await?;
     // A restored store has lost the recall, and its partners get a retraction.
-    queue::enqueue_record(connection, id).await?;
-    rows::delete_shares(connection, id).await?;
+    shares::apply_to_record(connection, sealer, id, |_| ShareEvent::Erased).await?;
+    shares::end_erased_grants(connection, sealer, &[id], at).await?;
     for sql in [
         "DELETE FROM record_version WHERE record = $1",
         "UPDATE record SET request_id = NULL WHERE id = $1",
         "DELETE FROM record_link WHERE record = $1",
-        "DELETE FROM lost_copy WHERE record = $1",
     ] {
         query(sql).bind(id.to_string()).execute(connection).await?;
     }
     delete_notes(connection, ErasedBy::RecordErasure, &[id.to_string()]).await?;
-    let of_parties = query("DELETE FROM judgement WHERE matter LIKE $1 || '/%'");
-    of_parties.bind(id.to_string()).execute(connection).await?;
     let update =
         query("UPDATE record SET state = 'withdrawn', seal_key = $2, title = NULL, updated_at = $3 WHERE id = $1");
     update.bind(id.to_string()).bind(Vec::new()).bind(at.as_micros()).execute(connection).await?;

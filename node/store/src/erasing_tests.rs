@@ -120,7 +120,8 @@ async fn with_canaries() -> TestStore {
 
 /// Notes every shared record as sent.
 const RELEASED: &str = "INSERT INTO outbox_item (party, number, record, version, level, at)
-    SELECT s.party, r.position, r.id, r.version, 'read', 0 FROM record_share s JOIN record r ON r.id = s.record";
+    SELECT s.party, r.position, r.id, r.version, 'read', 0 FROM share s JOIN record r ON r.id = s.record
+    WHERE s.decision = 'shared'";
 
 /// Every value that the store's key opens, with the encrypted key of its row.
 async fn opened(store: &NationalStore) -> Vec<(String, Vec<u8>)> {
@@ -288,7 +289,7 @@ async fn each_kind_of_note_is_erased_by_its_own_cause_and_no_other() {
     assert_eq!(
         missing_kinds(store).await.join(" "),
         "conditions delisting_wrote due_erasure dropped_links early_links amendment_base struck left_out \
-         joined_by_name last_terms share_cap shared_again draft review_reasons gap"
+         joined_by_name draft review_reasons gap"
     );
 }
 

@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_core::canonical::Hex32;
 use comity_core::erased_record::ErasedRecord;
+use comity_core::share_row::ShareLine;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;
@@ -20,7 +21,7 @@ use crate::restriction_lines::RestrictionLine;
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
 /// An erased own record is followed by its ballots, its annulled entries and [`ERASED`]. An own record that was taken
-/// back from one party is followed by that party and a [`ShareChange`], and so is a later share with that party.
+/// back from one party is followed by that party and a [`ShareLine`], and so is a later share with that party.
 /// The approval of a review whose reasons were erased is followed by [`REASONS_ERASED`]. An own record whose erasure
 /// is approved, and may have to wait, stands with the seed of that approval between [`ERASE`] and [`APPROVED`].
 /// All other lines are [`RestrictionLine`]s.
@@ -43,24 +44,13 @@ const REASONS_ERASED: &str = " reasons erased";
 const ERASE: &str = "erase ";
 const APPROVED: &str = " approved";
 
-/// What a line says of a record and one party. The last line about them counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ShareChange {
-    Ended,
-    /// It was shared again, on these terms.
-    Renewed {
-        grant: Option<RecordId>,
-        until: Option<Timestamp>,
-    },
-}
-
 /// What a database that comes from a copy must do again.
 #[derive(Debug)]
 pub(crate) struct Lines {
     /// Every destroyed copy.
     pub(crate) destroyed: Vec<RecordId>,
-    /// For each party, the last change of each share among the lines that are new to the database.
-    pub(crate) share_changes: BTreeMap<MemberId, BTreeMap<RecordId, ShareChange>>,
+    /// The last line about each record and party, among those that are new to the database.
+    pub(crate) shares: BTreeMap<(RecordId, MemberId), ShareLine>,
     /// What was taken back according to the lines that are new to the database.
     pub(crate) taken_back: BTreeSet<TakenBack>,
     /// What was taken back according to the whole file.
@@ -69,24 +59,6 @@ pub(crate) struct Lines {
     pub(crate) restrictions: Vec<RestrictionLine>,
     /// The length of the file, in bytes.
     pub(crate) length: u64,
-}
-
-impl ShareChange {
-    /// The last word says what it is, so that a line which a crash has cut does not count.
-    fn text(self) -> String {
-        let Self::Renewed { grant, until } = self else { return "ended".to_owned() };
-        let grant = grant.map_or_else(|| "-".to_owned(), |id| id.to_string());
-        let until = until.map_or_else(|| "-".to_owned(), |time| time.as_micros().to_string());
-        format!("{grant} {until} renewed")
-    }
-
-    fn parse(text: &str) -> Option<Self> {
-        let Some(terms) = text.strip_suffix(" renewed") else { return (text == "ended").then_some(Self::Ended) };
-        let (grant, until) = terms.split_once(' ')?;
-        let grant = if grant == "-" { None } else { Some(grant.parse().ok()?) };
-        let until = if until == "-" { None } else { Some(Timestamp::from_micros(until.parse().ok()?)?) };
-        Some(Self::Renewed { grant, until })
-    }
 }
 
 impl Erasures {
@@ -109,13 +81,9 @@ impl Erasures {
     }
 
     /// Appends a line for each record, and syncs the file. Returns the file's new length in bytes.
-    pub(crate) async fn add_shares(
-        &self,
-        party: MemberId,
-        records: &BTreeSet<RecordId>,
-        change: ShareChange,
-    ) -> Result<u64, StoreError> {
-        let lines = Vec::from_iter(records.iter().map(|record| format!("{record} {party} {}", change.text())));
+    pub(crate) async fn add_shares(&self, lines: &[((RecordId, MemberId), ShareLine)]) -> Result<u64, StoreError> {
+        let lines: Vec<String> =
+            lines.iter().map(|((record, party), line)| format!("{record} {party} {}", text_of(*line))).collect();
         self.append(lines.join("\n")).await
     }
 
@@ -172,16 +140,12 @@ impl Erasures {
     pub(crate) fn lines_after(&self, known: u64) -> Result<Lines, OpenError> {
         let text = self.text()?;
         let since = after(&text, known);
-        let mut share_changes = BTreeMap::<MemberId, BTreeMap<_, _>>::new();
-        for (record, party, change) in since.lines().filter_map(parse_share) {
-            share_changes.entry(party).or_default().insert(record, change);
-        }
         *self.known() = text.lines().filter_map(parse_taken_back).collect();
         *self.approved() = text.lines().filter_map(parse_approved).collect();
         Ok(Lines {
             // An incomplete line, left by a crash, stands for a record that was not destroyed yet.
             destroyed: text.lines().filter_map(|line| line.parse().ok()).collect(),
-            share_changes,
+            shares: since.lines().filter_map(parse_share).map(|(record, party, it)| ((record, party), it)).collect(),
             taken_back: since.lines().filter_map(parse_taken_back).collect(),
             ever_taken_back: self.known().clone(),
             restrictions: text.lines().filter_map(RestrictionLine::parse).collect(),
@@ -203,10 +167,26 @@ fn after(text: &str, known: u64) -> &str {
     usize::try_from(known).ok().and_then(|known| text.get(known..)).unwrap_or_default()
 }
 
-pub(crate) fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareChange)> {
+/// The last word says what it is, so that a line which a crash has cut does not count.
+fn text_of(line: ShareLine) -> String {
+    let ShareLine::Renewed { grant, until } = line else { return "ended".to_owned() };
+    let grant = grant.map_or_else(|| "-".to_owned(), |id| id.to_string());
+    let until = until.map_or_else(|| "-".to_owned(), |time| time.as_micros().to_string());
+    format!("{grant} {until} renewed")
+}
+
+pub(crate) fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareLine)> {
     let (record, rest) = line.split_once(' ')?;
     let (party, change) = rest.split_once(' ')?;
-    Some((record.parse().ok()?, party.parse().ok()?, ShareChange::parse(change)?))
+    Some((record.parse().ok()?, party.parse().ok()?, parse_change(change)?))
+}
+
+fn parse_change(text: &str) -> Option<ShareLine> {
+    let Some(terms) = text.strip_suffix(" renewed") else { return (text == "ended").then_some(ShareLine::Ended) };
+    let (grant, until) = terms.split_once(' ')?;
+    let grant = if grant == "-" { None } else { Some(grant.parse().ok()?) };
+    let until = if until == "-" { None } else { Some(Timestamp::from_micros(until.parse().ok()?)?) };
+    Some(ShareLine::Renewed { grant, until })
 }
 
 fn parse_taken_back(line: &str) -> Option<TakenBack> {

@@ -172,7 +172,7 @@ pub(crate) async fn add(
     Ok(())
 }
 
-pub(crate) async fn last_of(
+async fn last_of(
     connection: &mut Connection,
     sealer: &Sealer,
     kind: NoteKind,
@@ -186,15 +186,20 @@ pub(crate) async fn last_of(
 }
 
 pub(crate) fn read(sealer: &Sealer, kind: NoteKind, row: &Row) -> Result<Judgement, StoreError> {
-    let key = sealer.key(&columns::text(row, "id")?, &columns::bytes(row, "seal_key")?)?;
     Ok(Judgement {
         position: columns::count(row, "position")?,
         kind,
         matter: columns::text(row, "matter")?,
-        document: key.open(DOCUMENT, &columns::bytes(row, DOCUMENT)?)?,
+        document: document(sealer, row)?,
         author: columns::parsed(row, "author")?,
         at: columns::instant(row, "at")?,
     })
+}
+
+/// Opens the document of a selected row.
+pub(crate) fn document(sealer: &Sealer, row: &Row) -> Result<Vec<u8>, StoreError> {
+    let key = sealer.key(&columns::text(row, "id")?, &columns::bytes(row, "seal_key")?)?;
+    key.open(DOCUMENT, &columns::bytes(row, DOCUMENT)?)
 }
 
 /// Stores a decision at its position.

@@ -4,16 +4,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::share_row::{ShareEvent, ShareLine};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::access_log::AccessLogError;
 use crate::boxed::boxed;
-use crate::database::Connection;
 use crate::erasing::Eraser;
-use crate::erasures::{ShareChange, is_whole, parse_share};
+use crate::erasures::{is_whole, parse_share};
 use crate::error::StoreError;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
+use crate::shares::table::Rows;
+use crate::shares::{self, Pair};
 use crate::sql::query;
 use crate::{columns, repeated_erasures, taken_back};
 
@@ -36,7 +38,11 @@ pub struct ShareAfterLostTakeBack {
     pub at: Timestamp,
 }
 
-type Pair = (RecordId, MemberId);
+/// Takes the time.
+pub(crate) const TO_DECIDE: &str = "SELECT s.record, s.party, s.at FROM share s
+    WHERE s.lost_take_back = 1 AND (s.ends_at IS NULL OR s.ends_at > $1)
+    AND EXISTS (SELECT 1 FROM record r WHERE r.id = s.record AND r.state <> 'withdrawn' AND r.recalled_at IS NULL)
+    ORDER BY s.record || '', s.party";
 
 impl NationalStore {
     /// When the last loss was declared, and now if one is yet to be. `None` if the store has had none.
@@ -62,14 +68,16 @@ impl NationalStore {
         let mut lines = new_lines_about_records(&own, late);
         let mut result = LateErasures::default();
         let mut overtaken = Vec::new();
-        for (pair, changes) in new_share_changes(&own, late) {
-            if !is_decided_since(&mut database.read().await?, pair, restored).await? {
+        let of_shares = new_share_changes(&own, late);
+        let rows = Rows::read(&mut database.read().await?, &sealer, of_shares.keys().copied()).await?;
+        for (pair, changes) in of_shares {
+            if rows.get(pair).decided_at().is_none_or(|at| at <= restored) {
                 lines.extend(changes);
                 continue;
             }
             result.skipped += changes.len();
-            if matches!(changes.last().and_then(|line| parse_share(line)), Some((_, _, ShareChange::Ended))) {
-                overtaken.push(pair);
+            if matches!(changes.last().and_then(|line| parse_share(line)), Some((_, _, ShareLine::Ended))) {
+                overtaken.push((pair, ShareEvent::LostTakeBack { at: comity_system::now() }));
             }
         }
         result.merged = lines.len();
@@ -80,10 +88,10 @@ impl NationalStore {
         let applied = database.write(move |connection| {
             Box::pin(async move {
                 repeated_erasures::apply(connection, &sealer, new, Some(restored)).await?;
-                mark_shares(connection, &overtaken).await
+                shares::apply(connection, &sealer, overtaken).await
             })
         });
-        result.shares_to_decide = applied.await?;
+        result.shares_to_decide = applied.await?.changed.len();
         self.eraser().erase_again(comity_system::now()).await?;
         Ok(result)
     }
@@ -91,12 +99,7 @@ impl NationalStore {
     /// The shares in force that were made after a restore, although their record had been taken back before it.
     #[boxed]
     pub async fn shares_after_lost_take_backs(&self) -> Result<Vec<ShareAfterLostTakeBack>, StoreError> {
-        let select = query(
-            "SELECT s.record, s.party, s.at FROM record_share s JOIN record r ON r.id = s.record
-             WHERE s.lost_take_back = 1 AND (s.ends_at IS NULL OR s.ends_at > $1)
-             AND r.state <> 'withdrawn' AND r.recalled_at IS NULL ORDER BY s.record, s.party",
-        );
-        let select = select.bind(comity_system::now().as_micros());
+        let select = query(TO_DECIDE).bind(comity_system::now().as_micros());
         let rows = select.fetch_all(&mut self.eraser().database.read().await?).await?;
         let shares = rows.iter().map(|row| {
             let record = columns::parsed(row, "record")?;
@@ -135,34 +138,6 @@ fn share_changes(text: &str) -> BTreeMap<Pair, Vec<&str>> {
         }
     }
     changes
-}
-
-/// Whether people have shared the record with the party, or taken it back, after this time.
-async fn is_decided_since(
-    connection: &mut Connection,
-    (record, party): Pair,
-    since: Timestamp,
-) -> Result<bool, StoreError> {
-    let select = query(
-        "SELECT at FROM record_share WHERE record = $1 AND party = $2 AND at > $3
-         UNION SELECT at FROM share_taken_back WHERE record = $1 AND party = $2 AND at > $3",
-    );
-    let select = select.bind(record.to_string()).bind(party.as_str()).bind(since.as_micros());
-    Ok(!select.fetch_all(connection).await?.is_empty())
-}
-
-/// Returns how many of the pairs have a share in force on which people have yet to decide.
-async fn mark_shares(connection: &mut Connection, pairs: &[Pair]) -> Result<usize, StoreError> {
-    let mut marked = 0;
-    for (record, party) in pairs {
-        let update = query(
-            "UPDATE record_share SET lost_take_back = 1
-             WHERE record = $1 AND party = $2 AND lost_take_back = 0 AND (ends_at IS NULL OR ends_at > $3)",
-        );
-        let update = update.bind(record.to_string()).bind(party.as_str()).bind(comity_system::now().as_micros());
-        marked += usize::from(update.execute(&mut *connection).await? > 0);
-    }
-    Ok(marked)
 }
 
 #[cfg(test)]

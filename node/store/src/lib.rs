@@ -76,6 +76,7 @@ mod seal;
 mod sealed_title;
 mod server;
 mod sessions;
+mod shares;
 mod snapshot;
 mod space;
 mod sql;

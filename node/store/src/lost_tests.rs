@@ -156,8 +156,8 @@ async fn a_restored_store_withholds_records_until_they_are_known_or_shared_again
     }
     let restored = Some(Restored { incarnation: 2, at: at(2) });
     outbox.resume_after_unknown(de, arrival(7, vec![1]), restored).await.unwrap();
-    assert_eq!(outbox.withheld_among(de, &records(&[1, 2, 3, 4])).await.unwrap(), records(&[1, 2, 3]));
-    assert!(outbox.withholds(de).await.unwrap() && !outbox.withholds(member("CA")).await.unwrap());
+    assert_eq!(paused(outbox, de, &records(&[1, 2, 3, 4])).await, records(&[1, 2, 3]));
+    assert_eq!(paused(outbox, member("CA"), &records(&[1, 2, 3, 4])).await, records(&[]));
     assert_eq!(outbox.withheld(None, 10).await.unwrap(), [], "it has not said yet what it holds");
     told(&test, de).await;
     outbox.end_withholding(de, records(&[1, 4])).await.unwrap();
@@ -171,10 +171,10 @@ async fn a_restored_store_withholds_records_until_they_are_known_or_shared_again
     // When the same party connects again, records that were decided by then are not asked about again. The party may have lost some
     // itself.
     outbox.resume_after_unknown(de, arrival(9, vec![2]), restored).await.unwrap();
-    assert_eq!(outbox.withheld_among(de, &records(&[1, 2, 3])).await.unwrap(), records(&[2, 3]));
+    assert_eq!(paused(outbox, de, &records(&[1, 2, 3])).await, records(&[2, 3]));
     test.share(2, 2, &["DE"]).await;
     test.store.records().withdraw(record("FR", 3), at(61)).await.unwrap();
-    assert!(!outbox.withholds(de).await.unwrap());
+    assert_eq!(paused(outbox, de, &records(&[1, 2, 3, 4])).await, records(&[]));
 }
 
 /// The copy shares four records: one was released, another was released and is queued again, and two were not released yet.
@@ -192,7 +192,7 @@ async fn a_party_at_a_known_position_keeps_its_records_and_the_others_are_withhe
     let restored = Restored { incarnation: 2, at: at(2) };
     outbox.resume_after_known(de, arrival(2, vec![1]), restored).await.unwrap();
     let kept_back: BTreeSet<RecordId> = all.iter().copied().skip(1).take(3).collect();
-    assert_eq!(outbox.withheld_among(de, &all).await.unwrap(), kept_back);
+    assert_eq!(paused(outbox, de, &all).await, kept_back);
     let listed = outbox.withheld(None, 10).await.unwrap();
     assert_eq!(listed.iter().map(|(record, _)| *record).collect::<BTreeSet<_>>(), kept_back, "what it holds is known");
     let exactly = outbox.last_items(de, &all).await.unwrap();
@@ -208,11 +208,11 @@ async fn a_party_at_a_known_position_keeps_its_records_and_the_others_are_withhe
     test.store.records().share(later).await.unwrap();
     outbox.resume_after_known(ca, arrival(0, Vec::new()), restored).await.unwrap();
     let untold: BTreeSet<RecordId> = all.iter().copied().take(4).collect();
-    assert_eq!(outbox.withheld_among(ca, &all).await.unwrap(), untold);
+    assert_eq!(paused(outbox, ca, &all).await, untold);
     // After it was decided what to withhold, records that the party loses are released again.
     outbox.end_withholding(ca, untold).await.unwrap();
     outbox.resume_after_known(ca, arrival(0, Vec::new()), restored).await.unwrap();
-    assert!(!outbox.withholds(ca).await.unwrap());
+    assert_eq!(paused(outbox, ca, &all).await, BTreeSet::new());
 }
 
 /// Until the party's node has a version that can say what it has, this is unknown. Withheld records are listed in the meantime.
@@ -276,7 +276,7 @@ async fn a_restored_store_withholds_what_was_withdrawn_after_the_backup_on_sqlit
     std::fs::copy(test.erasures(), folder.path().join("erasures")).unwrap();
 
     let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
-    let withheld = copy.outbox().withheld_among(de, &all).await.unwrap();
+    let withheld = paused(copy.outbox(), de, &all).await;
     assert_eq!(withheld, all.iter().copied().take(2).collect());
     let pending = copy.outbox().pending(de, None, 10).await.unwrap();
     let open: Vec<_> = pending.iter().map(|c| (c.record, c.share.is_some())).collect();
@@ -293,7 +293,7 @@ async fn a_restored_store_withholds_what_was_withdrawn_after_the_backup_on_sqlit
     copy.records().share(again).await.unwrap();
     copy.close().await;
     let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
-    assert_eq!(copy.outbox().withheld_among(de, &all).await.unwrap(), BTreeSet::from([record("FR", 1)]));
+    assert_eq!(paused(copy.outbox(), de, &all).await, BTreeSet::from([record("FR", 1)]));
 }
 
 /// After the copy was made, all but the last were edited and taken back: the third by a version before 0.5.0.
@@ -419,4 +419,10 @@ async fn a_copy_that_was_retained_before_a_loss_is_still_held() {
     outbox.resume_after_unknown(de, arrival(7, vec![1]), None).await.unwrap();
     outbox.note_answered(de, at(60)).await.unwrap();
     assert_eq!(outbox.sent_copies(Some(de), &[record("FR", 1)]).await.unwrap().len(), 1);
+}
+
+/// Selects the records whose rows a restore has paused.
+async fn paused(outbox: &crate::outbox::Outbox, party: MemberId, records: &BTreeSet<RecordId>) -> BTreeSet<RecordId> {
+    let rows = outbox.exceptions(party, records).await.unwrap();
+    rows.into_iter().filter(|(_, row)| row.is_paused).map(|(record, _)| record).collect()
 }

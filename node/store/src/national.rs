@@ -45,7 +45,8 @@ use crate::titles::Titles;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
 use crate::{
-    approvals, identity, incremental_vacuum, marking_backfill, repeated_erasures, rotation, schema, scratch, taken_back,
+    approvals, identity, incremental_vacuum, marking_backfill, repeated_erasures, rotation, schema, scratch, shares,
+    taken_back,
 };
 
 /// The national store. Clones share one store.
@@ -191,7 +192,7 @@ impl NationalStore {
     }
 
     pub fn expulsions(&self) -> Expulsions {
-        Expulsions { database: self.inner.database.clone() }
+        Expulsions { database: self.inner.database.clone(), sealer: self.inner.sealer.clone() }
     }
 
     /// Whether the store is known to come from a backup, and nobody has declared that loss yet.
@@ -371,22 +372,19 @@ async fn prepare(
         lease.history().note_restored();
     }
     let claiming = sealer.clone();
-    let lines = erasures.lines_after(taken_back::known(&mut database.writer().await?).await?)?;
-    let again = database
-        .write(move |connection| {
-            Box::pin(async move {
-                lease.history().store_undeclared(connection).await?;
-                if is_restored {
-                    unconfirmed::hide_all(connection).await?;
-                }
-                identity::claim(connection, member, federation, &claiming).await?;
-                // INVARIANT: this is done before anybody reads, whichever backup the database comes from.
-                let again = repeated_erasures::apply(connection, &claiming, lines, None).await?;
-                approvals::put_back_running(connection, &claiming).await?;
-                Ok::<_, StoreError>(again)
-            })
+    // This is the first write. Any other one could make a crash forget that the store has gone back in time.
+    let claimed = database.write(move |connection| {
+        Box::pin(async move {
+            lease.history().store_undeclared(connection).await?;
+            if is_restored {
+                unconfirmed::hide_all(connection).await?;
+            }
+            identity::claim(connection, member, federation, &claiming).await
         })
-        .await?;
+    });
+    claimed.await?;
+    shares::migration::complete(database, &sealer).await?;
+    let again = repeat_erasures(database, &sealer, erasures).await?;
     if let Some(file) = restored {
         file.remove().await?;
     }
@@ -404,6 +402,22 @@ async fn prepare(
     let eraser = Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() };
     eraser.erase_again(comity_system::now()).await?;
     Ok((access_log, sealer))
+}
+
+/// Returns how many records the store had not taken back.
+///
+/// INVARIANT: this is done before anybody reads, whichever backup the database comes from.
+async fn repeat_erasures(database: &Database, sealer: &Sealer, erasures: &Erasures) -> Result<usize, OpenError> {
+    let lines = erasures.lines_after(taken_back::known(&mut database.writer().await?).await?)?;
+    let sealer = sealer.clone();
+    let written = database.write(move |connection| {
+        Box::pin(async move {
+            let again = repeated_erasures::apply(connection, &sealer, lines, None).await?;
+            approvals::put_back_running(connection, &sealer).await?;
+            Ok::<_, StoreError>(again)
+        })
+    });
+    Ok(written.await?)
 }
 
 /// INVARIANT: no table changes while another node has the store. A SQLite file is locked already.

@@ -213,25 +213,13 @@ async fn a_server_that_is_in_use_is_waited_for_on_postgres() {
 #[ignore = "needs PostgreSQL"]
 async fn a_store_is_migrated_only_by_the_node_that_has_its_lease_on_postgres() {
     let test = TestStore::at_server(Some(need(Need::Postgres))).await;
-    // The node that has the lease plays one whose last migration is number 25.
-    test.tamper(
-        "DELETE FROM _sqlx_migrations WHERE version > 25;
-         ALTER TABLE lost_copy DROP COLUMN purpose, DROP COLUMN is_ended_by_policy;
-         ALTER TABLE record_share DROP COLUMN lost_take_back;
-         ALTER TABLE record DROP COLUMN is_keyed;
-         ALTER TABLE official_list DROP COLUMN has_only_official_columns;
-         DROP INDEX record_untabled, approval_unsettled;
-         ALTER TABLE record DROP COLUMN tabling;
-         ALTER TABLE approval DROP COLUMN late_effect, DROP COLUMN attempted_by, DROP COLUMN author_chain;
-         ALTER TABLE approval_item DROP COLUMN is_stopped;
-         DROP TABLE known_restriction;
-         ALTER TABLE record_share DROP COLUMN before_expulsion",
-    )
-    .await;
+    // The node that has the lease plays one whose last migration is number 34.
+    test.tamper("DELETE FROM _sqlx_migrations WHERE version > 34; ALTER TABLE outbox_party DROP COLUMN decided_at")
+        .await;
     let version = async || crate::inspect(&test.location, &test.key_file(), member("FR"), FEDERATION).await.unwrap();
     let (next, ()) = tokio::join!(test.open_again(FEDERATION), async {
         tokio::time::sleep(std::time::Duration::from_millis(600)).await;
-        assert_eq!(version().await, Some(25));
+        assert_eq!(version().await, Some(34));
         test.store.close().await;
     });
     let _next = next.unwrap();

@@ -5,6 +5,7 @@
 //! gaps, and a record that the party may not have gets none. So a partner learns nothing from the numbers.
 
 mod candidates;
+mod clock;
 mod handle;
 mod held;
 mod holders;
@@ -16,24 +17,25 @@ mod partner_versions;
 pub(crate) mod queue;
 pub(crate) mod refused;
 pub(crate) mod release;
+mod reports;
 mod resume;
 pub(crate) mod types;
 pub(crate) mod withheld;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::share_row::ShareRow;
 use comity_core::view::Views;
 use comity_core::{MemberId, RecordId, Timestamp};
 use tokio::sync::watch;
 
 pub use handle::Outbox;
-pub use held::HeldDecisions;
 pub use holders::SentCopy;
 pub use last_items::LastItem;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::Release;
 pub use types::{
-    Candidate, Decided, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange, ReportedCopy,
+    Candidate, Decided, HeldDecisions, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange,
 };
 pub use withheld::Restored;
 
@@ -133,6 +135,17 @@ impl Outbox {
         candidates::of(connection, &self.markings, &self.sealer, party, records, true).await
     }
 
+    /// The rows of those of the records that are paused, capped or taken back, or that were shared after an annulment.
+    /// They are read apart from the candidates, which may be older than the policy that a cap is to hold back.
+    #[boxed]
+    pub async fn exceptions(
+        &self,
+        party: MemberId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<BTreeMap<RecordId, ShareRow>, StoreError> {
+        candidates::exceptions(&mut self.database.read().await?, &self.sealer, party, records).await
+    }
+
     /// The records that are shared with a party or were ever released to it, in the order of ids, from the one after `after` on.
     #[boxed]
     pub async fn concerned(
@@ -142,7 +155,7 @@ impl Outbox {
         limit: usize,
     ) -> Result<Vec<RecordId>, StoreError> {
         let rows = query(
-            "SELECT record FROM record_share WHERE party = $1 AND record > $2
+            "SELECT record FROM share WHERE party = $1 AND decision = 'shared' AND record > $2
              UNION SELECT record FROM outbox_item WHERE party = $1 AND record > $2 ORDER BY 1 LIMIT $3",
         )
         .bind(party.as_str())

@@ -11,6 +11,7 @@ mod types;
 
 use comity_core::document::Document;
 use comity_core::recall::Answer;
+use comity_core::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 pub use holds::{CopyHold, RetainedCopy};
@@ -28,6 +29,7 @@ use crate::error::StoreError;
 use crate::outbox::queue;
 use crate::records::{self, NewRecord, rows};
 use crate::seal::Sealer;
+use crate::shares;
 use crate::sql::{Row, query};
 use crate::{lost, taken_back};
 
@@ -213,8 +215,7 @@ async fn start(
     // A lost record may be in another backup.
     taken_back::note(connection, erasures, about, None).await?;
     if record.is_some() {
-        queue::enqueue_record(connection, about).await?;
-        rows::delete_shares(connection, about).await?;
+        shares::apply_to_record(connection, sealer, about, |_| ShareEvent::Recalled).await?;
         rows::set_recalled(connection, about, at).await?;
     }
     if parties.is_empty() {

@@ -1,13 +1,13 @@
 //! This member's own records with all their versions, and the parties that two people decided to share them with.
 
-pub(crate) mod ended_terms;
+mod ended_terms;
 mod later_decisions;
 pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
 pub(crate) mod raised_marking;
 mod revising;
 pub(crate) mod rows;
-mod sharing;
+pub(crate) mod sharing;
 pub(crate) mod tabling;
 pub(crate) mod types;
 pub mod untabled;
@@ -16,14 +16,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, LinkTarget};
+use comity_core::share_row::ShareEvent;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
+pub use comity_core::share_row::{Onward, StoredShare};
 pub use ended_terms::EndedTermsByParty;
 pub use later_decisions::LaterDecision;
 pub use types::{
-    InvalidRecordState, LostVersion, NewRecord, NewShare, Onward, RecordError, RecordState, Revision, StoredRecord,
-    StoredShare, VersionInfo,
+    InvalidRecordState, LostVersion, NewRecord, NewShare, RecordError, RecordState, Revision, StoredRecord, VersionInfo,
 };
 
 use self::revising::{Change, revise};
@@ -34,11 +35,10 @@ use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::judgements::{self, Judgement};
 use crate::markings;
-use crate::outbox::{queue, withheld};
 use crate::page::Page;
 use crate::seal::Sealer;
 use crate::sql::{query, select_in};
-use crate::taken_back;
+use crate::{shares, taken_back};
 
 /// The most records that [`Records::list`] returns. Each can have half a megabyte.
 pub const LIST_MAX_ROWS: usize = 200;
@@ -293,8 +293,7 @@ impl Records {
                     found.expect_no_tabling(None)?;
                     taken_back::note(connection, &erasures, id, None).await?;
                     rows::set_state(connection, id, RecordState::Withdrawn, at).await?;
-                    withheld::stop_withholding_record(connection, id, None).await?;
-                    queue::enqueue_record(connection, id).await?;
+                    shares::apply_to_record(connection, &sealer, id, |_| ShareEvent::Withdrawn).await?;
                     rows::require(connection, &sealer, id).await
                 })
             })

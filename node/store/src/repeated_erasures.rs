@@ -1,13 +1,14 @@
 //! Does again what the file of erasures names, in a database that comes from a copy.
 
 use comity_core::Timestamp;
+use comity_core::share_row::ShareEvent;
 
 use crate::database::Connection;
 use crate::erasures::Lines;
 use crate::error::StoreError;
 use crate::recalls::{lost_holds, received};
 use crate::seal::Sealer;
-use crate::taken_back;
+use crate::{shares, taken_back};
 
 /// Destroys partners' records, and takes own ones back. Returns how many own ones the database had not taken back.
 /// `restored` is the time of the restore, if people have worked since.
@@ -22,8 +23,7 @@ pub(crate) async fn apply(
     for record in &lines.destroyed {
         received::destroy_unless_held(connection, sealer, *record).await?;
     }
-    for (party, changes) in &lines.share_changes {
-        taken_back::end_shares_again(connection, sealer, *party, changes, restored.is_some()).await?;
-    }
+    let event = |line| ShareEvent::Line { line, at: comity_system::now(), is_late: restored.is_some() };
+    shares::apply(connection, sealer, lines.shares.iter().map(|(pair, line)| (*pair, event(*line))).collect()).await?;
     taken_back::take_back_again(connection, sealer, &lines, restored).await
 }

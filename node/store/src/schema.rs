@@ -12,7 +12,9 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 33;
+pub const SCHEMA_VERSION: i64 = 35;
+/// The last version with the four tables that `share` has replaced.
+pub(crate) const LAST_WITHOUT_SHARE: i64 = 33;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -55,6 +57,8 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(31, "authors of approvals", include_str!("../migrations/0031_authors_of_approvals.sql")),
         step(32, "restrictions", include_str!("../migrations/0032_restrictions.sql")),
         step(33, "notes without names", include_str!("../migrations/0033_notes_without_names.sql")),
+        step(34, "shares", include_str!("../migrations/0034_shares.sql")),
+        step(35, "time of decisions", include_str!("../migrations/0035_time_of_decisions.sql")),
     ]
 }
 
@@ -154,7 +158,7 @@ pub(crate) async fn migrate(connection: &mut Connection) -> Result<(), OpenError
 }
 
 /// Applies the migrations up to `known`.
-async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError> {
+pub(crate) async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError> {
     let steps = migrations(connection.dialect()).into_iter().filter(|step| step.version <= known);
     run(connection, steps.collect(), known).await
 }

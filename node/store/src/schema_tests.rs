@@ -3,15 +3,13 @@ use std::process::Command;
 
 use comity_core::Timestamp;
 use comity_core::access::AccessRecord;
-use comity_core::release::Action;
 use comity_testkit::{Need, need};
 use tempfile::TempDir;
 
 use super::*;
 use crate::database::Database;
 use crate::lock::create_private;
-use crate::outbox::{HeldRecord, PartyAccess, lost_copies};
-use crate::test_store::{TestStore, at, member, record};
+use crate::test_store::{TestStore, at, record};
 
 /// The version of the last release.
 const RELEASED: i64 = 7;
@@ -188,7 +186,7 @@ async fn a_party_that_reported_a_lost_version_to_an_earlier_program_is_asked_aga
     store.migrates().await;
     for (select, expected) in [
         ("SELECT id FROM record WHERE in_doubt = 1", "first"),
-        ("SELECT record || party || version AS id FROM lost_copy", "firstDEv2"),
+        ("SELECT record || party || reported_version AS id FROM share", "firstDEv2"),
         ("SELECT party AS id FROM outbox_taken_up WHERE answered_at IS NULL", "DE"),
     ] {
         let rows = query(select).fetch_all(&mut store.writer).await.unwrap();
@@ -203,7 +201,7 @@ async fn a_taking_back_that_a_migration_has_dated_gets_the_time_of_the_newest_le
     for time in [at(4), leaf] {
         test.store.access_log().append(AccessRecord::new(time, "test", "test")).await.unwrap();
     }
-    let germany = member("DE");
+    test.tamper("CREATE TABLE share_taken_back (party TEXT, record TEXT, at BIGINT)").await;
     let database = &test.store.eraser().database;
     let dated_by_people = at(20).as_micros() + 1;
     for (of, time) in [(1, at(5).as_micros()), (2, at(99).as_micros()), (3, dated_by_people)] {
@@ -223,15 +221,38 @@ async fn a_taking_back_that_a_migration_has_dated_gets_the_time_of_the_newest_le
     let times = Vec::from_iter(rows.iter().map(|row| row.get::<i64>("at").unwrap()));
     assert_eq!([times[0], times[2]], [at(5).as_micros(), dated_by_people]);
     assert!((0..=1_500).contains(&(times[1] - leaf.as_micros())), "{times:?}");
+}
 
-    // A partner that was away at the taking back has a copy from before the leaf, and must lose it.
-    for (released_at, is_kept) in [(leaf, false), (at(11), true)] {
-        let access = PartyAccess { level: Action::Read, shown: None, until: None };
-        let version = crate::test_store::version(9);
-        let copy = HeldRecord { record: record("FR", 2), number: 1, version, access, purpose: None, released_at };
-        let noted = lost_copies::note(&mut database.writer().await.unwrap(), germany, &copy, None).await.unwrap();
-        assert_eq!(noted, is_kept);
+#[tokio::test]
+async fn the_four_tables_of_a_share_become_one_row_in_which_a_taking_back_wins_on_sqlite() {
+    let mut store = OldStore::new().await;
+    apply(&mut store.writer, LAST_WITHOUT_SHARE).await.unwrap();
+    for sql in [
+        "INSERT INTO marking (id, text) VALUES (1, '')",
+        "INSERT INTO record (id, kind, state, version, marking, author, seal_key, written_at, created_at, updated_at)
+         VALUES ('r', 'proposal', 'shared', 'v1', 1, '', x'01', 1, 1, 1)",
+        "INSERT INTO record_share (record, party, at, ends_at, newest_approval, lost_take_back, before_expulsion)
+         VALUES ('r', 'AU', 5, 9, 3, 1, 1), ('r', 'CA', 5, 9, 3, 0, 0)",
+        "INSERT INTO share_taken_back (record, party, at, newest_approval, blind) VALUES ('r', 'CA', 0, 4, 1)",
+        "INSERT INTO outbox_withheld (record, party) VALUES ('r', 'AU'), ('r', 'DE')",
+        "INSERT INTO lost_copy (record, party, version, ends_at, granted, is_ended_by_policy)
+         VALUES ('r', 'AU', 'v1', 7, 1, 1), ('r', 'GB', 'v2', NULL, 0, 0)",
+    ] {
+        store.run(sql).await;
     }
+    store.migrates().await;
+    let select = "SELECT json_array(party, decision, at, newest_approval, ends_at, lost_take_back, before_expulsion, blind,
+        is_paused, reported_version, reported_ends_at, reported_granted, is_ended_by_policy) AS row FROM share ORDER BY party";
+    let rows = query(select).fetch_all(&mut store.writer).await.unwrap();
+    assert_eq!(
+        Vec::from_iter(rows.iter().map(|row| columns::text(row, "row").unwrap())),
+        [
+            r#"["AU","shared",5,3,9,1,1,0,1,"v1",7,1,1]"#,
+            r#"["CA","taken_back",null,4,null,0,0,1,0,null,null,0,0]"#,
+            r#"["DE","none",null,0,null,0,0,0,1,null,null,0,0]"#,
+            r#"["GB","none",null,0,null,0,0,0,0,"v2",null,0,0]"#,
+        ]
+    );
 }
 
 #[tokio::test]

@@ -13,7 +13,7 @@ use crate::dump_scope::quoted;
 use crate::error::StoreError;
 use crate::location::StoreLocation;
 use crate::reachability::{Reachability, close};
-use crate::schema::SCHEMA_VERSION;
+use crate::schema::{LAST_WITHOUT_SHARE, SCHEMA_VERSION};
 use crate::sql::{Connection, query};
 
 /// A lock of this kind belongs to one database. The number is "comity" in ASCII.
@@ -100,7 +100,11 @@ impl ScratchDatabase {
         }
         let tables: Vec<String> = sqlx::query_scalar(TABLES).fetch_all(&mut connection).await?;
         let is_marked = ask(&mut connection, IS_MARKED).await?;
-        let left_by_load = if is_marked { tables_of(SCHEMA_VERSION).await? } else { Vec::new() };
+        let mut left_by_load = Vec::new();
+        if is_marked {
+            // The dump of an older backup has tables that a migration has dropped since.
+            left_by_load = [tables_of(SCHEMA_VERSION).await?, tables_of(LAST_WITHOUT_SHARE).await?].concat();
+        }
         if tables.iter().any(|table| !left_by_load.contains(table)) {
             return Err(ScratchError::NotEmpty);
         }

@@ -12,14 +12,17 @@ use crate::exchange::Exchange;
 const SLEEP_MAX: Duration = Duration::from_secs(60);
 
 impl Exchange {
-    /// Queues expired shares, and all records for partners whose policy expired after `before`. Returns how long to
-    /// sleep until the next call.
+    /// Queues expired shares, and all records for partners whose policy expired after `before`, or whose records were
+    /// decided while the clock was ahead. Returns how long to sleep until the next call.
     ///
     /// # Errors
     /// The store failed.
     #[boxed]
     pub async fn requeue_expired(&self, before: Timestamp) -> Result<Duration, AppError> {
         let outbox = self.store.outbox();
+        for party in outbox.requeue_after_clock_jump().await.map_err(InternalError::Store)? {
+            tracing::warn!(%party, "the clock has jumped back: all that the partner may have is decided again");
+        }
         let now = comity_system::now();
         outbox.requeue_ended(before, now).await.map_err(InternalError::Store)?;
         let policies = self.policies.in_force.load_full();

@@ -91,7 +91,8 @@ fn of(candidate: &Candidate, situation: &Situation, delivery: Delivery) -> Optio
         if copy.is_ended_by_policy || delivery == Delivery::Nothing(NoAccess::Policy) {
             return Some(AfterRestore::EndedByPolicy);
         }
-        if situation.terms().is_none_or(|terms| !terms.holds(now)) {
+        let is_extended = matches!(situation.holds, Holding::Lost(_));
+        if is_extended || situation.terms().is_none_or(|terms| !terms.holds(now)) {
             return Some(AfterRestore::LostShare);
         }
     }

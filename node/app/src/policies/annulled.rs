@@ -1,36 +1,21 @@
 //! Keeps the accusation of an annulled entry from travelling further.
 //!
 //! INVARIANT: a share from before an annulment gives a partner no more of the entry's proposals and their evidence than
-//! it has. Only a share that two people decide after this node has applied the annulment gives more. A note says so,
+//! it has. Only a share that two people decide after this node has applied the annulment gives more. Its row says so,
 //! because list time lags and cannot be compared with the time of a share.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
-use comity_core::{MemberId, RecordId, RecordKind, canonical};
+use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::judgements::NoteKind;
 use comity_store::outbox::Candidate;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-
-/// The note that two people have shared a record with a party after this entry was annulled.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct SharedAgain {
-    pub(crate) annulled: EntryId,
-}
-
-impl SharedAgain {
-    pub(crate) const NOTE_KIND: NoteKind = NoteKind::SharedAgain;
-
-    pub(crate) fn key(record: RecordId, party: MemberId) -> String {
-        format!("{record}/{party}")
-    }
-}
 
 /// The note on the entry that a draft is meant to amend.
 #[derive(Debug, Serialize, Deserialize)]
@@ -69,32 +54,16 @@ impl Policies {
         Ok(origins)
     }
 
-    /// Those of the candidates whose shares an annulment has paused.
-    pub(super) async fn shared_before_annulment(
+    /// The annulled entry of each of the shared candidates that is its proposal or its evidence.
+    pub(super) async fn annulments_of_shared(
         &self,
-        party: MemberId,
         candidates: &[Candidate],
-    ) -> Result<BTreeSet<RecordId>, AppError> {
+    ) -> Result<BTreeMap<RecordId, EntryId>, AppError> {
         let shared = || candidates.iter().filter(|candidate| candidate.share.is_some());
         let records: Vec<LinkTarget> = shared().flat_map(|it| with_links(it.record, &it.links)).collect();
         let origins = self.annulled_origins(&records).await?;
-        let mut annulled = BTreeMap::new();
-        for candidate in shared() {
-            if let Some(annulment) = annulment_of(&origins, candidate.record, &candidate.links) {
-                let again = canonical::to_vec(&SharedAgain { annulled: annulment.entry.clone() });
-                annulled.insert(SharedAgain::key(candidate.record, party), (candidate.record, again));
-            }
-        }
-        if !annulled.is_empty() {
-            let keys: Vec<String> = annulled.keys().cloned().collect();
-            let notes = self.store.judgements().last_of(SharedAgain::NOTE_KIND, &keys).await;
-            for note in notes.map_err(InternalError::Store)? {
-                if annulled.get(&note.matter).is_some_and(|(_, again)| *again == note.document) {
-                    annulled.remove(&note.matter);
-                }
-            }
-        }
-        Ok(annulled.into_values().map(|(record, _)| record).collect())
+        let annulled = |it: &Candidate| Some((it.record, annulment_of(&origins, it.record, &it.links)?.entry.clone()));
+        Ok(shared().filter_map(annulled).collect())
     }
 }
 

@@ -3,11 +3,11 @@
 //! The roster keeps no history, and a recipient's node has no list to look one up in. So the node stores what it has
 //! last seen of each party, and compares.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use comity_core::dsse::PublicKey;
 use comity_core::roster::{MemberStatus, Standing};
-use comity_core::{MemberId, RecordId, Timestamp, canonical};
+use comity_core::{MemberId, Timestamp, canonical};
 use comity_store::expulsions::MEMBERSHIPS;
 use serde::{Deserialize, Serialize};
 
@@ -89,25 +89,11 @@ impl Policies {
             let text = String::from_utf8_lossy(&canonical::to_vec(&after)).into_owned();
             self.store.expulsions().note(expelled, text).await.map_err(InternalError::Store)?;
         }
-        seen.ever_expelled = after.iter().filter(|(_, it)| it.was_ever_expelled).map(|(party, _)| *party).collect();
-        if !seen.ever_expelled.is_empty() {
+        if after.values().any(|membership| membership.was_ever_expelled) {
             self.load_unconfirmed().await?;
         }
         seen.roster_version = Some(version);
         Ok(())
-    }
-
-    /// Selects the records whose shares an expulsion has paused.
-    pub(super) async fn shared_before_expulsion(
-        &self,
-        party: MemberId,
-        shared: &[RecordId],
-    ) -> Result<BTreeSet<RecordId>, AppError> {
-        self.note_expulsions().await?;
-        if !self.seen_memberships.lock().await.ever_expelled.contains(&party) {
-            return Ok(BTreeSet::new());
-        }
-        Ok(self.store.expulsions().paused_among(party, shared).await.map_err(InternalError::Store)?)
     }
 
     async fn stored_memberships(&self) -> Result<BTreeMap<MemberId, Membership>, InternalError> {

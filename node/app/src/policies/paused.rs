@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_policy::Loss;
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
@@ -28,8 +29,8 @@ impl Policies {
         let mut note = |record, party, occasion| {
             occasions.entry(party).or_default().entry(record).or_default().push(occasion);
         };
-        for (record, party, position) in self.all_caps().await? {
-            note(record, party, (NoAccess::UnseenCondition, position));
+        for (record, party, number) in self.store.records().capped_shares().await.map_err(InternalError::Store)? {
+            note(record, party, (NoAccess::UnseenCondition, number));
         }
         let incarnation = self.store.access_log().incarnation().number;
         let mut after = None;
@@ -53,7 +54,9 @@ impl Policies {
                 {
                     continue;
                 }
-                let cause = self.delivery(&party, &candidate, &situation).0.cause();
+                let (delivery, _) = self.delivery(&party, &candidate, &situation);
+                // A lost share has a task of its own.
+                let cause = delivery.cause().filter(|_| situation.kept_after_loss(delivery) != Some(Loss::Share));
                 let found = of_records.get(&candidate.record).into_iter().flatten().find(|it| Some(it.0) == cause);
                 if let Some(&(cause, occasion)) = found {
                     paused.push(PausedShare { record: candidate.record, party: party.member, cause, occasion });

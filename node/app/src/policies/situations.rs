@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::release::{Party, PartyStatus};
+use comity_core::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{HeldCopy, Holding, Loss, LostCopy, Pauses, ShareState, Situation};
 use comity_store::outbox::{Candidate, LastItem, ResumePoint};
@@ -42,33 +43,33 @@ impl Policies {
         let outbox = self.store.outbox();
         let is_active = party.status == PartyStatus::Active;
         let all: BTreeSet<RecordId> = candidates.iter().map(|candidate| candidate.record).collect();
-        let shared: Vec<RecordId> = candidates.iter().filter(|it| it.share.is_some()).map(|it| it.record).collect();
-        let annulled = self.shared_before_annulment(party.member, candidates).await?;
-        let expelled = self.shared_before_expulsion(party.member, &shared).await?;
-        let caps = self.caps(party.member, &shared).await?;
-        let restored = self.shared_before_restore(party.member, &all, reading).await?;
-        let mut taken_back = BTreeSet::new();
-        // For an active party, a share that was taken back is like none.
-        if !is_active {
-            taken_back = outbox.taken_back_among(party.member, &all).await.map_err(InternalError::Store)?;
-        }
-        let mut wanted =
-            if is_active && reading != Reading::ForPeople { &(&annulled | &expelled) | &restored } else { all };
-        wanted.extend(candidates.iter().filter(|it| it.reported.is_some()).map(|it| it.record));
+        // INVARIANT: the rows are read after the roster, whose expulsions they may not have yet.
+        self.note_expulsions().await?;
+        let rows = outbox.exceptions(party.member, &all).await.map_err(InternalError::Store)?;
+        let annulled = self.annulments_of_shared(candidates).await?;
+        let not_yet_paused = self.shared_before_first_call(party.member, &all, reading).await?;
+        let ordinary = ShareRow::default();
+        let row_of = |record: RecordId| rows.get(&record).unwrap_or(&ordinary);
+        let pauses_of = |record: RecordId| {
+            let pauses = Pauses::of(row_of(record), annulled.get(&record));
+            Pauses { by_restore: pauses.by_restore || not_yet_paused.contains(&record), ..pauses }
+        };
+        let needs_last_item = |candidate: &&Candidate| {
+            let pauses = pauses_of(candidate.record);
+            let is_paused = pauses.by_restore || pauses.freezing().is_some();
+            !is_active || reading == Reading::ForPeople || is_paused || candidate.reported.is_some()
+        };
+        let wanted = candidates.iter().filter(needs_last_item).map(|candidate| candidate.record).collect();
         let mut last_items = outbox.last_items(party.member, &wanted).await.map_err(InternalError::Store)?;
         if let Reading::ForPage { asked_after: Some(number) } = reading {
             last_items.retain(|_, item| item.number <= number);
         }
         let situations = candidates.iter().map(|candidate| {
             let record = &candidate.record;
-            let pauses = Pauses {
-                by_annulment: annulled.contains(record),
-                by_expulsion: expelled.contains(record),
-                by_condition: caps.get(record).copied(),
-                by_restore: restored.contains(record),
-            };
+            let pauses = pauses_of(*record);
             let share = match &candidate.share {
-                _ if taken_back.contains(record) => ShareState::TakenBack,
+                // For an active party, a share that was taken back is like none.
+                _ if !is_active && row_of(*record).is_taken_back() => ShareState::TakenBack,
                 Some(share) => ShareState::Shared(share_of(share)),
                 None => ShareState::NotShared,
             };
@@ -96,36 +97,29 @@ impl Policies {
     /// The copy that the party has reported, unless a later item has replaced or retracted it, or a share covers it.
     fn lost_copy(&self, candidate: &Candidate, last_item: Option<&LastItem>) -> Option<LostCopy> {
         let reported = candidate.reported?;
-        let loss = if reported.version == candidate.version { Loss::Share } else { Loss::Version };
-        let is_shared = candidate.share.as_ref().is_some_and(|share| share_of(share).holds(comity_system::now()));
-        if loss == Loss::Share && (is_shared || reported.is_ended_by_policy) {
-            return None;
-        }
+        let is_shared = candidate.share.as_ref().is_some_and(|share| share.holds(comity_system::now()));
+        let loss = Loss::of(reported, candidate.version, is_shared)?;
         let item = last_item.filter(|item| item.version == reported.version && !item.is_retracted)?;
         let is_taken_back = self.store.records().was_taken_back(candidate.record, reported.version);
         Some(LostCopy { loss, view: item.level, terms: reported.terms, is_taken_back })
     }
 
-    /// Selects the records whose shares a restore has paused.
-    async fn shared_before_restore(
+    /// Selects the shares from a backup that the store pauses only at the party's first call. That call comes before any
+    /// page, but people may ask earlier.
+    async fn shared_before_first_call(
         &self,
         party: MemberId,
         records: &BTreeSet<RecordId>,
         reading: Reading,
     ) -> Result<BTreeSet<RecordId>, AppError> {
-        let outbox = self.store.outbox();
-        let mut paused = BTreeSet::new();
-        if outbox.withholds(party).await.map_err(InternalError::Store)? {
-            paused = outbox.withheld_among(party, records).await.map_err(InternalError::Store)?;
-        }
-        // The store notes them at the party's first call, which comes before any page. People may ask earlier.
         if reading == Reading::ForPeople
             && let Some(restored) = restored::last(&self.store).await?
             && self.resume_point(party).await?.is_none_or(|point| point.incarnation < restored.incarnation)
         {
-            paused.extend(outbox.shared_by_among(party, restored.at, records).await.map_err(InternalError::Store)?);
+            let shared = self.store.outbox().shared_by_among(party, restored.at, records).await;
+            return Ok(shared.map_err(InternalError::Store)?);
         }
-        Ok(paused)
+        Ok(BTreeSet::new())
     }
 
     async fn resume_point(&self, party: MemberId) -> Result<Option<ResumePoint>, AppError> {

@@ -459,8 +459,8 @@ async fn an_expulsion_pauses_only_that_states_shares_and_unconfirms_its_policy()
     decide_on_germany(&node, "expel").await;
     let node = node.restart().await;
     for (party, is_paused) in [("DE", true), ("CA", false)] {
-        let paused = node.store.expulsions().paused_among(member(party), &[id]).await.unwrap();
-        assert_eq!(paused.contains(&id), is_paused, "{party}");
+        let row = node.store.outbox().exceptions(member(party), &[id].into()).await.unwrap().remove(&id);
+        assert_eq!(row.is_some_and(|row| row.share().unwrap().is_before_expulsion), is_paused, "{party}");
         assert_eq!(node.policies.is_unconfirmed(member(party)), is_paused, "{party}");
     }
 }

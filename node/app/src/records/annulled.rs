@@ -7,18 +7,12 @@ use comity_core::approval::Attention;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::{RecordId, SpiffeId};
-use comity_store::judgements::NoteKind;
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
-use crate::policies::annulled::{SharedAgain, annulment_of, with_links};
-use crate::records::notes::Note;
+use crate::policies::annulled::{annulment_of, with_links};
 use crate::records::shared_by::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
-
-impl Note for SharedAgain {
-    const KIND: NoteKind = Self::NOTE_KIND;
-}
 
 impl Records {
     /// The annulled entries that these records are about, as far as the reader may know.

@@ -14,17 +14,12 @@ use comity_store::restriction_lines::Restriction;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::policies::unseen_conditions::ShareCap;
 use crate::records::Records;
 use crate::records::notes::Note;
 
 /// Its key is the id of the evidence.
 impl Note for Conditions {
     const KIND: NoteKind = NoteKind::Conditions;
-}
-
-impl Note for ShareCap {
-    const KIND: NoteKind = Self::NOTE_KIND;
 }
 
 /// For each record, the parties that a policy would give more of it, with the caps that prevent that.
@@ -111,13 +106,17 @@ impl Records {
 
     /// Keeps a policy from the evidence that has a condition in force, and is hidden from its approver. This comes
     /// before the policy is applied.
+    ///
+    /// INVARIANT: the approver notices nothing of it. A refusal would tell them that such evidence exists.
     pub(crate) async fn cap_hidden_evidence(&self, approver: &SpiffeId, action: &PolicyAction) -> Result<(), AppError> {
         for (record, caps) in self.widened_with_conditions(action).await? {
             if self.has_condition(record).await? && !self.may_know_existing(approver, record).await? {
-                let caps = caps
-                    .into_iter()
-                    .filter_map(|(party, cap)| Some((ShareCap::key(record, party), ShareCap::At(cap?.0))));
-                self.add_notes(approver, caps.collect()).await?;
+                let caps = caps.into_iter().filter_map(|(party, cap)| Some((party, cap?.0))).collect();
+                self.store
+                    .records()
+                    .cap_shares(record, caps, comity_system::now())
+                    .await
+                    .map_err(InternalError::Store)?;
             }
         }
         Ok(())

@@ -65,6 +65,25 @@ async fn the_copy_stays_and_is_listed_with_its_terms_until_it_is_granted_again()
 }
 
 #[tokio::test]
+async fn a_share_that_was_extended_after_the_backup_is_one_task_with_the_later_end() {
+    let node = node().await;
+    let record = node.draft().await.id;
+    let [end, later_end] = ["2098-01-01T00:00:00Z", "2099-01-01T00:00:00Z"].map(|time| time.parse().ok());
+    let ask_until = async |until| node.records.ask_share(&operator(), vec![(record, None)], vec![de()], until).await;
+    node.approve(ask_until(end).await.unwrap()).await;
+    let mut copy = copy_of(&node, record).await;
+    copy.access.until = later_end;
+    let (mut germany, is_lost) = restore(&node, copy).await;
+    assert!(!is_lost && is_open(&node, record, AfterRestore::LostShare).await);
+    assert_eq!(node.recalls.undecided_records(&operator(), None, 10).await.unwrap()[0].terms[&de()].until, later_end);
+    assert_eq!(tasks(&node, &operator(), "decide_paused_share").await, []);
+
+    node.approve(ask_until(later_end).await.unwrap()).await;
+    assert!(!germany.fetch().await.contains(&(record, RETRACTION)));
+    assert!(!is_open(&node, record, AfterRestore::LostShare).await);
+}
+
+#[tokio::test]
 async fn an_edit_a_taking_back_a_withdrawal_and_a_policy_end_it_and_a_correction_is_refused() {
     for way in ["edit", "take back", "withdraw", "policy"] {
         let node = node().await;

@@ -3,16 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::SharedVersion;
-use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
-use comity_store::judgements::Judgement;
+use comity_core::list::EntryId;
+use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
 use crate::plan::{ActionObstacle, Occasion, Planned};
-use crate::policies::annulled::SharedAgain;
 use crate::policies::terms::share_of;
-use crate::policies::unseen_conditions::ShareCap;
-use crate::records::notes::Note as _;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 /// What an action on records has to write.
@@ -104,7 +101,7 @@ impl Records {
     pub(crate) async fn ensure_no_later_decision(&self, occasion: Occasion<'_>, share: &NewShare) -> Planned<()> {
         let Some(approval) = occasion.approval().filter(|_| occasion.is_open()) else { return Ok(()) };
         let later = self.store.records().later_decisions(share, approval.position).await;
-        let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.is_taken_back);
+        let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.kind);
         match first {
             Some(later) => Err(RecordError::from(later).into()),
             None => Ok(self.ensure_no_later_report(approval, share).await?),
@@ -118,10 +115,9 @@ impl Records {
             RecordPlan::Release { new, shares } => {
                 // An expulsion that is noted only later would pause these shares, too.
                 self.policies.note_expulsions().await?;
-                let notes = self.ends_of_pauses(occasion.author(), &shares).await?;
+                let annulled = self.annulled_entries(&shares).await?;
                 let approval = occasion.approval().map(|approval| approval.position);
-                // INVARIANT: this is one transaction, so a share that fails ends no pause.
-                self.store.records().create_and_share(new, shares, notes, approval).await?;
+                self.store.records().create_and_share(new, shares, annulled, approval).await?;
             }
             RecordPlan::Revision { before, revision, kept } => {
                 self.note_dropped_links(occasion.author(), &before, &revision.document).await?;
@@ -132,23 +128,11 @@ impl Records {
         Ok(())
     }
 
-    /// Approved shares end the pauses of the earlier ones, because their approver has been shown the annulments and the
-    /// conditions.
-    async fn ends_of_pauses(&self, author: &SpiffeId, shares: &[NewShare]) -> Result<Vec<Judgement>, AppError> {
-        let mut notes = Vec::new();
-        for share in shares {
-            let records = Vec::from_iter(share.records.iter().map(|(record, _)| *record));
-            let annulled = self.annulled_among(None, &records).await?;
-            for &party in &share.parties {
-                for (record, annulment) in &annulled {
-                    let again = SharedAgain { annulled: annulment.entry.clone() };
-                    notes.push(again.to_stored(SharedAgain::key(*record, party), author));
-                }
-                let capped = self.policies.caps(party, &records).await?.into_keys();
-                notes.extend(capped.map(|record| ShareCap::Lifted.to_stored(ShareCap::key(record, party), author)));
-            }
-        }
-        Ok(notes)
+    /// The annulled entry of each of the records to be shared. Their approver has been shown it, so its pause ends.
+    async fn annulled_entries(&self, shares: &[NewShare]) -> Result<BTreeMap<RecordId, EntryId>, AppError> {
+        let records: Vec<RecordId> = shares.iter().flat_map(|share| &share.records).map(|(id, _)| *id).collect();
+        let annulled = self.annulled_among(None, &records).await?;
+        Ok(annulled.into_iter().map(|(record, annulment)| (record, annulment.entry)).collect())
     }
 }
 

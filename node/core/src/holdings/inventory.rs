@@ -47,7 +47,7 @@ pub static INVENTORY: &[Kept] = &[
     Kept {
         what: "your records with all their versions, the conditions on evidence, who asked for a delisting",
         home: Home::Store,
-        tables: &["record", "record_version", "record_share", "judgement:conditions", "judgement:delisting_wrote"],
+        tables: &["record", "record_version", "share", "judgement:conditions", "judgement:delisting_wrote"],
         is_sealed: true,
         search: Search::Finds(Place::OwnRecord),
         removed_by: "[erasing](#erase-a-record) the record. A withdrawal or a recall does not",

@@ -39,6 +39,7 @@ enum Rule {
     /// “No party gets looser terms than its last copy had, unless both people were shown that.”
     LooserTermsWereShown,
     /// “A restore takes no copy from a partner, unless a person's decision, the copy's own end or the present policy does.”
+    /// Nor does it shorten one.
     ARestoreTakesNoCopy,
 }
 
@@ -83,7 +84,8 @@ impl Answers {
         if self.0 == Some(Fault::OnlyTermsInForce) {
             return world.sharing == Sharing::On(Terms::Strict);
         }
-        world.known_terms().replaced_by(&Terms::Plain.in_full(), world.is_withheld, None) != KnownTerms::default()
+        world.row.known_terms().replaced_by(&Terms::Plain.stored().terms(), world.row.is_paused, None)
+            != KnownTerms::default()
     }
 
     fn says_shared_with(self, world: &World) -> bool {
@@ -163,7 +165,8 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
     }
     next.is_told &= next.version() == Some(Version::Lost);
     next.must_keep_copy &= !may_end_copy(&changed, event);
-    ensure(!next.must_keep_copy || next.copy.is_some(), Rule::ARestoreTakesNoCopy)?;
+    let keeps_terms = next.copy.is_some_and(|copy| changed.copy.is_some_and(|before| before.terms == copy.terms));
+    ensure(!next.must_keep_copy || keeps_terms, Rule::ARestoreTakesNoCopy)?;
     check_what_arrives(&changed, &next)?;
     check_what_is_left(&changed, &next)?;
     ensure(!next.is_retracting, Rule::OnlyHoldersAreNamed)?;
@@ -179,7 +182,7 @@ fn step(answers: Answers, world: World, event: Event) -> Result<World, Rule> {
     if next.line == Line::Open && changed.has_it_as_shared() && changed.view() >= may_have {
         next.decided.is_in_doubt = false;
     }
-    Ok(next)
+    Ok(next.without_past_annulment())
 }
 
 /// The node cannot name a copy that the party has not reported, so the declaration of the loss warns of all that ends
@@ -214,7 +217,7 @@ fn ensure(holds: bool, rule: Rule) -> Result<(), Rule> {
 fn check_what_arrives(before: &World, after: &World) -> Result<(), Rule> {
     let Some(new) = after.copy else { return Ok(()) };
     let is_new = before.copy.is_none_or(|old| {
-        let is_looser = old.terms == Terms::Strict && new.terms == Terms::Plain;
+        let is_looser = old.terms != Terms::Plain && new.terms == Terms::Plain;
         new.view > old.view || new.version != old.version || is_looser
     });
     if !is_new {
@@ -243,7 +246,7 @@ fn check_what_is_left(before: &World, after: &World) -> Result<(), Rule> {
         Line::Open if after.decided.is_in_doubt => Ok(()),
         Line::Open => {
             let is_allowed = after.copy.is_none() || (after.has_it_as_shared() && after.view() <= after.policy.now);
-            ensure(is_allowed || after.is_withheld, Rule::NoCopyOutlastsItsShareOrPolicy)
+            ensure(is_allowed || after.row.is_paused, Rule::NoCopyOutlastsItsShareOrPolicy)
         }
     }
 }
@@ -289,7 +292,7 @@ fn check_time(at: Timestamp, held: View, without: View, with: View, preview: &Co
 #[test]
 fn every_rule_of_the_manual_holds_after_every_event_in_every_state() {
     let states = search(Answers(None)).unwrap_or_else(|broken| panic!("{:?} after {:#?}", broken.rule, broken.events));
-    let has_all_pauses = |world: &World| world.is_annulled && world.is_withheld && world.cap.is_some();
+    let has_all_pauses = |world: &World| world.is_annulled && world.row.is_paused && world.cap.is_some();
     assert!(states.iter().any(|world| has_all_pauses(world) && world.line == Line::Suspended && world.copy.is_some()));
 }
 

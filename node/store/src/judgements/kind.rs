@@ -41,12 +41,6 @@ note_kinds! {
     LeftOut = "left_out",
     /// The official records of a draft that a person has joined by name alone.
     JoinedByName = "joined_by_name",
-    /// The ended terms of a record.
-    LastTerms = "last_terms",
-    /// The cap on a share.
-    ShareCap = "share_cap",
-    /// A share from after an annulment.
-    SharedAgain = "shared_again",
     /// A proposal was drafted for a gap. The document has the proposal's id.
     GapDraft = "draft",
     /// The reasons of a review.
@@ -110,10 +104,7 @@ impl NoteKind {
             | Self::AmendmentBase
             | Self::Struck
             | Self::LeftOut
-            | Self::JoinedByName
-            | Self::LastTerms
-            | Self::ShareCap
-            | Self::SharedAgain => ErasedBy::RecordErasure,
+            | Self::JoinedByName => ErasedBy::RecordErasure,
             Self::GapDraft => ErasedBy::ProposalErasure,
             Self::ReviewReasons => ErasedBy::ReviewErasure,
             Self::Gap => ErasedBy::Annulment,

@@ -48,6 +48,7 @@ impl NationalStore {
         }
         if self.records().get(id).await?.is_some() {
             self.outbox().views(&[id]).await?;
+            self.records().ended_terms(&[id]).await?;
             for it in self.records().versions(id).await? {
                 self.records().version(id, it.version).await?;
             }

@@ -1,16 +1,19 @@
 //! Reads the data for decisions, for many records at a time.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use comity_core::document::LinkTarget;
-use comity_core::release::Share;
+use comity_core::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 
 use crate::columns::{self, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::markings::Markings;
-use crate::outbox::types::{Candidate, ReportedCopy, SealedDocuments};
-use crate::records::rows::{VIEWS, share_of};
+use crate::outbox::types::{Candidate, SealedDocuments};
+use crate::records::rows::VIEWS;
 use crate::seal::Sealer;
+use crate::shares::{codec, table};
 use crate::sql::{Row, query, select_in};
 
 /// Selects the data for a decision about record `r`, which may be shared on the terms `s`. The documents are NULL if they are not needed
@@ -21,8 +24,8 @@ macro_rules! select {
             "SELECT ",
             $ticket,
             " AS ticket, r.id, r.version, r.written_at, r.marking, r.about, r.state, r.recalled_at, r.seal_key,
-                 r.document_version, s.party AS shared, s.ends_at, s.onward, s.purpose,
-                 c.version AS lost_version, c.ends_at AS lost_ends_at, c.granted AS lost_granted, c.is_ended_by_policy,
+                 r.document_version, s.decision, s.ends_at, s.onward, s.purpose,
+                 s.reported_version, s.reported_ends_at, s.reported_granted, s.is_ended_by_policy, s.is_extended,
                  (SELECT COUNT(*) FROM record_link l WHERE l.record = r.id) AS links, ",
             $views,
             " AS views FROM ",
@@ -45,8 +48,7 @@ pub(super) async fn pending(
         "CASE WHEN LENGTH(v.views) <= 16384 THEN v.views END",
         "outbox_queue q JOIN record r ON r.id = q.record
          LEFT JOIN record_version v ON v.record = r.id AND v.version = r.version
-         LEFT JOIN record_share s ON s.record = q.record AND s.party = q.party
-         LEFT JOIN lost_copy c ON c.record = q.record AND c.party = q.party
+         LEFT JOIN share s ON s.record = q.record AND s.party = q.party
          WHERE q.party = $1 AND q.record > $2 ORDER BY q.record LIMIT $3"
     ))
     .bind(party.as_str())
@@ -72,14 +74,12 @@ pub(super) async fn of(
             "CAST(0 AS BIGINT)",
             "CASE WHEN LENGTH(v.views) <= 16384 THEN v.views END",
             "record r LEFT JOIN record_version v ON v.record = r.id AND v.version = r.version
-             LEFT JOIN record_share s ON s.record = r.id AND s.party = $1
-             LEFT JOIN lost_copy c ON c.record = r.id AND c.party = $1 WHERE r.id IN "
+             LEFT JOIN share s ON s.record = r.id AND s.party = $1 WHERE r.id IN "
         ),
         false => select!(
             "CAST(0 AS BIGINT)",
             "NULLIF(r.seal_key, r.seal_key)",
-            "record r LEFT JOIN record_share s ON s.record = r.id AND s.party = $1
-             LEFT JOIN lost_copy c ON c.record = r.id AND c.party = $1 WHERE r.id IN "
+            "record r LEFT JOIN share s ON s.record = r.id AND s.party = $1 WHERE r.id IN "
         ),
     };
     let rows = select_in(connection, select, Some(party.as_str().into()), &keys, "").await?;
@@ -96,14 +96,12 @@ async fn read_all(
     for row in rows {
         let record: RecordId = columns::parsed(row, "id")?;
         let marking = markings.get(connection, row.get("marking")?).await?;
-        let share = match columns::text_if_any(row, "shared")? {
-            None => None,
-            Some(_) => {
-                // A share whose terms are damaged gives nothing.
-                let share = share_of(row, || sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?));
-                sealer.unless_damaged(record, share)?
-            }
-        };
+        let mut share = None;
+        if columns::text_if_any(row, "decision")?.as_deref() == Some(codec::SHARED) {
+            // A share whose terms are damaged gives nothing.
+            let terms = codec::terms(row, || sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?));
+            share = sealer.unless_damaged(record, terms)?;
+        }
         let links = match columns::count(row, "links")? {
             0 => Vec::new(),
             _ => links(connection, record).await?,
@@ -123,7 +121,7 @@ async fn read_all(
             document_version: columns::document_version(row)?,
             taken_back: recalled || columns::text(row, "state")? == "withdrawn",
             share,
-            reported: reported_copy(row)?,
+            reported: codec::reported_copy(row)?,
             links,
             sealed,
         });
@@ -131,12 +129,23 @@ async fn read_all(
     Ok(found)
 }
 
-fn reported_copy(row: &Row) -> Result<Option<ReportedCopy>, StoreError> {
-    let Some(version) = columns::parsed_if_any(row, "lost_version")? else { return Ok(None) };
-    let until = columns::instant_if_any(row, "lost_ends_at")?;
-    let granted = columns::count(row, "lost_granted")? > 0;
-    let is_ended_by_policy = columns::count(row, "is_ended_by_policy")? > 0;
-    Ok(Some(ReportedCopy { version, terms: Share { until, granted }, is_ended_by_policy }))
+pub(super) async fn exceptions(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    party: MemberId,
+    records: &BTreeSet<RecordId>,
+) -> Result<BTreeMap<RecordId, ShareRow>, StoreError> {
+    let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
+    let select = "SELECT s.*, (SELECT seal_key FROM record r WHERE r.id = s.record) AS seal_key FROM share s
+        WHERE (s.is_paused = 1 OR s.decision = 'taken_back' OR s.before_expulsion = 1 OR s.cap_number IS NOT NULL
+               OR s.after_annulment IS NOT NULL)
+        AND s.party = $1 AND s.record IN ";
+    let mut found = BTreeMap::new();
+    for row in select_in(connection, select, Some(party.as_str().into()), &keys, "").await? {
+        let record = columns::parsed(&row, "record")?;
+        found.insert(record, table::share_row(&row, sealer, record)?);
+    }
+    Ok(found)
 }
 
 async fn links(connection: &mut Connection, record: RecordId) -> Result<Vec<LinkTarget>, StoreError> {

@@ -4,27 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::{MemberId, RecordId, Timestamp};
 
-use super::types::{HeldRecord, PartyAccess};
-use super::{queue, release, withheld};
+use super::types::{HeldDecisions, HeldRecord, PartyAccess};
+use super::{queue, release, reports};
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::records::{lost_shares, lost_version};
 use crate::seal::Sealer;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 
-/// Decisions about the records that a party proved to have.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct HeldDecisions {
-    /// Records that are not withheld from the party any more.
-    pub no_longer_withheld: BTreeSet<RecordId>,
-    /// Records that need no further decision: the party may have them as it does, or they stay withheld.
-    pub settled: BTreeSet<RecordId>,
-    /// Records that the store shares with the party, and that its policy does not allow.
-    pub ended_by_policy: BTreeSet<RecordId>,
-}
-
-/// Notes which records a party proved to have. It uses only a few statements, except for lost versions and shares.
+/// Notes which records a party proved to have. It uses only a few statements, except for lost versions.
 pub(crate) async fn note_held(
     connection: &mut Connection,
     sealer: &Sealer,
@@ -33,7 +21,6 @@ pub(crate) async fn note_held(
     decisions: &HeldDecisions,
     at: Timestamp,
 ) -> Result<(), StoreError> {
-    withheld::stop_withholding(connection, party, &decisions.no_longer_withheld).await?;
     let keys: Vec<String> = held.iter().map(|held| held.record.to_string()).collect();
     let released = last_releases(connection, party, &keys).await?;
     let asked_up_to = asked_up_to(connection, party).await?;
@@ -45,13 +32,10 @@ pub(crate) async fn note_held(
     let (known, lost): (Vec<&HeldRecord>, Vec<&HeldRecord>) =
         not_released.into_iter().partition(|h| known.contains(&h.record));
     let renumbered = note_earlier_release(connection, party, &known, asked_up_to, at).await?;
-    let as_shared = &decisions.no_longer_withheld;
-    let of_lost_versions = lost_version::note_reported(connection, sealer, party, held, as_shared, at).await?;
-    let of_lost_shares =
-        lost_shares::note_reported(connection, sealer, party, held, &decisions.ended_by_policy, at).await?;
+    reports::note(connection, sealer, party, held, decisions, at).await?;
     let open = known.iter().map(|held| held.record).chain(released.into_keys());
     let open = open.filter(|record| !decisions.settled.contains(record)).chain(renumbered);
-    queue::enqueue_all(connection, party, open.chain(of_lost_versions).chain(of_lost_shares)).await?;
+    queue::enqueue_all(connection, party, open).await?;
     let lost = lost
         .iter()
         .map(|held| -> [Value; 3] { [held.record.to_string().into(), party.as_str().into(), at.as_micros().into()] });

@@ -58,7 +58,7 @@ const ITEMS: &str = "SELECT i.record, i.party, i.number, i.at, i.unsure, i.refus
     LEFT JOIN outbox_taken_up t ON t.party = i.party AND t.answered_at IS NOT NULL
     LEFT JOIN record_version v ON v.record = i.record AND v.version = COALESCE(i.version, i.replaced_version)
     LEFT JOIN outbox_queue q ON q.party = i.party AND q.record = i.record
-    LEFT JOIN share_taken_back b ON b.party = i.party AND b.record = i.record
+    LEFT JOIN share b ON b.party = i.party AND b.record = i.record AND b.decision = 'taken_back'
     WHERE $1 IN ('', i.party || '') AND i.record IN ";
 
 impl Outbox {

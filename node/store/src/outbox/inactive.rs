@@ -1,7 +1,6 @@
 //! What a suspended or expelled party is still sent: the retractions of what people have taken back.
 
-use std::collections::BTreeSet;
-
+use comity_core::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::handle::Outbox;
@@ -10,18 +9,20 @@ use super::types::Numbered;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::error::StoreError;
-use crate::sql::{query, select_in};
+use crate::shares;
+use crate::sql::query;
 
 /// The records whose last item is no certain retraction, and that people took back. Also those whose last item was
 /// turned into a retraction, which the party may have stored as a copy before, and those whose items may be lost.
 const DUE: &str = "SELECT f.record AS record
-    FROM (SELECT record FROM outbox_queue WHERE party = $1 UNION SELECT record FROM share_taken_back WHERE party = $1) f
+    FROM (SELECT record FROM outbox_queue WHERE party = $1
+          UNION SELECT record FROM share WHERE party = $1 AND decision = 'taken_back') f
     JOIN record r ON r.id = f.record JOIN outbox_item i ON i.record = f.record AND i.party || '' = $1
     WHERE (i.level IS NOT NULL OR i.unsure = 1)
     AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
     AND (r.state = 'withdrawn' OR r.recalled_at IS NOT NULL OR (i.level IS NULL AND i.replaced_level IS NOT NULL)
-         OR EXISTS (SELECT 1 FROM share_taken_back b WHERE b.party = i.party AND b.record = i.record))
-    UNION SELECT record FROM share_taken_back WHERE party = $1 AND blind = 1
+         OR EXISTS (SELECT 1 FROM share b WHERE b.party = i.party AND b.record = i.record AND b.decision = 'taken_back'))
+    UNION SELECT record FROM share WHERE party = $1 AND decision = 'taken_back' AND blind = 1
     ORDER BY record LIMIT $2";
 
 impl Outbox {
@@ -46,29 +47,14 @@ impl Outbox {
         if records.is_empty() {
             return Ok(Vec::new());
         }
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
-                    let update = "UPDATE share_taken_back SET blind = 0 WHERE party = $1 AND record IN ";
-                    select_in(connection, update, Some(party.as_str().into()), &keys, "").await?;
+                    shares::apply_to_party(connection, &sealer, party, records.clone(), ShareEvent::Retracted).await?;
                     release::retract(connection, party, records, at).await
                 })
             })
             .await
-    }
-
-    /// Those of the records that people have taken back from a party, and not shared with it since.
-    #[boxed]
-    pub async fn taken_back_among(
-        &self,
-        party: MemberId,
-        records: &BTreeSet<RecordId>,
-    ) -> Result<BTreeSet<RecordId>, StoreError> {
-        let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
-        let select = "SELECT record FROM share_taken_back WHERE party = $1 AND record IN ";
-        let mut connection = self.database.read().await?;
-        let rows = select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await?;
-        rows.iter().map(|row| columns::parsed(row, "record")).collect()
     }
 }

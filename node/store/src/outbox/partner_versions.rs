@@ -46,9 +46,10 @@ async fn set(connection: &mut Connection, party: MemberId, version: DocumentVers
     .bind(i64::from(version.get()))
     .execute(&mut *connection)
     .await?;
-    // A record that is not shared was queued for its retraction when the share was deleted.
+    // A record that is not shared was queued for its retraction when its share ended.
     let rows = query(
-        "SELECT s.record FROM record_share s JOIN record r ON r.id = s.record WHERE s.party = $1 AND r.document_version > $2",
+        "SELECT s.record FROM share s JOIN record r ON r.id = s.record
+         WHERE s.party = $1 AND s.decision = 'shared' AND r.document_version > $2",
     )
     .bind(party.as_str())
     .bind(i64::from(before.min(version).get()))

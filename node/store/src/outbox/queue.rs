@@ -7,10 +7,22 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
+use crate::shares::table::pair_of;
 use crate::sql::{Row, insert_rows, query, select_in};
 
-pub(crate) async fn enqueue(connection: &mut Connection, party: MemberId, record: RecordId) -> Result<(), StoreError> {
-    enqueue_all(connection, party, [record]).await
+/// Queues each record for its party.
+pub(crate) async fn enqueue_pairs(
+    connection: &mut Connection,
+    pairs: impl IntoIterator<Item = (RecordId, MemberId)>,
+) -> Result<(), StoreError> {
+    let mut by_party = BTreeMap::<MemberId, Vec<RecordId>>::new();
+    for (record, party) in pairs {
+        by_party.entry(party).or_default().push(record);
+    }
+    for (party, records) in by_party {
+        enqueue_all(connection, party, records).await?;
+    }
+    Ok(())
 }
 
 pub(crate) async fn enqueue_all(
@@ -51,24 +63,10 @@ pub(super) async fn tickets(connection: &mut Connection, party: MemberId, count:
     Ok(row.get::<i64>("last_ticket")? - count)
 }
 
-/// Queues a record for every party that it is shared with or that ever received it.
-pub(crate) async fn enqueue_record(connection: &mut Connection, record: RecordId) -> Result<(), StoreError> {
-    let rows = query(
-        "SELECT party FROM record_share WHERE record = $1 UNION SELECT party FROM outbox_item WHERE record = $1 ORDER BY 1",
-    )
-    .bind(record.to_string())
-    .fetch_all(&mut *connection)
-    .await?;
-    for row in &rows {
-        enqueue(connection, columns::parsed(row, "party")?, record).await?;
-    }
-    Ok(())
-}
-
 /// Queues every record that is shared with a party or was ever released to it, in one statement. Returns how many.
 pub(crate) async fn enqueue_everything(connection: &mut Connection, party: MemberId) -> Result<u64, StoreError> {
     let row = query(
-        "SELECT (SELECT COUNT(*) FROM record_share WHERE party = $1)
+        "SELECT (SELECT COUNT(*) FROM share WHERE party = $1 AND decision = 'shared')
               + (SELECT COUNT(DISTINCT record) FROM outbox_item WHERE party = $1) AS most",
     )
     .bind(party.as_str())
@@ -78,7 +76,7 @@ pub(crate) async fn enqueue_everything(connection: &mut Connection, party: Membe
     query(
         "INSERT INTO outbox_queue (party, record, ticket)
          SELECT $1, f.record, $2 + ROW_NUMBER() OVER (ORDER BY f.record)
-         FROM (SELECT record FROM record_share WHERE party = $1
+         FROM (SELECT record FROM share WHERE party = $1 AND decision = 'shared'
                UNION SELECT record FROM outbox_item WHERE party = $1) f
          WHERE 1 = 1
          ON CONFLICT (party, record) DO UPDATE SET ticket = excluded.ticket",
@@ -99,7 +97,8 @@ pub(super) async fn enqueue_pointing_to(
     let rows = select_in(
         connection,
         "SELECT record FROM record_link WHERE EXISTS
-             (SELECT 1 FROM record_share s WHERE s.record = record_link.record AND s.party = $1) AND target IN ",
+             (SELECT 1 FROM share s WHERE s.record = record_link.record AND s.party = $1 AND s.decision = 'shared')
+         AND target IN ",
         Some(party.as_str().into()),
         &keys,
         "",
@@ -138,10 +137,9 @@ async fn enqueue_found(connection: &mut Connection, party: MemberId, rows: &[Row
 
 /// An item loses its end when it is queued for it. That of a withheld record keeps it for each later decision, so it
 /// counts only if it ended after `$1`. So does the share of such a record, which can end before its copy.
-const ENDED: &str = "SELECT party, record FROM outbox_item i WHERE ends_at <= $2 AND (ends_at > $1
-        OR NOT EXISTS (SELECT 1 FROM outbox_withheld w WHERE w.party = i.party AND w.record = i.record))
-    UNION SELECT party, record FROM outbox_withheld w WHERE EXISTS (SELECT 1 FROM record_share s
-        WHERE s.record = w.record AND s.party = w.party AND s.ends_at > $1 AND s.ends_at <= $2)";
+pub(crate) const ENDED: &str = "SELECT party, record FROM outbox_item i WHERE ends_at <= $2 AND (ends_at > $1
+        OR NOT EXISTS (SELECT 1 FROM share s WHERE s.party = i.party AND s.record = i.record AND s.is_paused = 1))
+    UNION SELECT party, record FROM share WHERE is_paused = 1 AND ends_at > $1 AND ends_at <= $2";
 
 /// Queues the records whose release ends by `now`. `before` is the `now` of the last call. Returns how many.
 pub(super) async fn enqueue_ended(
@@ -153,16 +151,12 @@ pub(super) async fn enqueue_ended(
     if rows.is_empty() {
         return Ok(0);
     }
-    let mut ended = BTreeMap::<MemberId, Vec<RecordId>>::new();
-    for row in &rows {
-        ended.entry(columns::parsed(row, "party")?).or_default().push(columns::parsed(row, "record")?);
-    }
-    for (party, records) in ended {
-        enqueue_all(connection, party, records).await?;
-    }
+    let ended: Vec<_> = rows.iter().map(pair_of).collect::<Result<_, _>>()?;
+    enqueue_pairs(connection, ended).await?;
     let forget = query(
         "UPDATE outbox_item SET ends_at = NULL WHERE ends_at <= $1 AND NOT EXISTS
-             (SELECT 1 FROM outbox_withheld w WHERE w.party = outbox_item.party AND w.record = outbox_item.record)",
+             (SELECT 1 FROM share s
+              WHERE s.party = outbox_item.party AND s.record = outbox_item.record AND s.is_paused = 1)",
     );
     forget.bind(now.as_micros()).execute(connection).await?;
     Ok(rows.len())

@@ -3,14 +3,14 @@
 //! A refused item counts as delivered, so that it is not sent over and over. Sharing its record again makes it unsure,
 //! and so gives the record a new number.
 
-use comity_core::{MemberId, RecordId};
+use comity_core::MemberId;
 
 use super::handle::Outbox;
 use crate::boxed::boxed;
 use crate::columns::sql_int;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::sql::query;
+use crate::sql::{query, select_in};
 
 impl Outbox {
     /// Notes that a party has refused these items. Numbers that are not those of a released record are ignored.
@@ -31,16 +31,12 @@ impl Outbox {
     }
 }
 
-/// Makes the next decision on a refused record send it again.
+/// Makes the next decision on each of these records send it again, if the party has refused it.
 pub(crate) async fn offer_again(
     connection: &mut Connection,
     party: MemberId,
-    record: RecordId,
+    records: &[String],
 ) -> Result<(), StoreError> {
-    query("UPDATE outbox_item SET unsure = 1 WHERE record = $1 AND party || '' = $2 AND refused = 1")
-        .bind(record.to_string())
-        .bind(party.as_str())
-        .execute(connection)
-        .await?;
-    Ok(())
+    let update = "UPDATE outbox_item SET unsure = 1 WHERE party || '' = $1 AND refused = 1 AND record IN ";
+    select_in(connection, update, Some(party.as_str().into()), records, "").await.map(drop)
 }

@@ -6,8 +6,8 @@ use comity_core::canonical::Hex32;
 use comity_core::release::Action;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
-use super::queue;
 use super::types::{Decided, Numbered, OutboxError, ReleasedChange};
+use super::{clock, queue};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
@@ -79,7 +79,7 @@ pub(super) async fn release(
         rows.push(row(party, number, decided.record, change, until, at));
         released.push(Numbered { number, record: decided.record, change, superseded: false });
     }
-    unqueue_withheld(connection, party, &taken).await?;
+    unqueue(connection, party, &taken).await?;
     for (number, end) in ends {
         query("UPDATE outbox_item SET ends_at = $3 WHERE party = $1 AND number = $2")
             .bind(party.as_str())
@@ -125,10 +125,13 @@ async fn insert_numbered(
     update.bind(party.as_str()).bind(sql_int(last_number)).execute(connection).await.map(drop)
 }
 
-async fn unqueue_withheld(connection: &mut Connection, party: MemberId, records: &[String]) -> Result<(), StoreError> {
+async fn unqueue(connection: &mut Connection, party: MemberId, records: &[String]) -> Result<(), StoreError> {
+    if records.is_empty() {
+        return Ok(());
+    }
     let delete = "DELETE FROM outbox_queue WHERE party = $1 AND record IN ";
     select_in(connection, delete, Some(party.as_str().into()), records, "").await?;
-    Ok(())
+    clock::note_decision(connection, party).await
 }
 
 /// Takes records off the queue without giving numbers. Records that were released and point to them may show a link that is not allowed
@@ -140,7 +143,7 @@ pub(super) async fn dismiss(
 ) -> Result<usize, StoreError> {
     let valid = still_valid(connection, party, tickets).await?;
     let records: Vec<String> = valid.iter().map(ToString::to_string).collect();
-    unqueue_withheld(connection, party, &records).await?;
+    unqueue(connection, party, &records).await?;
     queue::enqueue_released_pointing_to(connection, party, &records).await
 }
 
@@ -327,7 +330,7 @@ pub(super) async fn rewrite_as_retraction(
     .execute(&mut *connection)
     .await?;
     if !item.superseded {
-        queue::enqueue(connection, party, item.record).await?;
+        queue::enqueue_all(connection, party, [item.record]).await?;
     }
     Ok(item)
 }

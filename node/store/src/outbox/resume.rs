@@ -8,10 +8,11 @@ use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::handle::Outbox;
-use crate::outbox::held::{self, HeldDecisions};
-use crate::outbox::types::HeldRecord;
+use crate::outbox::held;
+use crate::outbox::types::{HeldDecisions, HeldRecord};
 use crate::outbox::withheld::{self, Restored};
 use crate::outbox::{holders, queue};
+use crate::seal::Sealer;
 use crate::sql::query;
 
 /// The point from which a party's numbers continue, although this store did not give the numbers before it.
@@ -87,9 +88,10 @@ impl Outbox {
         arrival: PartyPosition,
         restored: Option<Restored>,
     ) -> Result<(), StoreError> {
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
-                Box::pin(async move { resume_after_unknown(connection, party, arrival, restored).await })
+                Box::pin(async move { resume_after_unknown(connection, &sealer, party, arrival, restored).await })
             })
             .await?;
         self.database.notify_queued();
@@ -105,9 +107,10 @@ impl Outbox {
         arrival: PartyPosition,
         restored: Restored,
     ) -> Result<(), StoreError> {
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
-                Box::pin(async move { resume_after_known(connection, party, arrival, restored).await })
+                Box::pin(async move { resume_after_known(connection, &sealer, party, arrival, restored).await })
             })
             .await
     }
@@ -172,6 +175,7 @@ impl Outbox {
 
 async fn resume_after_unknown(
     connection: &mut Connection,
+    sealer: &Sealer,
     party: MemberId,
     arrival: PartyPosition,
     restored: Option<Restored>,
@@ -179,7 +183,7 @@ async fn resume_after_unknown(
     let PartyPosition { number, cursor, cannot_say } = arrival;
     if let Some(restored) = restored {
         // It is unknown what the party's numbers stand for, so nothing counts as released.
-        withheld::withhold(connection, party, restored, 0).await?;
+        withheld::withhold(connection, sealer, party, restored, 0).await?;
     }
     // Creates the row of the party, if there is none.
     queue::tickets(connection, party, 0).await?;
@@ -211,11 +215,12 @@ async fn resume_after_unknown(
 
 async fn resume_after_known(
     connection: &mut Connection,
+    sealer: &Sealer,
     party: MemberId,
     arrival: PartyPosition,
     restored: Restored,
 ) -> Result<(), StoreError> {
-    withheld::withhold(connection, party, restored, arrival.number).await?;
+    withheld::withhold(connection, sealer, party, restored, arrival.number).await?;
     queue::tickets(connection, party, 0).await?;
     // A party at number 0 has nothing, and one at a known number has what was released up to it. But a party whose node cannot say what
     // it has and begins again at 0 may have everything.

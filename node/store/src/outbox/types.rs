@@ -1,15 +1,16 @@
 //! The types that the outbox takes and returns.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{DocumentVersion, LinkTarget};
-use comity_core::release::{Action, Share};
+use comity_core::release::Action;
+use comity_core::share_row::{ReportedCopy, StoredShare};
 use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;
-use crate::records::types::StoredShare;
 
 /// A record and a party to decide on, with all data for the decision.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,14 +39,6 @@ pub struct Candidate {
     pub(crate) sealed: Option<SealedDocuments>,
 }
 
-/// A copy whose version or share this store has lost, or that the restored policy does not allow.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ReportedCopy {
-    pub version: VersionId,
-    pub terms: Share,
-    pub is_ended_by_policy: bool,
-}
-
 impl Candidate {
     /// The reported copy, if it has the present version.
     pub fn reported_as_present(&self) -> Option<ReportedCopy> {
@@ -65,6 +58,17 @@ pub struct HeldRecord {
     pub purpose: Option<String>,
     /// When its page was signed.
     pub released_at: Timestamp,
+}
+
+/// Decisions about the records that a party proved to have.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct HeldDecisions {
+    /// Records that are not withheld from the party any more.
+    pub no_longer_withheld: BTreeSet<RecordId>,
+    /// Records that need no further decision: the party may have them as it does, or they stay withheld.
+    pub settled: BTreeSet<RecordId>,
+    /// Records that the store shares with the party, and that its policy does not allow.
+    pub ended_by_policy: BTreeSet<RecordId>,
 }
 
 /// The encrypted documents of a version. They are read together with the data for the decision, and decrypted only if the party may have

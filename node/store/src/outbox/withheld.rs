@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
@@ -14,7 +15,25 @@ use crate::error::StoreError;
 use crate::markings::HiddenMarkings;
 use crate::outbox::handle::Outbox;
 use crate::outbox::queue;
+use crate::seal::Sealer;
+use crate::shares;
 use crate::sql::{query, select_in};
+
+/// Takes an id and a limit. `UNION ALL` and the expression `record || ''` make both databases use the small partial
+/// indexes, and not the order of the whole table.
+pub(crate) const UNDECIDED: &str = "WITH undecided AS (
+        SELECT s.record, s.party FROM share s JOIN outbox_taken_up t ON t.party = s.party
+        WHERE s.is_paused = 1 AND (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND s.record || '' > $1
+        UNION ALL SELECT record, party FROM share WHERE reported_version IS NOT NULL AND record || '' > $1
+        UNION ALL SELECT id, NULL FROM record WHERE in_doubt > 0 AND id > $1)
+    SELECT DISTINCT record, party FROM undecided
+    WHERE record IN (SELECT DISTINCT record FROM undecided ORDER BY record LIMIT $2) ORDER BY record, party";
+
+/// Takes the hidden markings.
+pub(crate) const COUNTS: &str = "SELECT s.party, COUNT(*) AS n FROM share s JOIN outbox_taken_up t ON t.party = s.party
+    JOIN record r ON r.id = s.record
+    WHERE s.is_paused = 1 AND (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND $1 NOT LIKE '%,' || r.marking || ',%'
+    GROUP BY s.party";
 
 /// When a store was restored from a copy or created anew.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,19 +45,10 @@ pub struct Restored {
 }
 
 impl Outbox {
-    #[boxed]
-    pub async fn withholds(&self, party: MemberId) -> Result<bool, StoreError> {
-        let row = query("SELECT record FROM outbox_withheld WHERE party = $1 LIMIT 1")
-            .bind(party.as_str())
-            .fetch_optional(&mut self.database.read().await?)
-            .await?;
-        Ok(row.is_some())
-    }
-
     /// Whether anything is shared that was shared by this time.
     #[boxed]
     pub async fn shares_since_before(&self, at: Timestamp) -> Result<bool, StoreError> {
-        let row = query("SELECT record FROM record_share WHERE at <= $1 LIMIT 1")
+        let row = query("SELECT record FROM share WHERE decision = 'shared' AND at <= $1 LIMIT 1")
             .bind(at.as_micros())
             .fetch_optional(&mut self.database.read().await?)
             .await?;
@@ -54,7 +64,7 @@ impl Outbox {
         records: &BTreeSet<RecordId>,
     ) -> Result<BTreeSet<RecordId>, StoreError> {
         let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
-        let select = "SELECT record, at FROM record_share WHERE party = $1 AND record IN ";
+        let select = "SELECT record, at FROM share WHERE party = $1 AND decision = 'shared' AND record IN ";
         let mut connection = self.database.read().await?;
         let mut found = BTreeSet::new();
         for row in select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await? {
@@ -65,27 +75,19 @@ impl Outbox {
         Ok(found)
     }
 
-    /// Selects the records that are withheld from a party.
-    #[boxed]
-    pub async fn withheld_among(
-        &self,
-        party: MemberId,
-        records: &BTreeSet<RecordId>,
-    ) -> Result<BTreeSet<RecordId>, StoreError> {
-        among(&mut self.database.read().await?, party, records).await
-    }
-
     /// Stops withholding records that a party proved to have.
     #[boxed]
     pub async fn end_withholding(&self, party: MemberId, records: BTreeSet<RecordId>) -> Result<(), StoreError> {
-        self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    let ended = among(connection, party, &records).await?;
-                    stop_withholding(connection, party, &ended).await
-                })
+        let sealer = self.sealer.clone();
+        let written = self.database.write(move |connection| {
+            Box::pin(async move {
+                let applied = shares::apply_to_party(connection, &sealer, party, records, ShareEvent::Proven).await?;
+                // Records that point to them may have been released without the link.
+                let ended: Vec<RecordId> = applied.changed.into_iter().map(|(record, _)| record).collect();
+                queue::enqueue_pointing_to(connection, party, &ended).await
             })
-            .await?;
+        });
+        written.await?;
         self.database.notify_queued();
         Ok(())
     }
@@ -99,19 +101,11 @@ impl Outbox {
         after: Option<RecordId>,
         limit: usize,
     ) -> Result<Vec<(RecordId, Vec<MemberId>)>, StoreError> {
-        let rows = query(
-            "WITH undecided AS (
-                 SELECT w.record, w.party FROM outbox_withheld w JOIN outbox_taken_up t ON t.party = w.party
-                 WHERE (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND w.record > $1
-                 UNION SELECT record, party FROM lost_copy WHERE record > $1
-                 UNION SELECT id, NULL FROM record WHERE in_doubt > 0 AND id > $1)
-             SELECT record, party FROM undecided
-             WHERE record IN (SELECT DISTINCT record FROM undecided ORDER BY record LIMIT $2) ORDER BY record, party",
-        )
-        .bind(after.map(|id| id.to_string()).unwrap_or_default())
-        .bind(sql_limit(limit))
-        .fetch_all(&mut self.database.read().await?)
-        .await?;
+        let rows = query(UNDECIDED)
+            .bind(after.map(|id| id.to_string()).unwrap_or_default())
+            .bind(sql_limit(limit))
+            .fetch_all(&mut self.database.read().await?)
+            .await?;
         let mut withheld: Vec<(RecordId, Vec<MemberId>)> = Vec::new();
         for row in &rows {
             let record = columns::parsed(row, "record")?;
@@ -127,44 +121,23 @@ impl Outbox {
     /// How many records are withheld from each party, if it has said which records it has or cannot say that.
     #[boxed]
     pub async fn withheld_counts(&self, hidden: &HiddenMarkings) -> Result<BTreeMap<MemberId, u64>, StoreError> {
-        let rows = query(
-            "SELECT w.party, COUNT(*) AS n FROM outbox_withheld w JOIN outbox_taken_up t ON t.party = w.party
-             JOIN record r ON r.id = w.record
-             WHERE (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND $1 NOT LIKE '%,' || r.marking || ',%'
-             GROUP BY w.party",
-        )
-        .bind(hidden.to_sql())
-        .fetch_all(&mut self.database.read().await?)
-        .await?;
+        let rows = query(COUNTS).bind(hidden.to_sql()).fetch_all(&mut self.database.read().await?).await?;
         rows.iter().map(|row| Ok((columns::parsed(row, "party")?, columns::count(row, "n")?))).collect()
     }
 }
 
-async fn among(
-    connection: &mut Connection,
-    party: MemberId,
-    records: &BTreeSet<RecordId>,
-) -> Result<BTreeSet<RecordId>, StoreError> {
-    let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
-    let select = "SELECT record FROM outbox_withheld WHERE party = $1 AND record IN ";
-    let rows = select_in(connection, select, Some(party.as_str().into()), &keys, "").await?;
-    rows.iter().map(|row| columns::parsed(row, "record")).collect()
-}
-
-/// Takes a party, a time and a number. The expression `party || ''` makes both databases search by record. A search through everything
-/// that was ever released to the party can take hours.
-macro_rules! withhold {
+/// The records that are shared with a party, and are queued or were not released by a number. The expression
+/// `party || ''` makes both databases search by record. A search through everything that was ever released to the party
+/// can take hours.
+macro_rules! unreleased {
     () => {
-        "INSERT INTO outbox_withheld (party, record)
-         SELECT s.party, s.record FROM record_share s JOIN record r ON r.id = s.record
-         WHERE s.party = $1 AND s.at <= $2 AND (s.ends_at IS NULL OR s.ends_at > $2)
-         AND r.state <> 'withdrawn' AND r.recalled_at IS NULL
+        "SELECT s.record FROM share s WHERE s.party = $1 AND s.decision = 'shared'
          AND (NOT EXISTS (SELECT 1 FROM outbox_item i
-                          WHERE i.record = s.record AND i.party || '' = s.party AND i.number <= $3 AND i.level IS NOT NULL AND i.unsure = 0
+                          WHERE i.record = s.record AND i.party || '' = s.party AND i.number <= $2
+                          AND i.level IS NOT NULL AND i.unsure = 0
                           AND NOT EXISTS (SELECT 1 FROM outbox_item l
                                           WHERE l.record = i.record AND l.party = i.party AND l.number > i.number))
-              OR EXISTS (SELECT 1 FROM outbox_queue q WHERE q.party = s.party AND q.record = s.record))
-         ON CONFLICT (party, record) DO NOTHING"
+              OR EXISTS (SELECT 1 FROM outbox_queue q WHERE q.party = s.party AND q.record = s.record))"
     };
 }
 
@@ -172,6 +145,7 @@ macro_rules! withhold {
 /// once for each incarnation, because later the party may have lost records itself. Queued records do not count as released.
 pub(super) async fn withhold(
     connection: &mut Connection,
+    sealer: &Sealer,
     party: MemberId,
     restored: Restored,
     released_up_to: u64,
@@ -184,41 +158,9 @@ pub(super) async fn withhold(
     if noted.is_some_and(|noted| noted >= restored.incarnation) {
         return Ok(());
     }
-    query(withhold!())
-        .bind(party.as_str())
-        .bind(restored.at.as_micros())
-        .bind(sql_int(released_up_to))
-        .execute(connection)
-        .await?;
-    Ok(())
-}
-
-/// Withholds one record from a party, whenever it was shared, unless it is withdrawn or recalled.
-pub(crate) async fn withhold_record(
-    connection: &mut Connection,
-    party: MemberId,
-    record: RecordId,
-) -> Result<(), StoreError> {
-    let insert = "INSERT INTO outbox_withheld (party, record)
-                  SELECT $1, id FROM record WHERE id = $2 AND state <> 'withdrawn' AND recalled_at IS NULL
-                  ON CONFLICT (party, record) DO NOTHING";
-    query(insert).bind(party.as_str()).bind(record.to_string()).execute(connection).await.map(drop)
-}
-
-/// Stops withholding records from a party. Records that point to them may have been released without the link, so they are queued.
-pub(super) async fn stop_withholding(
-    connection: &mut Connection,
-    party: MemberId,
-    records: &BTreeSet<RecordId>,
-) -> Result<(), StoreError> {
-    if records.is_empty() {
-        return Ok(());
-    }
-    let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
-    let delete = "DELETE FROM outbox_withheld WHERE party = $1 AND record IN ";
-    select_in(connection, delete, Some(party.as_str().into()), &keys, "").await?;
-    let records: Vec<RecordId> = records.iter().copied().collect();
-    queue::enqueue_pointing_to(connection, party, &records).await
+    let rows = query(unreleased!()).bind(party.as_str()).bind(sql_int(released_up_to)).fetch_all(connection).await?;
+    let records: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+    shares::apply_to_party(connection, sealer, party, records, ShareEvent::Restored { at: restored.at }).await.map(drop)
 }
 
 /// Takes withheld records off a party's queue. They are decided when the party has said whether it has them, or when somebody shares them
@@ -230,40 +172,12 @@ pub(super) async fn unqueue_withheld(
 ) -> Result<(), StoreError> {
     query(
         "DELETE FROM outbox_queue WHERE party = $1 AND record IN
-             (SELECT w.record FROM outbox_withheld w WHERE w.party = $1
-              AND ($2 = 0 OR NOT EXISTS (SELECT 1 FROM record_share s WHERE s.record = w.record AND s.party = w.party)))",
+             (SELECT record FROM share WHERE party = $1 AND is_paused = 1 AND ($2 = 0 OR decision <> 'shared'))",
     )
     .bind(party.as_str())
     .bind(i64::from(cannot_say))
     .execute(connection)
     .await?;
-    Ok(())
-}
-
-/// Takes a record back from every party that the copy shares it with. It is withheld from them until somebody decides again.
-pub(crate) async fn take_back(connection: &mut Connection, record: RecordId) -> Result<(), StoreError> {
-    queue::enqueue_record(connection, record).await?;
-    for sql in [
-        "INSERT INTO outbox_withheld (party, record) SELECT party, record FROM record_share WHERE record = $1
-         ON CONFLICT (party, record) DO NOTHING",
-        "DELETE FROM record_share WHERE record = $1",
-    ] {
-        query(sql).bind(record.to_string()).execute(&mut *connection).await?;
-    }
-    Ok(())
-}
-
-/// Stops withholding a record from a party, or from all parties, because somebody has decided on it again.
-pub(crate) async fn stop_withholding_record(
-    connection: &mut Connection,
-    record: RecordId,
-    party: Option<MemberId>,
-) -> Result<(), StoreError> {
-    query("DELETE FROM outbox_withheld WHERE record = $1 AND ($2 = '' OR party = $2)")
-        .bind(record.to_string())
-        .bind(party.as_ref().map_or("", MemberId::as_str))
-        .execute(connection)
-        .await?;
     Ok(())
 }
 
@@ -276,7 +190,7 @@ mod tests {
     #[tokio::test]
     async fn released_items_are_found_with_the_index_by_record_on_sqlite() {
         let test = TestStore::new().await;
-        let plan = query(concat!("EXPLAIN QUERY PLAN ", withhold!())).bind("DE").bind(1_i64).bind(1_i64);
+        let plan = query(concat!("EXPLAIN QUERY PLAN ", unreleased!())).bind("DE").bind(1_i64);
         let rows = plan.fetch_all(&mut test.store.outbox().database.read().await.unwrap()).await.unwrap();
         let steps: Vec<String> = rows.iter().map(|row| columns::text(row, "detail").unwrap()).collect();
         assert!(steps.iter().any(|step| step.contains("SEARCH i USING INDEX outbox_item_by_record")), "{steps:?}");

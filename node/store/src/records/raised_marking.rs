@@ -31,7 +31,7 @@ pub(crate) async fn replace(
     let Some(row) = row.filter(|row| is_from_before(row, version, line)) else { return Ok(()) };
     let Some(key) = rows::key_of(connection, sealer, record).await? else { return Ok(()) };
     if row.state != RecordState::Withdrawn && row.recalled.is_none() {
-        lost_version::note_replaced(connection, sealer, record, comity_system::now()).await?;
+        lost_version::note_replaced(connection, sealer, record).await?;
     }
     let mut document = row.document;
     let marking = Marking { national: None, ..document.marking().combine(lost) };

@@ -3,18 +3,18 @@
 use std::collections::BTreeSet;
 
 use comity_core::canonical::Hex32;
+use comity_core::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, VersionId};
 
 use super::rows::{self, Doubt};
 use super::types::{RecordError, RecordState, Revision, StoredRecord};
-use super::{ended_terms, lost_version, raised_marking};
+use super::{lost_version, raised_marking};
 use crate::database::Connection;
 use crate::erasures::Erasures;
 use crate::markings::{self, MarkedVersion};
-use crate::outbox::{lost_copies, queue};
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
-use crate::{known_restrictions, taken_back};
+use crate::{known_restrictions, shares, taken_back};
 
 /// How a new version comes about. The default is a save that ends all shares.
 #[derive(Debug, Default)]
@@ -56,22 +56,16 @@ pub(super) async fn revise(
     let former = MarkedVersion { version: expected, marking: found.document.marking().clone(), since: found.written };
     markings::keep(connection, id, &former).await?;
     let marking = markings::intern(connection, revision.document.marking()).await?;
-    lost_copies::end_lost_shares(connection, id).await?;
+    let kept = change.kept.unwrap_or_default();
+    let keeps_any_share = found.shares.keys().any(|party| kept.contains(party));
+    let revised = |party| ShareEvent::Revised { keeps_this_share: kept.contains(&party), keeps_any_share };
+    // This comes while the record has its old version, to which the terms of the ending shares belong.
+    shares::apply_to_record(connection, sealer, id, revised).await?;
     rows::set_version(connection, id, &revision, marking).await?;
     if found.lost_version.is_some() {
         rows::set_doubt(connection, id, Doubt::SavedAgain).await?;
     }
-    queue::enqueue_record(connection, id).await?;
-    // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.
-    let kept = change.kept.unwrap_or_default();
-    let ending: Vec<MemberId> = found.shares.keys().copied().filter(|party| !kept.contains(party)).collect();
-    ended_terms::keep_shares(connection, sealer, std::slice::from_ref(&found), &ending, revision.at).await?;
-    if ending.len() == found.shares.len() {
-        rows::delete_shares(connection, id).await?;
-    } else {
-        for party in ending {
-            rows::delete_share(connection, id, party).await?;
-        }
+    if keeps_any_share {
         rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
     }
     if raised_marking::is_raised(found.document.marking(), revision.document.marking()) {

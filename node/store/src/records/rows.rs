@@ -1,28 +1,26 @@
 //! The SQL statements for records.
 
-use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
+use comity_core::share_row::StoredShare;
 use comity_core::view::Views;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
-use super::types::{
-    LostVersion, NewRecord, Onward, RecordError, RecordState, Revision, StoredRecord, StoredShare, VersionInfo,
-};
+use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, StoredRecord, VersionInfo};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::{lost_copies, withheld};
+use crate::outbox::lost_copies;
 use crate::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
 use crate::sealed_title;
+use crate::shares::codec;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 const DOCUMENT: &str = "document";
 pub(crate) const VIEWS: &str = "views";
-pub(super) const PURPOSE: &str = "purpose";
 
 /// Stores a record and its first version.
 pub(super) async fn insert(
@@ -132,57 +130,8 @@ pub(super) async fn set_state(
 }
 
 pub(crate) async fn set_recalled(connection: &mut Connection, id: RecordId, at: Timestamp) -> Result<(), StoreError> {
-    query("UPDATE record SET recalled_at = $2, updated_at = $2 WHERE id = $1")
-        .bind(id.to_string())
-        .bind(at.as_micros())
-        .execute(&mut *connection)
-        .await?;
-    withheld::stop_withholding_record(connection, id, None).await
-}
-
-/// Shares a record with a party. New terms replace earlier ones.
-pub(super) async fn put_share(
-    connection: &mut Connection,
-    key: &RecordKey,
-    id: RecordId,
-    party: MemberId,
-    share: &StoredShare,
-    at: Timestamp,
-) -> Result<(), StoreError> {
-    let purpose = share.onward.as_ref().map(|onward| key.seal(PURPOSE, onward.purpose.as_bytes())).transpose()?;
-    query(
-        "INSERT INTO record_share (record, party, at, ends_at, onward, purpose, newest_approval)
-         VALUES ($1, $2, $3, $4, $5, $6, (SELECT COALESCE(MAX(position), 0) FROM approval))
-         ON CONFLICT (record, party) DO UPDATE
-         SET at = excluded.at, ends_at = excluded.ends_at, onward = excluded.onward, purpose = excluded.purpose,
-             newest_approval = excluded.newest_approval, before_expulsion = 0,
-             lost_take_back = CASE record_share.lost_take_back WHEN 0 THEN 0 ELSE 2 END",
-    )
-    .bind(id.to_string())
-    .bind(party.as_str())
-    .bind(at.as_micros())
-    .bind(share.until.map(Timestamp::as_micros))
-    .bind(share.onward.as_ref().map(|onward| onward.grant.to_string()))
-    .bind(purpose)
-    .execute(&mut *connection)
-    .await?;
-    withheld::stop_withholding_record(connection, id, Some(party)).await
-}
-
-/// Takes back every decision to share a record.
-pub(crate) async fn delete_shares(connection: &mut Connection, id: RecordId) -> Result<(), StoreError> {
-    query("DELETE FROM record_share WHERE record = $1").bind(id.to_string()).execute(&mut *connection).await?;
-    withheld::stop_withholding_record(connection, id, None).await
-}
-
-/// Takes back the decision to share a record with one party.
-pub(super) async fn delete_share(connection: &mut Connection, id: RecordId, party: MemberId) -> Result<(), StoreError> {
-    query("DELETE FROM record_share WHERE record = $1 AND party = $2")
-        .bind(id.to_string())
-        .bind(party.as_str())
-        .execute(&mut *connection)
-        .await?;
-    withheld::stop_withholding_record(connection, id, Some(party)).await
+    let update = query("UPDATE record SET recalled_at = $2, updated_at = $2 WHERE id = $1");
+    update.bind(id.to_string()).bind(at.as_micros()).execute(connection).await.map(drop)
 }
 
 pub(super) async fn position(connection: &mut Connection, id: RecordId) -> Result<Option<i64>, StoreError> {
@@ -304,7 +253,7 @@ fn document_of(row: &Row, id: RecordId, key: &RecordKey) -> Result<Document, Sto
 }
 
 async fn share_rows(connection: &mut Connection, ids: &[String]) -> Result<BTreeMap<RecordId, Vec<Row>>, StoreError> {
-    let select = "SELECT record, party, ends_at, onward, purpose FROM record_share WHERE record IN ";
+    let select = "SELECT record, party, ends_at, onward, purpose FROM share WHERE decision = 'shared' AND record IN ";
     let mut by_record = BTreeMap::<RecordId, Vec<Row>>::new();
     for row in select_in(connection, select, None, ids, "").await? {
         by_record.entry(columns::parsed(&row, "record")?).or_default().push(row);
@@ -313,22 +262,7 @@ async fn share_rows(connection: &mut Connection, ids: &[String]) -> Result<BTree
 }
 
 fn shares(rows: &[Row], key: &RecordKey) -> Result<BTreeMap<MemberId, StoredShare>, StoreError> {
-    rows.iter().map(|row| Ok((columns::parsed(row, "party")?, share_of(row, || Ok(key))?))).collect()
-}
-
-/// Reads a share from the columns `ends_at`, `onward` and `purpose`.
-pub(crate) fn share_of<K: Borrow<RecordKey>>(
-    row: &Row,
-    key: impl FnOnce() -> Result<K, StoreError>,
-) -> Result<StoredShare, StoreError> {
-    let onward = match (columns::parsed_if_any(row, "onward")?, columns::bytes_if_any(row, PURPOSE)?) {
-        (Some(grant), Some(purpose)) => {
-            let purpose = String::from_utf8(key()?.borrow().open(PURPOSE, &purpose)?);
-            Some(Onward { grant, purpose: purpose.map_err(|_| StoreError::Corrupt { column: PURPOSE })? })
-        }
-        _ => None,
-    };
-    Ok(StoredShare { until: columns::instant_if_any(row, "ends_at")?, onward })
+    rows.iter().map(|row| Ok((columns::parsed(row, "party")?, codec::terms(row, || Ok(key))?))).collect()
 }
 
 pub(super) async fn key_of(

@@ -1,21 +1,27 @@
 //! Stores the decisions to share records with parties, and to take them back.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::{MemberId, RecordId};
+use comity_core::list::EntryId;
+use comity_core::release::Action;
+use comity_core::share_row::{ShareCap, ShareEvent};
+use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
 use crate::database::Connection;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, Judgement};
-use crate::outbox::{queue, refused};
+use crate::outbox::refused;
 use crate::records::later_decisions::{self, LaterDecision};
 use crate::records::rows::{self, Doubt};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
-use crate::records::{Records, ended_terms, insert, lost_version};
+use crate::records::{Records, insert, lost_version};
 use crate::seal::Sealer;
-use crate::taken_back;
+use crate::shares::table::pair_of;
+use crate::sql::query;
+use crate::{columns, shares, taken_back};
+
+pub(crate) const CAPPED: &str = "SELECT record, party, cap_number FROM share WHERE cap_number IS NOT NULL";
 
 impl Records {
     /// Shares records with more parties, or on other terms: all of them or none. How much each party gets is decided when it fetches
@@ -26,13 +32,13 @@ impl Records {
     /// the database failed.
     #[boxed]
     pub async fn share(&self, new: NewShare) -> Result<(), RecordError> {
-        self.create_and_share(Vec::new(), vec![new], Vec::new(), None).await
+        self.create_and_share(Vec::new(), vec![new], BTreeMap::new(), None).await
     }
 
     /// What a share would undo, if the approval at this position asks for it.
     #[boxed]
     pub async fn later_decisions(&self, share: &NewShare, approval: u64) -> Result<Vec<LaterDecision>, StoreError> {
-        later_decisions(&mut self.database.read().await?, share, approval).await
+        later_decisions::find(&mut self.database.read().await?, &self.sealer, share, approval).await
     }
 
     /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not
@@ -47,14 +53,45 @@ impl Records {
         let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
         let database = self.database.changing(records.iter().copied());
-        let ended = database.write(move |c| {
-            Box::pin(async move { taken_back::end_shares(c, &sealer, &erasures, party, &records, may_hold_any).await })
+        let ended = database.write(move |connection| {
+            Box::pin(async move {
+                let event = ShareEvent::TakeBack { at: comity_system::now(), is_blind: may_hold_any };
+                let applied = shares::apply_to_party(connection, &sealer, party, records, event).await?;
+                taken_back::note_shares(connection, &erasures, &applied.lines).await
+            })
         });
         self.notified(ended.await)
     }
 
+    /// Limits the shares of one record to what each party may have now, until two people share it again.
+    #[boxed]
+    pub async fn cap_shares(
+        &self,
+        record: RecordId,
+        caps: Vec<(MemberId, Option<Action>)>,
+        at: Timestamp,
+    ) -> Result<(), StoreError> {
+        let number = at.as_micros().unsigned_abs();
+        let capped = |(party, most)| ((record, party), ShareEvent::Capped(ShareCap { most, number }));
+        let events = caps.into_iter().map(capped).collect();
+        let sealer = self.sealer.clone();
+        self.database.write(move |c| Box::pin(async move { shares::apply(c, &sealer, events).await.map(drop) })).await
+    }
+
+    /// The record and the party of each capped share, and the number of its cap.
+    #[boxed]
+    pub async fn capped_shares(&self) -> Result<Vec<(RecordId, MemberId, u64)>, StoreError> {
+        let mut capped = Vec::new();
+        for row in query(CAPPED).fetch_all(&mut self.database.read().await?).await? {
+            let (record, party) = pair_of(&row)?;
+            capped.push((record, party, columns::count(&row, "cap_number")?));
+        }
+        Ok(capped)
+    }
+
     /// Stores records and shares records, as one decision that is carried out completely or not at all. It can be carried out again
-    /// without further effect. `notes` are about the shares, and `approval` is the position of the one that asks for it.
+    /// without further effect. `annulled` has the annulled entries of which the two people know, and `approval` is the
+    /// position of the one that asks for it.
     ///
     /// # Errors
     /// As [`Records::create`] and [`Records::share`], or it would undo a [`LaterDecision`].
@@ -63,7 +100,7 @@ impl Records {
         &self,
         new: Vec<NewRecord>,
         shares: Vec<NewShare>,
-        notes: Vec<Judgement>,
+        annulled: BTreeMap<RecordId, EntryId>,
         approval: Option<u64>,
     ) -> Result<(), RecordError> {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
@@ -75,11 +112,28 @@ impl Records {
             .changing(new.iter().map(|new| new.id).chain(shared))
             .write(move |c| {
                 Box::pin(async move {
-                    if let Some(approval) = approval {
-                        expect_no_later_decision(c, &shares, approval).await?;
+                    create_missing(c, &sealer, new).await?;
+                    let mut events = Vec::new();
+                    for share in &shares {
+                        mark_as_shared(c, &sealer, &erasures, share).await?;
+                        events.extend(share.pairs().into_iter().map(|pair| {
+                            let after_annulment = annulled.get(&pair.0).cloned();
+                            (
+                                pair,
+                                ShareEvent::Share {
+                                    terms: share.terms.clone(),
+                                    at: share.at,
+                                    approval,
+                                    after_annulment,
+                                },
+                            )
+                        }));
                     }
-                    judgements::append(c, &sealer, notes).await?;
-                    create_and_share(c, &sealer, &erasures, new, shares).await
+                    let applied = shares::apply(c, &sealer, events).await?;
+                    if let Some(&(pair, kind)) = applied.refused.first() {
+                        return Err(LaterDecision::of(pair, kind).into());
+                    }
+                    Ok(taken_back::note_shares(c, &erasures, &applied.lines).await?)
                 })
             })
             .await;
@@ -87,41 +141,8 @@ impl Records {
     }
 }
 
-async fn later_decisions(
-    connection: &mut Connection,
-    share: &NewShare,
-    approval: u64,
-) -> Result<Vec<LaterDecision>, StoreError> {
-    let records: Vec<RecordId> = share.records.iter().map(|(record, _)| *record).collect();
-    let mut found = Vec::new();
-    for party in &share.parties {
-        found.extend(later_decisions::find(connection, &records, *party, &share.terms, approval).await?);
-    }
-    Ok(found)
-}
-
-async fn expect_no_later_decision(
-    connection: &mut Connection,
-    shares: &[NewShare],
-    approval: u64,
-) -> Result<(), RecordError> {
-    for share in shares {
-        if let Some(later) = later_decisions(connection, share, approval).await?.pop() {
-            return Err(later.into());
-        }
-    }
-    Ok(())
-}
-
-/// Stores and shares what one decision asks for, all of it or nothing. A record that already exists with the same content was stored by
-/// the same decision before.
-async fn create_and_share(
-    connection: &mut Connection,
-    sealer: &Sealer,
-    erasures: &Erasures,
-    new: Vec<NewRecord>,
-    shares: Vec<NewShare>,
-) -> Result<(), RecordError> {
+/// A record that already exists with the same content was stored by the same decision before.
+async fn create_missing(connection: &mut Connection, sealer: &Sealer, new: Vec<NewRecord>) -> Result<(), RecordError> {
     for new in new {
         match rows::load(connection, sealer, new.id).await? {
             Some(found) if found.document == new.document => {}
@@ -129,46 +150,32 @@ async fn create_and_share(
             None => insert(connection, sealer, new).await?,
         }
     }
-    for new in &shares {
-        share(connection, sealer, erasures, new).await?;
-    }
-    // Last, because a rollback does not undo a line in the file.
-    for new in &shares {
-        let records = Vec::from_iter(new.records.iter().map(|(record, _)| *record));
-        for party in &new.parties {
-            taken_back::note_shared(connection, erasures, *party, &records, &new.terms).await?;
-        }
-    }
     Ok(())
 }
 
-async fn share(
+/// Checks that the records may be shared, and does all that a share does outside its row.
+async fn mark_as_shared(
     connection: &mut Connection,
     sealer: &Sealer,
     erasures: &Erasures,
     new: &NewShare,
 ) -> Result<(), RecordError> {
-    let parties: Vec<MemberId> = new.parties.iter().copied().collect();
     for (id, expected) in &new.records {
         let found = rows::require(connection, sealer, *id).await?;
         found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
         found.expect_version(*expected)?;
         lost_version::expect_up_to_date(erasures, &found)?;
-        let key = rows::key_of(connection, sealer, *id).await?.ok_or(RecordError::NotFound { id: *id })?;
-        for party in &new.parties {
-            rows::put_share(connection, &key, *id, *party, &new.terms, new.at).await?;
-            refused::offer_again(connection, *party, *id).await?;
-            queue::enqueue(connection, *party, *id).await?;
-        }
-        // Two people have been shown the earlier terms now.
-        ended_terms::change(connection, sealer, std::slice::from_ref(&found), &parties, new.at, |_, _, _| None).await?;
-        // Both people have also been told of the lost version, so the record is no longer in doubt.
+        // Both people have been told of the lost version, so the record is no longer in doubt.
         if found.lost_version.is_some() {
             rows::set_doubt(connection, *id, Doubt::None).await?;
         }
         if found.state == RecordState::Draft {
             rows::set_state(connection, *id, RecordState::Shared, new.at).await?;
         }
+    }
+    let keys: Vec<String> = new.records.iter().map(|(record, _)| record.to_string()).collect();
+    for party in &new.parties {
+        refused::offer_again(connection, *party, &keys).await?;
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
-use comity_core::share_terms::ShareTerms;
+use comity_core::share_row::StoredShare;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;
@@ -83,32 +83,6 @@ pub struct Revision {
     pub at: Timestamp,
     /// New random bytes.
     pub salts: [Hex32; 2],
-}
-
-/// The terms on which two people decided to share a record with a party.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct StoredShare {
-    /// When the release ends, if it does.
-    pub until: Option<Timestamp>,
-    /// Only for an onward release.
-    pub onward: Option<Onward>,
-}
-
-impl StoredShare {
-    /// No end, and no onward release.
-    pub const PLAIN: Self = Self { until: None, onward: None };
-
-    pub fn terms(&self) -> ShareTerms {
-        ShareTerms::new(self.onward.as_ref().map(|onward| onward.purpose.as_str()), self.until)
-    }
-}
-
-/// The reason for an onward release.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Onward {
-    /// The record of kind grant that allows it.
-    pub grant: RecordId,
-    pub purpose: String,
 }
 
 /// A record with its present version.
@@ -208,7 +182,7 @@ impl StoredRecord {
     /// # Errors
     /// Saving the document would end a share that holds at this time.
     pub fn expect_no_share_ends(&self, document: &Document, at: Timestamp) -> Result<(), RecordError> {
-        let holding = self.shares.iter().filter(|(_, share)| share.until.is_none_or(|until| at < until));
+        let holding = self.shares.iter().filter(|(_, share)| share.holds(at));
         let parties: Vec<MemberId> = holding.map(|(party, _)| *party).collect();
         let is_stricter = document.marking().is_stricter_than(self.document.marking());
         if parties.is_empty() || is_stricter || self.is_unchanged_by(document) {
@@ -313,4 +287,11 @@ pub struct NewShare {
     pub parties: BTreeSet<MemberId>,
     pub terms: StoredShare,
     pub at: Timestamp,
+}
+
+impl NewShare {
+    /// Each record with each party.
+    pub(super) fn pairs(&self) -> Vec<(RecordId, MemberId)> {
+        self.records.iter().flat_map(|(record, _)| self.parties.iter().map(|party| (*record, *party))).collect()
+    }
 }

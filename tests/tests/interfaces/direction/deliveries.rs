@@ -4,19 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// A call that gives a part of the answer, and the only files of `node/app/src` and `node/api/src` that may make it.
-const OWNERS: [(&str, &[&str]); 12] = [
+const OWNERS: [(&str, &[&str]); 10] = [
     ("hard_rules(", &[]),
     (".level(", &[]),
     ("in_force.load().decide(", &[]),
     (".explain(", &["policies/deliveries.rs"]),
     ("policies.permission(", &["policies/deliveries.rs"]),
     (" deliver(", &["policies/deliveries.rs", "policies/releases.rs"]),
-    (".withheld_among(", &["policies/situations.rs"]),
+    (".exceptions(", &["policies/situations.rs"]),
     (".last_items(", &["policies/situations.rs"]),
-    (".taken_back_among(", &["policies/situations.rs"]),
-    (".shared_before_annulment(", &["policies/situations.rs"]),
-    // A new share lifts the caps that it finds.
-    (".caps(", &["policies/situations.rs", "records/plans.rs"]),
+    (".annulments_of_shared(", &["policies/situations.rs"]),
     (".pauses.by_annulment", &["policies/paused.rs"]),
 ];
 

@@ -2,15 +2,17 @@
 //!
 //! Where the manual leaves two results open, the model allows both and follows the node.
 
-use comity_core::release::Action as View;
-use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
-use super::steps::{Hour, PARTIES, Pair, Policy, RECORDS, Request};
+use comity_core::release::Action as View;
+use serde::Deserialize;
+
+use super::steps::{Hour, PARTIES, Pair, Policy, RECORDS, Request, pairs};
 
 /// Steps have numbers. A version has that of the step that made it, and a grant that of its request.
 pub(super) type Number = usize;
 
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 pub(super) struct Model {
     pub(super) now: Hour,
     pub(super) step: Number,
@@ -20,10 +22,13 @@ pub(super) struct Model {
     backup: Store,
     erasures: Vec<Erasure>,
     erasures_in_backup: usize,
+    /// The step of the last restore, and the lines that it had to do without.
+    #[serde(default)]
+    last_restore: (Number, Vec<Erasure>),
 }
 
 /// What a backup has.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 struct Store {
     records: [Record; RECORDS],
     policies: [Option<Policy>; PARTIES.len()],
@@ -31,13 +36,15 @@ struct Store {
     policies_since: [Number; PARTIES.len()],
 }
 
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 struct Record {
     version: Number,
     earlier_versions: Vec<Number>,
     /// Whether the present version was ever shared.
     was_shared: bool,
     is_withdrawn: bool,
+    #[serde(default)]
+    is_erased: bool,
     /// A restore has lost a later version, and nobody has saved it since.
     is_replaced: bool,
     shares: [Option<Share>; PARTIES.len()],
@@ -47,7 +54,7 @@ struct Record {
     is_with: [bool; PARTIES.len()],
 }
 
-#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Deserialize)]
 struct Share {
     terms: Terms,
     approved: Number,
@@ -55,9 +62,12 @@ struct Share {
     /// The most that it gives, by a policy whose approver could not see the condition.
     cap: Option<View>,
     restored: Restored,
+    /// The end on which `erasures` says that it was given again.
+    #[serde(default)]
+    renewed_until: Option<Hour>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 enum Restored {
     No,
     Paused,
@@ -65,20 +75,20 @@ enum Restored {
     MayBePaused,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 pub(super) struct Terms {
     pub(super) until: Option<Hour>,
     pub(super) grant: Option<Number>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(super) struct Held {
     pub(super) version: Number,
     pub(super) view: View,
     pub(super) terms: Terms,
 }
 
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 pub(super) struct Party {
     pub(super) is_suspended: bool,
     pub(super) is_cut_off: bool,
@@ -89,8 +99,11 @@ pub(super) struct Party {
     since: [Number; RECORDS],
     /// It has reported a lost version, and nobody has decided on that.
     has_lost_version: [bool; RECORDS],
-    /// It has reported the present version, for which the store had no share, and nobody has decided on that.
+    /// It has reported the present version, for which the store had no share or a shorter one, and nobody has decided on that.
     has_lost_share: [bool; RECORDS],
+    /// That lost share is an extension of one that the store has.
+    #[serde(default)]
+    has_extended_share: [bool; RECORDS],
     /// Whether a policy for it has had a rule with an end. A paused copy on other terms may go with that.
     had_timed_rule: bool,
     /// Whether the party may have destroyed its copy, after which it does not accept the record again.
@@ -101,12 +114,28 @@ pub(super) struct Party {
     reported: Number,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 enum Erasure {
     Replaced(usize, Number),
     Withdrawn(usize),
     TakenBack(Pair),
     Renewed(Pair, Terms),
+    Erased(usize),
+    GrantErased(Number),
+}
+
+impl Share {
+    /// The share from a backup, after a line that renews it with the same grant.
+    fn renewed_on(self, terms: Terms) -> Self {
+        let narrower = if terms.are_within(self.terms) { terms } else { self.terms };
+        Self { terms: narrower, renewed_until: terms.until, ..self }
+    }
+
+    /// Whether a copy that the party got in this step shows that people have extended the share since.
+    fn is_extended_by(self, copy: Terms, since: Number) -> bool {
+        let is_within_renewal = self.renewed_until.is_none_or(|end| !copy.hold_at(end));
+        since > self.approved && copy.grant == self.terms.grant && copy.loosen(self.terms) && is_within_renewal
+    }
 }
 
 impl Terms {
@@ -216,6 +245,7 @@ impl Model {
             is_after_annulment: self.is_annulled,
             cap: Some(View::ReadSources),
             restored: Restored::No,
+            renewed_until: None,
         });
         if stored.taken_back[party].take().is_some() {
             self.erasures.push(Erasure::Renewed((record, party), terms));
@@ -252,6 +282,28 @@ impl Model {
     pub(super) fn withdraw(&mut self, record: usize) {
         self.store.records[record].is_withdrawn = true;
         self.erasures.push(Erasure::Withdrawn(record));
+    }
+
+    pub(super) fn erase(&mut self, record: usize) {
+        self.repeat(Erasure::Erased(record));
+        self.erasures.push(Erasure::Erased(record));
+    }
+
+    pub(super) fn is_erased(&self, record: usize) -> bool {
+        self.store.records[record].is_erased
+    }
+
+    pub(super) fn erase_grant(&mut self, grant: Number) {
+        self.erasures.push(Erasure::GrantErased(grant));
+    }
+
+    pub(super) fn is_grant_erased(&self, grant: Number) -> bool {
+        self.erasures.contains(&Erasure::GrantErased(grant))
+    }
+
+    pub(super) fn is_in_force(&self, grant: Number) -> bool {
+        let mut shares = self.store.records.iter().filter(|it| !it.is_withdrawn).flat_map(|it| it.shares).flatten();
+        shares.any(|share| share.terms.grant == Some(grant) && share.terms.hold_at(self.now))
     }
 
     fn apply(&mut self, party: usize, policy: Policy, is_hidden: bool) {
@@ -304,9 +356,8 @@ impl Model {
             // The store may have lost the terms of a copy that is gone.
             party.unshown_terms = party.holds.map(|held| held.map(|held| held.terms).unwrap_or_default());
         }
-        if !has_erasures {
-            self.erasures.truncate(self.erasures_in_backup);
-        }
+        let lost = if has_erasures { Vec::new() } else { self.erasures.split_off(self.erasures_in_backup) };
+        self.last_restore = (self.step, lost);
         for line in self.erasures.clone().split_off(self.erasures_in_backup) {
             self.repeat(line);
         }
@@ -321,10 +372,68 @@ impl Model {
                 let stored = &mut self.store.records[record];
                 let share = self.backup.records[record].shares[party].filter(|share| share.terms.grant == terms.grant);
                 stored.taken_back[party] = share.is_none().then_some(0);
-                stored.shares[party] = share.filter(|_| !stored.is_replaced).map(|share| {
-                    let terms = if terms.are_within(share.terms) { terms } else { share.terms };
-                    Share { terms, restored: Restored::Paused, ..share }
-                });
+                let paused = share.map(|share| Share { restored: Restored::Paused, ..share.renewed_on(terms) });
+                stored.shares[party] = paused.filter(|_| !stored.is_replaced);
+            }
+            Erasure::Erased(record) => {
+                self.store.records[record].is_withdrawn = true;
+                self.store.records[record].is_erased = true;
+            }
+            Erasure::GrantErased(grant) => {
+                for (record, party) in pairs() {
+                    let share = &mut self.store.records[record].shares[party];
+                    self.parties[party].owes_report |= share.take_if(|it| it.terms.grant == Some(grant)).is_some();
+                }
+            }
+        }
+    }
+
+    /// No late line undoes a decision on a share that people have made since the restore. `shared` are the pairs that
+    /// the node still shares afterwards.
+    pub(super) fn merge_late_erasures(&mut self, shared: &[Pair]) {
+        let restored = self.last_restore.0;
+        let lines = std::mem::take(&mut self.last_restore.1);
+        let mut last_of_pairs = BTreeMap::new();
+        let mut of_records = Vec::new();
+        for line in lines {
+            match line {
+                Erasure::TakenBack(pair) | Erasure::Renewed(pair, _) => last_of_pairs.extend([(pair, line)]),
+                _ => of_records.push(line),
+            }
+        }
+        for (pair @ (record, party), line) in last_of_pairs {
+            let stored = &self.store.records[record];
+            let decided = stored.shares[party].map(|share| share.approved).max(stored.taken_back[party]);
+            if decided <= Some(restored) {
+                self.erasures.push(line);
+                self.repeat_late_share(pair, line, shared.contains(&pair));
+            }
+        }
+        for line in of_records {
+            self.erasures.push(line);
+            // A version that was saved after the restore is later than every lost one.
+            if !matches!(line, Erasure::Replaced(record, _) if self.store.records[record].version > restored) {
+                self.repeat(line);
+            }
+        }
+    }
+
+    fn repeat_late_share(&mut self, pair @ (record, party): Pair, line: Erasure, is_still_shared: bool) {
+        let Erasure::Renewed(_, terms) = line else { return self.take_back(pair) };
+        let state = &mut self.parties[party];
+        let stored = &mut self.store.records[record];
+        match &mut stored.shares[party] {
+            Some(share) if share.terms.grant == terms.grant => {
+                *share = share.renewed_on(terms);
+                let is_beyond_renewal = state.holds[record].is_some_and(|held| held.terms.loosen(terms));
+                state.has_lost_share[record] &= !(is_beyond_renewal && state.has_extended_share[record]);
+            }
+            // A paused share gives nothing new, so it may stay.
+            Some(share) if share.restored != Restored::No && is_still_shared => {}
+            _ if state.has_lost_share[record] || state.has_lost_version[record] => {}
+            share => {
+                *share = None;
+                stored.taken_back[party] = Some(0);
             }
         }
     }
@@ -350,7 +459,11 @@ impl Model {
         let stored = &mut self.store.records[record];
         let is_lost = held.version != stored.version && !stored.earlier_versions.contains(&held.version);
         self.parties[party].has_lost_version[record] = is_lost && stored.taken_back[party] < Some(since);
-        let has_share = stored.shares[party].is_some_and(|it| it.terms.hold_at(self.now) || it.approved > since);
+        let share = stored.shares[party].filter(|it| it.terms.hold_at(self.now) || it.approved > since);
+        let is_extended =
+            held.version == stored.version && share.is_some_and(|it| it.is_extended_by(held.terms, since));
+        self.parties[party].has_extended_share[record] = is_extended;
+        let has_share = share.is_some() && !is_extended;
         let is_share_lost = held.version == stored.version && !stored.is_replaced && !has_share;
         self.parties[party].has_lost_share[record] = is_share_lost && stored.taken_back[party] < Some(since);
         stored.was_shared |= self.parties[party].has_lost_share[record];
@@ -359,7 +472,9 @@ impl Model {
         }
         match &mut stored.shares[party] {
             _ if is_lost && stored.version <= since => self.note_replaced(record),
-            Some(share) if is_lost || share.terms.loosen(held.terms) => share.restored = Restored::Paused,
+            Some(share) if is_lost || is_extended || share.terms.loosen(held.terms) => {
+                share.restored = Restored::Paused
+            }
             Some(share) if share.restored == Restored::No => {}
             Some(share) if held.version == stored.version && share.terms.are_within(held.terms) => {
                 let has_all = Some(held.view) == most_allowed && share.terms == held.terms;
@@ -405,7 +520,10 @@ impl Model {
             return vec![held.filter(|_| Some(lost.view) <= allowed && !is_named)];
         }
         if self.parties[party].has_lost_share[record] {
-            return vec![held.filter(|held| Some(held.view) <= allowed)];
+            let kept = held.filter(|held| Some(held.view) <= allowed);
+            // If the backup shows that the party has nothing newer, it loses the copy together with its grant.
+            let has_erased_grant = held.and_then(|held| held.terms.grant).is_some_and(|it| self.is_grant_erased(it));
+            return if has_erased_grant { vec![kept, None] } else { vec![kept] };
         }
         let Some(share) = stored.shares[party].filter(|share| share.terms.hold_at(self.now)) else { return vec![None] };
         let as_shared = held.filter(|held| held.version == stored.version && share.terms.are_within(held.terms));

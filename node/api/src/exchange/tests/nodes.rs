@@ -45,11 +45,13 @@ pub(super) struct Nodes {
     served: watch::Sender<Weak<Node>>,
     federation: Federation,
     folder: TempDir,
+    /// The text of the `erasures` that the last restore had to do without.
+    lost_erasures: String,
 }
 
 pub(super) struct Running {
     pub(super) node: Arc<Node>,
-    store: NationalStore,
+    pub(super) store: NationalStore,
     folder: PathBuf,
 }
 
@@ -73,7 +75,7 @@ impl Nodes {
             let consensus = Consensus::observe_simulated(Arc::clone(&federation.genesis), party, dialler).unwrap();
             parties.push(Running::start(&federation, party, consensus, folder.path()).await);
         }
-        Self { fr, parties, served, federation, folder }
+        Self { fr, parties, served, federation, folder, lost_erasures: String::new() }
     }
 
     /// The party calls FR until it is up to date or refused, and answers its recalls.
@@ -109,19 +111,22 @@ impl Nodes {
     pub(super) async fn restore(&mut self, has_erasures: bool) {
         self.fr.store.close().await;
         copy(&[DATABASE, "national.db-wal", "national.db-shm"], self.folder.path(), &self.fr.folder);
+        self.lost_erasures.clear();
         if !has_erasures {
+            self.lost_erasures = std::fs::read_to_string(self.fr.folder.join(ERASURES)).unwrap_or_default();
             copy(&[ERASURES], self.folder.path(), &self.fr.folder);
         }
         std::fs::write(self.fr.folder.join(RESTORED_FILE), "").unwrap();
         self.restart_fr().await;
     }
 
-    /// Closes all stores, and returns their folder.
-    pub(super) async fn stop(self) -> TempDir {
-        for running in self.parties.iter().chain([&self.fr]) {
-            running.store.close().await;
-        }
-        self.folder
+    /// As `comity-node restore`, when it is run again with a newer `erasures`.
+    pub(super) async fn merge_late_erasures(&mut self) {
+        let late = std::mem::take(&mut self.lost_erasures);
+        let Some(restored) = self.fr.store.restored_at().await.unwrap() else { return };
+        self.fr.store.merge_late_erasures(&late, restored).await.unwrap();
+        self.fr.store.close().await;
+        self.restart_fr().await;
     }
 
     pub(super) async fn lose_store_of(&mut self, party: usize) {

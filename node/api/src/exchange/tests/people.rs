@@ -12,14 +12,14 @@ use comity_core::reached::Reached;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::approvals::ApprovalState;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::nodes::person;
 use super::steps::{Hour, PARTIES, Policy, RECORDS, Request, VIEWS};
 
 /// FR's records and entry.
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
 pub(super) struct Desk {
     pub(super) records: Vec<RecordId>,
     pub(super) entry: EntryId,
@@ -191,6 +191,14 @@ pub(super) fn refusal<T>(result: Result<T, AppError>) -> Result<T, String> {
         assert!(!matches!(error, AppError::Internal(_)), "{error:?}");
         error.to_string()
     })
+}
+
+/// Returns whether the node has let two people erase the record.
+pub(super) async fn erase(node: &Node, record: RecordId) -> bool {
+    let asked = node.recalls.ask_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
+    let Ok(asked) = refusal(asked) else { return false };
+    let Ok(view) = refusal(node.approvals.ask_by(&operator().into(), asked).await) else { return false };
+    approve(node, &view.approval.id, false).await.outcome.is_ok()
 }
 
 pub(super) async fn adopt_motion(node: &Node, motion: Value) {

@@ -4,16 +4,17 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
-use comity_core::VersionId;
 use comity_core::approval::Attention;
+use comity_core::document::Document;
 use comity_core::holder::HolderState;
 use comity_core::reason::Reason;
 use comity_core::release::Action as View;
 use comity_core::testing::member;
+use comity_core::{RecordKind, VersionId};
 use comity_system::simulation::Clock;
 use serde_json::json;
 
-use super::model::{Held, Model, Number, Terms};
+use super::model::{Held, Model, Number, Party, Terms};
 use super::nodes::Nodes;
 use super::people::{self, Desk, operator, refusal};
 use super::steps::{PARTIES, Pair, Policy, RECORDS, Request, Step, VIEWS, pairs};
@@ -40,8 +41,12 @@ struct Waiting {
 type SavedRun = (Desk, Model, BTreeMap<VersionId, Number>);
 
 /// Panics at the first difference. Both parties may read at the beginning, and nothing is shared.
-pub(super) fn run(steps: &[Step]) {
-    with_clock(async |clock| Run::start(clock).await.take_all(steps).await);
+pub(super) fn run(steps: &[Step]) -> Model {
+    with_clock(async |clock| {
+        let mut run = Run::start(clock).await;
+        run.take_all(steps).await;
+        run.model
+    })
 }
 
 /// As [`run`], but it goes on from a saved run, whose stores and backup have an older schema.
@@ -49,37 +54,13 @@ pub(super) fn resume(saved_run: &str, steps: &[Step]) {
     with_clock(async |clock| Run::resume(clock, saved_run).await.take_all(steps).await);
 }
 
-/// Takes these steps, and writes the archive of a saved run.
-pub(super) fn save(name: &str, steps: &[Step]) {
-    with_clock(async |clock| {
-        let mut run = Run::start(clock).await;
-        let consensus = run.fr().agreed_list.consensus().clone();
-        let mut commands = Vec::new();
-        // An annulment erases a text, so the commands are read before each step.
-        for step in steps {
-            commands.extend(consensus.submissions(commands.len() as u64).await.unwrap());
-            run.take_all(&[*step]).await;
-        }
-        commands.extend(consensus.submissions(commands.len() as u64).await.unwrap());
-        let folder = run.nodes.stop().await;
-        let saved: SavedRun = (run.desk, run.model, run.versions);
-        std::fs::write(folder.path().join("run.json"), serde_json::to_vec(&saved).unwrap()).unwrap();
-        std::fs::write(folder.path().join("list.json"), serde_json::to_vec(&commands).unwrap()).unwrap();
-        std::fs::write(folder.path().join("time"), comity_system::now().to_string()).unwrap();
-        let mut tar = std::process::Command::new("tar");
-        tar.args(["-c", "-I", "zstd -19", "--exclude=.tmp*", "--owner=0", "--group=0", "--numeric-owner", "-f"]);
-        tar.arg(comity_testkit::saved_runs_file(&format!("{name}.tar.zst"))).arg("-C").arg(folder.path()).arg(".");
-        assert!(tar.status().unwrap().success());
-    });
-}
-
-fn with_clock(test: impl AsyncFnOnce(Clock)) {
+fn with_clock<T>(test: impl AsyncFnOnce(Clock) -> T) -> T {
     let clock = Clock::default();
     clock.use_on_this_thread();
     let of_threads = clock.clone();
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.enable_all().on_thread_start(move || of_threads.use_on_this_thread()).build().unwrap();
-    runtime.block_on(Box::pin(test(clock)));
+    runtime.block_on(Box::pin(test(clock)))
 }
 
 impl Run {
@@ -125,6 +106,7 @@ impl Run {
 
     async fn take(&mut self, step: Step) {
         match step {
+            Step::Edit(record) | Step::Withdraw(record) | Step::Erase(record) if self.model.is_erased(record) => {}
             Step::Decide(request) => {
                 if let Some(waiting) = self.ask(request).await {
                     self.approve(waiting).await;
@@ -149,6 +131,9 @@ impl Run {
                     Err(why) => assert!(self.model.is_withdrawn(record), "a withdrawal is refused: {why}"),
                 }
             }
+            Step::Erase(record) => self.erase(record).await,
+            Step::EraseGrants => self.erase_grants().await,
+            Step::ClockJumps => self.jump_clock().await,
             Step::HourPasses => {
                 let before = comity_system::now();
                 self.clock.advance(jiff::SignedDuration::from_hours(1));
@@ -173,7 +158,55 @@ impl Run {
                 self.model.restore(has_erasures);
                 self.waiting.clear();
             }
+            Step::MergeLateErasures => self.merge_late_erasures().await,
         }
+        self.waiting.retain(|waiting| !waiting.request.record().is_some_and(|record| self.model.is_erased(record)));
+    }
+
+    async fn erase(&mut self, record: usize) {
+        if let Some(waiting) = self.ask(Request::Recall(record)).await {
+            self.approve(waiting).await;
+            Box::pin(self.exchange_and_compare()).await;
+        }
+        if people::erase(self.fr(), self.desk.records[record]).await {
+            let is_known_to_hold = |party: &Party| party.holds[record].is_some() && !party.owes_report;
+            assert!(!self.model.parties.iter().any(is_known_to_hold), "record {record} is erased while a party has it");
+            self.model.erase(record);
+        }
+    }
+
+    async fn erase_grants(&mut self) {
+        for row in self.nodes.fr.store.records().list(Some(RecordKind::Grant), None, 100).await.unwrap() {
+            let Document::Grant(grant) = row.document else { continue };
+            let grant = grant.purpose.parse().unwrap();
+            if people::erase(self.fr(), row.id).await {
+                assert!(!self.model.is_in_force(grant), "grant {grant} is erased while a share has it");
+                self.model.erase_grant(grant);
+            }
+        }
+    }
+
+    async fn jump_clock(&mut self) {
+        for hours in [2, -2] {
+            let before = comity_system::now();
+            self.clock.advance(jiff::SignedDuration::from_hours(hours));
+            self.fr().exchange.requeue_expired(before).await.unwrap();
+            for party in 0..PARTIES.len() {
+                self.nodes.exchange(party).await;
+            }
+        }
+    }
+
+    async fn merge_late_erasures(&mut self) {
+        self.nodes.merge_late_erasures().await;
+        let mut shared = Vec::new();
+        for (record, party) in pairs() {
+            let row = self.nodes.fr.store.records().get(self.desk.records[record]).await.unwrap();
+            shared.extend(
+                row.is_some_and(|row| row.shares.contains_key(&member(PARTIES[party]))).then_some((record, party)),
+            );
+        }
+        self.model.merge_late_erasures(&shared);
     }
 
     async fn annul(&mut self) {
@@ -194,6 +227,9 @@ impl Run {
     }
 
     async fn ask(&mut self, request: Request) -> Option<Waiting> {
+        if request.record().is_some_and(|record| self.model.is_erased(record)) {
+            return None;
+        }
         let request = request.made_at(self.model.now);
         let asked = self.model.step;
         let mut result = self.desk.ask(self.fr(), request, asked).await;
@@ -288,7 +324,10 @@ impl Run {
 
     async fn exchange_and_compare(&mut self) {
         for record in 0..RECORDS {
-            let version = self.desk.read(self.fr(), record).await.unwrap().version;
+            let version = self.desk.read(self.fr(), record).await.map(|shown| shown.version);
+            assert_eq!(version.is_none(), self.model.is_erased(record), "whether record {record} is erased");
+            let Some(version) = version else { continue };
+            self.ensure_no_erased_purpose(record).await;
             let expected = self.model.version(record);
             assert_eq!(*self.versions.entry(version).or_insert(expected), expected, "the version of record {record}");
         }
@@ -318,6 +357,13 @@ impl Run {
         }
     }
 
+    async fn ensure_no_erased_purpose(&self, record: usize) {
+        let row = self.nodes.fr.store.records().get(self.desk.records[record]).await.unwrap().unwrap();
+        for purpose in row.shares.values().filter_map(|share| share.purpose()) {
+            assert!(!self.model.is_grant_erased(purpose.parse().unwrap()), "a share has the erased grant {purpose}");
+        }
+    }
+
     /// Whether the party has taken all that FR has for it.
     fn is_in_step(&self, pair: Pair) -> bool {
         let party = &self.model.parties[pair.1];
@@ -326,7 +372,8 @@ impl Run {
 
     /// FR names every copy unless it says that it may not know all, and no other copy of a party that is in step.
     async fn compare_holders(&self, (record, party): Pair) {
-        let Origin::Own(facts) = self.desk.read(self.fr(), record).await.unwrap().origin else { panic!("not FR's") };
+        let Some(shown) = self.desk.read(self.fr(), record).await else { return };
+        let Origin::Own(facts) = shown.origin else { panic!("not FR's") };
         let holders = facts.holders.iter().filter(|holder| holder.party == member(PARTIES[party]));
         let told: Vec<_> = holders.map(|holder| (self.versions[&holder.version], holder.view, holder.state)).collect();
         let state = &self.model.parties[party];

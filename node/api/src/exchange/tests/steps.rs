@@ -4,7 +4,7 @@ use comity_core::release::Action as View;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 /// Evidence of FR. The first is about an entry, and has a provider's condition.
 pub(super) const RECORDS: usize = 2;
@@ -26,8 +26,14 @@ pub(super) enum Step {
     ApproveOldest,
     Edit(usize),
     Withdraw(usize),
+    /// The record is recalled, and then erased if nothing keeps it.
+    Erase(usize),
+    /// Each grant is erased, unless a share has it.
+    EraseGrants,
     /// Shares expire and rules end.
     HourPasses,
+    /// FR's clock is two hours ahead while both parties call. It is never drawn: a paused copy would be gone for good.
+    ClockJumps,
     Annul,
     SuspendOrReadmit(usize),
     CutOrMendLine(usize),
@@ -38,6 +44,8 @@ pub(super) enum Step {
     Restore {
         has_erasures: bool,
     },
+    /// The newest `erasures` turns up, if the last restore had to do without it.
+    MergeLateErasures,
 }
 
 /// What needs two people.
@@ -58,7 +66,7 @@ pub(super) enum Request {
 }
 
 /// It allows one view until a rule ends, and another one afterwards.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(super) struct Policy {
     pub(super) first: Option<View>,
     pub(super) until: Hour,
@@ -76,6 +84,14 @@ impl Policy {
 }
 
 impl Request {
+    pub(super) const fn record(self) -> Option<usize> {
+        match self {
+            Self::Share((record, _), _) | Self::Grant((record, _), _) | Self::TakeBack((record, _)) => Some(record),
+            Self::Handover(record) | Self::Correction(record) | Self::Recall(record) => Some(record),
+            Self::Policy { .. } => None,
+        }
+    }
+
     /// Converts the request's hours, which count from `now`, into hours from the start of the run.
     pub(super) fn made_at(mut self, now: Hour) -> Self {
         match &mut self {
@@ -126,6 +142,8 @@ fn step(trouble: u32) -> impl Strategy<Value = Step> {
         9 => Just(Step::ApproveOldest),
         5 => index().prop_map(Step::Edit),
         1 => index().prop_map(Step::Withdraw),
+        1 => index().prop_map(Step::Erase),
+        4 => Just(Step::EraseGrants),
         7 => Just(Step::HourPasses),
         2 => Just(Step::Annul),
         2 * trouble => index().prop_map(Step::SuspendOrReadmit),
@@ -133,6 +151,7 @@ fn step(trouble: u32) -> impl Strategy<Value = Step> {
         trouble => index().prop_map(Step::PartyLosesStore),
         2 * trouble => Just(Step::Backup),
         3 * trouble => any::<bool>().prop_map(|has_erasures| Step::Restore { has_erasures }),
+        2 * trouble => Just(Step::MergeLateErasures),
     ]
 }
 

@@ -1,8 +1,11 @@
 //! All that can happen to a share.
 
 use comity_core::release::Action;
+use comity_core::share_row::{ShareCap, ShareEvent};
 
-use super::world::{Decided, Line, Noted, PartyCopy, Policy, Sharing, Terms, VERSION, VIEWS, Version, World};
+use super::world::{
+    ANNULLED_ENTRY, Decided, Line, Noted, PartyCopy, Policy, Sharing, Terms, VIEWS, Version, World, time_of_restore,
+};
 use crate::comparison::Comparison;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,6 +66,7 @@ impl Event {
             for (version, terms) in [
                 (Version::Present, Terms::Plain),
                 (Version::Present, Terms::Strict),
+                (Version::Present, Terms::Extended),
                 (Version::Earlier, Terms::Plain),
                 (Version::Lost, Terms::Plain),
                 (Version::LostAndTakenBack, Terms::Plain),
@@ -82,13 +86,17 @@ impl Event {
             // The store refuses to share a version that is known to be replaced.
             Self::Share | Self::Grant if world.noted == Noted::Replaced => false,
             // A share that was requested before a suspension can be approved during it.
-            Self::Share | Self::Grant | Self::Edit | Self::Annulment | Self::TakeBack | Self::Withdraw => true,
+            Self::Share | Self::Grant | Self::Edit | Self::TakeBack | Self::Withdraw => true,
+            Self::Annulment => !world.has_annulment && is_shared,
             // The node refuses a handover that a paused share would not carry.
             Self::Handover => is_shared && world.situation().pause_against_change().is_none(),
             Self::Expiry => world.sharing == Sharing::On(Terms::Strict),
             Self::Policy { new, .. } => new != world.policy,
             Self::RuleEnds => world.policy.now != world.policy.later,
             Self::Suspend => world.line == Line::Open,
+            Self::BackupAndRestore { copy: Some(PartyCopy { terms: Terms::Extended, .. }) } => {
+                world.line == Line::Open && world.sharing == Sharing::On(Terms::Strict)
+            }
             Self::BackupAndRestore { copy } => {
                 let is_shared_later = copy.is_some_and(|copy| matches!(copy.version, Version::Lost | Version::Present));
                 world.line == Line::Open && (is_shared || is_shared_later)
@@ -99,6 +107,37 @@ impl Event {
 
     /// The world after the event, before the node sends anything. `preview` is that of a new policy or share.
     pub(super) fn happen(self, world: World, preview: &Comparison) -> World {
+        let row = self.in_store(world, preview).row;
+        World { row, ..self.in_reality(world, preview) }
+    }
+
+    /// What the event does to the node's row.
+    fn in_store(self, world: World, preview: &Comparison) -> World {
+        let at = world.time_of_decision();
+        let share = |terms: Terms| {
+            let after_annulment = world.has_annulment.then(|| ANNULLED_ENTRY.clone());
+            ShareEvent::Share { terms: terms.stored(), at, approval: None, after_annulment }
+        };
+        let event = match (self, preview.cap) {
+            (Self::Share, _) => share(Terms::Plain),
+            (Self::Grant, _) => share(Terms::Strict),
+            (Self::Edit, _) => ShareEvent::Revised { keeps_this_share: false, keeps_any_share: false },
+            (Self::Handover, _) => ShareEvent::Revised { keeps_this_share: true, keeps_any_share: true },
+            (Self::Policy { is_hidden: true, .. }, Some(cap)) => {
+                ShareEvent::Capped(ShareCap { most: cap.0, number: 0 })
+            }
+            (Self::TakeBack, _) => ShareEvent::TakeBack { at, is_blind: false },
+            (Self::Withdraw, _) => ShareEvent::Withdrawn,
+            (Self::BackupAndRestore { .. }, _) => ShareEvent::Restored { at: time_of_restore() },
+            (Self::Expiry, _) => return world.with_expired_share(),
+            (Self::Policy { .. } | Self::RuleEnds | Self::Annulment, _)
+            | (Self::Suspend | Self::Readmit | Self::Report | Self::AskAgain, _) => return world,
+        };
+        world.apply(&event)
+    }
+
+    /// What the event does to all else.
+    fn in_reality(self, world: World, preview: &Comparison) -> World {
         match self {
             Self::Share => shared(world, Terms::Plain, preview),
             Self::Grant => shared(world, Terms::Strict, preview),
@@ -108,7 +147,7 @@ impl Event {
             Self::Expiry => World { sharing: Sharing::Expired, ..world },
             Self::Policy { new, is_hidden } => with_policy(world, new, is_hidden, preview),
             Self::RuleEnds => World { policy: Policy { now: world.policy.later, ..world.policy }, ..world },
-            Self::Annulment => World { is_annulled: matches!(world.sharing, Sharing::On(_)), ..world },
+            Self::Annulment => World { has_annulment: true, is_annulled: true, ..world },
             Self::TakeBack => ended(decided_on(world), Sharing::TakenBack),
             Self::Withdraw => ended(world, Sharing::Withdrawn),
             Self::Suspend => World { line: Line::Suspended, ..world },
@@ -123,13 +162,12 @@ impl Event {
                 World {
                     sharing,
                     line,
-                    is_withheld: true,
                     copy,
                     decided,
                     noted: Noted::Nothing,
                     is_told: false,
                     must_keep_copy: copy.is_some_and(|copy| copy.version == Version::Present),
-                    is_strictness_unshown: copy.map_or(world.is_strictness_unshown, |it| it.terms == Terms::Strict),
+                    is_strictness_unshown: copy.map_or(world.is_strictness_unshown, |it| it.terms != Terms::Plain),
                     ..world
                 }
             }
@@ -152,15 +190,7 @@ impl Event {
 fn shared(world: World, terms: Terms, preview: &Comparison) -> World {
     let most_seen = preview.changes.iter().filter_map(|change| change.after).max();
     let decided = Decided { most_seen, is_in_doubt: false };
-    World {
-        sharing: Sharing::On(terms),
-        is_annulled: false,
-        cap: None,
-        is_withheld: false,
-        decided,
-        kept: None,
-        ..decided_on(world)
-    }
+    World { sharing: Sharing::On(terms), is_annulled: false, cap: None, decided, ..decided_on(world) }
 }
 
 /// Two people's decision on the party ends the keeping of a lost version that it has reported.
@@ -183,8 +213,7 @@ fn revised(mut world: World) -> World {
 
 /// Only a new share can follow, and that ends every pause. So these need not be remembered.
 fn ended(world: World, sharing: Sharing) -> World {
-    let kept = world.known_terms().kept_at_end(VERSION);
-    World { sharing, is_annulled: false, cap: None, is_withheld: false, decided: World::START.decided, kept, ..world }
+    World { sharing, is_annulled: false, cap: None, decided: World::START.decided, ..world }
 }
 
 fn with_policy(mut world: World, new: Policy, is_hidden: bool, preview: &Comparison) -> World {
