@@ -48,7 +48,7 @@ const SITUATIONS: [Situation; 8] = [
         situation: AfterRestore::LostShare,
         heading: "Shared after the backup",
         parties: "WITH",
-        advice: "The partner keeps its copy while marking and policy allow that, but the store has lost the share. \
+        advice: "The partner had this copy at the restore, but the store has lost the share or its later end. \
                  Share or grant the record again on these terms, or take it back (comity recall take-back).",
     },
     Situation {

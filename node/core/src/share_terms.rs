@@ -4,6 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::canonical::Hex32;
 use crate::document::{IntendedUse, Purpose};
 use crate::{RecordId, Timestamp, VersionId};
 
@@ -34,6 +35,10 @@ pub struct EndedTerms {
     /// When the party reported them after a restore. They are then newer than a share beside them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported: Option<Timestamp>,
+    /// The digest of the purpose and the end of a grant that is erased. It recognises the copy that a party may still
+    /// have by that grant.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub erased_grant: Option<Hex32>,
 }
 
 /// All that a store knows of the terms of one party for one record. A new share replaces both.
@@ -69,6 +74,7 @@ impl ShareTerms {
             has_purpose: Some(self.purpose.is_some()),
             grant: None,
             reported: None,
+            erased_grant: None,
         })
     }
 }

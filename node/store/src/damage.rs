@@ -51,7 +51,8 @@ const SEALED_BEFORE_SHARE: [(&str, &str, &[&str]); 2] = [
     ),
     (
         "lost_copy.purpose",
-        "SELECT r.id, r.seal_key, c.purpose FROM lost_copy c JOIN record r ON r.id = c.record WHERE c.purpose IS NOT NULL",
+        "SELECT r.id, r.seal_key, c.purpose FROM lost_copy c JOIN record r ON r.id = c.record
+         WHERE c.purpose IS NOT NULL",
         &["purpose"],
     ),
 ];

@@ -9,7 +9,8 @@ use super::*;
 use crate::NationalStore;
 use crate::answered::AnsweredCall;
 use crate::approvals::{ApprovalError, ItemResult, NewApproval};
-use crate::judgements::{GapNote, Judgement};
+use crate::judgements::Judgement;
+use crate::judgements::gap_notes::GapNote;
 use crate::records::{NewRecord, NewShare, StoredShare};
 use crate::request_id::{RequestId, RequestKind};
 use crate::test_store::{

@@ -21,7 +21,8 @@ use crate::restriction_lines::RestrictionLine;
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
 /// An erased own record is followed by its ballots, its annulled entries and [`ERASED`]. An own record that was taken
-/// back from one party is followed by that party and a [`ShareLine`], and so is a later share with that party.
+/// back from one party is followed by that party and a [`ShareLine`], and so is the next share with that party,
+/// and each later one that extends it.
 /// The approval of a review whose reasons were erased is followed by [`REASONS_ERASED`]. An own record whose erasure
 /// is approved, and may have to wait, stands with the seed of that approval between [`ERASE`] and [`APPROVED`].
 /// All other lines are [`RestrictionLine`]s.
@@ -32,6 +33,8 @@ pub(crate) struct Erasures {
     taken_back: Arc<Mutex<BTreeSet<TakenBack>>>,
     /// The records whose erasure was approved, each with the seed of the last such approval.
     approved: Arc<Mutex<BTreeMap<RecordId, Hex32>>>,
+    /// The last line about each record and party.
+    last_lines: Arc<Mutex<BTreeMap<(RecordId, MemberId), ShareLine>>>,
 }
 
 /// An own record and the version that nobody may have any more. `None` stands for every version.
@@ -64,7 +67,7 @@ pub(crate) struct Lines {
 impl Erasures {
     /// The file is created at the first erasure.
     pub(crate) fn at(path: PathBuf) -> Self {
-        Self { path, taken_back: Arc::default(), approved: Arc::default() }
+        Self { path, taken_back: Arc::default(), approved: Arc::default(), last_lines: Arc::default() }
     }
 
     /// Appends a record that is being destroyed, and syncs the file.
@@ -82,9 +85,15 @@ impl Erasures {
 
     /// Appends a line for each record, and syncs the file. Returns the file's new length in bytes.
     pub(crate) async fn add_shares(&self, lines: &[((RecordId, MemberId), ShareLine)]) -> Result<u64, StoreError> {
-        let lines: Vec<String> =
+        let texts: Vec<String> =
             lines.iter().map(|((record, party), line)| format!("{record} {party} {}", text_of(*line))).collect();
-        self.append(lines.join("\n")).await
+        let length = self.append(texts.join("\n")).await?;
+        self.last_lines().extend(lines.iter().copied());
+        Ok(length)
+    }
+
+    pub(crate) fn last_lines(&self) -> MutexGuard<'_, BTreeMap<(RecordId, MemberId), ShareLine>> {
+        self.last_lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Appends an own record that is being erased, and syncs the file.
@@ -140,12 +149,13 @@ impl Erasures {
     pub(crate) fn lines_after(&self, known: u64) -> Result<Lines, OpenError> {
         let text = self.text()?;
         let since = after(&text, known);
+        *self.last_lines() = last_lines_in(&text);
         *self.known() = text.lines().filter_map(parse_taken_back).collect();
         *self.approved() = text.lines().filter_map(parse_approved).collect();
         Ok(Lines {
             // An incomplete line, left by a crash, stands for a record that was not destroyed yet.
             destroyed: text.lines().filter_map(|line| line.parse().ok()).collect(),
-            shares: since.lines().filter_map(parse_share).map(|(record, party, it)| ((record, party), it)).collect(),
+            shares: last_lines_in(since),
             taken_back: since.lines().filter_map(parse_taken_back).collect(),
             ever_taken_back: self.known().clone(),
             restrictions: text.lines().filter_map(RestrictionLine::parse).collect(),
@@ -173,6 +183,10 @@ fn text_of(line: ShareLine) -> String {
     let grant = grant.map_or_else(|| "-".to_owned(), |id| id.to_string());
     let until = until.map_or_else(|| "-".to_owned(), |time| time.as_micros().to_string());
     format!("{grant} {until} renewed")
+}
+
+fn last_lines_in(text: &str) -> BTreeMap<(RecordId, MemberId), ShareLine> {
+    text.lines().filter_map(parse_share).map(|(record, party, line)| ((record, party), line)).collect()
 }
 
 pub(crate) fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareLine)> {

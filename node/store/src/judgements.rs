@@ -2,14 +2,13 @@
 //! as a match or a dismissed gap, and others are what a service must remember, such as the draft for a gap. No note is
 //! ever changed. The last one about a matter counts.
 
-pub(crate) mod gap_notes;
+pub mod gap_notes;
 mod kind;
 
 use std::collections::BTreeMap;
 
 use comity_core::{SpiffeId, Timestamp};
 
-pub use gap_notes::GapNote;
 pub use kind::{ErasedBy, NoteKind};
 
 use crate::boxed::boxed;

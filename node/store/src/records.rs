@@ -65,7 +65,7 @@ impl Records {
         self.create_with_notes(new, Vec::new()).await
     }
 
-    /// Stores a draft together with notes about it, so that no note is left without the record whose erasure deletes it.
+    /// Stores a draft together with notes about it, so that no note is left without a record to erase.
     ///
     /// # Errors
     /// As [`Records::create`].

@@ -241,8 +241,9 @@ async fn the_four_tables_of_a_share_become_one_row_in_which_a_taking_back_wins_o
         store.run(sql).await;
     }
     store.migrates().await;
-    let select = "SELECT json_array(party, decision, at, newest_approval, ends_at, lost_take_back, before_expulsion, blind,
-        is_paused, reported_version, reported_ends_at, reported_granted, is_ended_by_policy) AS row FROM share ORDER BY party";
+    let select = "SELECT json_array(party, decision, at, newest_approval, ends_at, lost_take_back,
+        before_expulsion, blind, is_paused, reported_version, reported_ends_at, reported_granted, is_ended_by_policy)
+        AS row FROM share ORDER BY party";
     let rows = query(select).fetch_all(&mut store.writer).await.unwrap();
     assert_eq!(
         Vec::from_iter(rows.iter().map(|row| columns::text(row, "row").unwrap())),

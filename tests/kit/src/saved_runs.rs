@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::{Need, need};
+use crate::need::{Need, need};
 
 /// Each is named after what its store has.
 pub const SAVED_RUNS: [&str; 5] = ["caps", "pauses", "lost-copies", "taken-back", "withdrawn"];

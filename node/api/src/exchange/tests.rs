@@ -104,6 +104,12 @@ fn a_share_that_was_extended_after_the_backup_keeps_its_later_end_until_people_d
 }
 
 #[test]
+fn a_share_that_was_taken_back_renewed_and_then_extended_keeps_its_later_end() {
+    let renewed = [Decide(Share(FIRST, Some(1))), Backup, Decide(TakeBack(FIRST)), Decide(Share(FIRST, Some(2)))];
+    assert_eq!(end_of_copy(&[&renewed[..], &[Decide(Share(FIRST, Some(3))), RESTORE]].concat()), Some(Some(3)));
+}
+
+#[test]
 fn a_copy_does_not_outlast_a_renewal_that_it_has_missed() {
     let extended = [Decide(Share(FIRST, Some(1))), Backup, Decide(Share(FIRST, None)), CutOrMendLine(0)];
     let renewed = [Decide(TakeBack(FIRST)), Decide(Share(FIRST, Some(3)))];

@@ -8,7 +8,8 @@ use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp};
-use comity_store::judgements::{GapNote, NoteKind};
+use comity_store::judgements::NoteKind;
+use comity_store::judgements::gap_notes::GapNote;
 
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;

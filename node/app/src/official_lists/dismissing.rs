@@ -8,7 +8,8 @@ use comity_core::gaps::{Gap, GapId, GapKind, Report};
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp, Violations, canonical};
-use comity_store::judgements::{GapNote, NoteKind};
+use comity_store::judgements::NoteKind;
+use comity_store::judgements::gap_notes::GapNote;
 
 use crate::boxed::boxed;
 use crate::error::AppError;

@@ -104,8 +104,8 @@ impl Policies {
         Some(LostCopy { loss, view: item.level, terms: reported.terms, is_taken_back })
     }
 
-    /// Selects the shares from a backup that the store pauses only at the party's first call. That call comes before any
-    /// page, but people may ask earlier.
+    /// Selects the shares from a backup that the store pauses only at the party's first call. That call comes before
+    /// any page, but people may ask earlier.
     async fn shared_before_first_call(
         &self,
         party: MemberId,

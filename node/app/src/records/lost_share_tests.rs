@@ -1,5 +1,6 @@
 //! A node whose store has the version that DE holds, and has lost the share.
 
+use comity_core::approval::Attention;
 use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
 use comity_core::release::Action as View;
@@ -77,10 +78,25 @@ async fn a_share_that_was_extended_after_the_backup_is_one_task_with_the_later_e
     assert!(!is_lost && is_open(&node, record, AfterRestore::LostShare).await);
     assert_eq!(node.recalls.undecided_records(&operator(), None, 10).await.unwrap()[0].terms[&de()].until, later_end);
     assert_eq!(tasks(&node, &operator(), "decide_paused_share").await, []);
+    let facts = node.facts_of_draft(&operator(), record).await;
+    assert_eq!((facts.shares.get(&de()), facts.lost_shares[&de()].until), (None, later_end));
+    assert_eq!(cautions(&node, ask_until(later_end).await.unwrap()).await, []);
+    let warned = cautions(&node, ask_until(end).await.unwrap()).await;
+    assert!(matches!(warned[..], [Attention::ReplacesTerms { until, .. }] if until == later_end), "{warned:?}");
 
     node.approve(ask_until(later_end).await.unwrap()).await;
     assert!(!germany.fetch().await.contains(&(record, RETRACTION)));
     assert!(!is_open(&node, record, AfterRestore::LostShare).await);
+}
+
+#[tokio::test]
+async fn a_search_for_a_person_reads_the_purpose_of_a_lost_grant() {
+    let node = node().await;
+    let record = node.draft().await.id;
+    let copy = HeldRecord { purpose: Some("the trial of Ilse Varnok".to_owned()), ..copy_of(&node, record).await };
+    restore(&node, copy).await;
+    let found = node.holdings(&operator(), comity_names::NameSearch::new("Ilse Varnok").unwrap()).await.unwrap().found;
+    assert_eq!(Vec::from_iter(found.iter().map(|it| it.fields.contains("purpose"))), [true]);
 }
 
 #[tokio::test]

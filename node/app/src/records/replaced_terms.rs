@@ -1,8 +1,11 @@
 //! A party has a record on one set of terms, so a new grant or share replaces the earlier ones, however they ended.
 
+use std::collections::BTreeSet;
+
 use comity_core::action::RecordAction;
 use comity_core::approval::Attention;
 use comity_core::document::{Document, Purpose};
+use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
 use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
@@ -77,16 +80,22 @@ impl Records {
         parties: &[MemberId],
         new: &ShareTerms,
     ) -> Result<Vec<Replaced>, AppError> {
+        let with_lost_shares =
+            BTreeSet::from_iter(self.store.records().lost_shares().await.map_err(InternalError::Store)?);
         let mut found = Vec::new();
         for step in records.chunks(ROWS_PER_PAGE) {
             let ended = self.store.records().ended_terms(step).await.map_err(InternalError::Store)?;
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
                 for &party in parties {
-                    let share = row.shares.get(&party).map(StoredShare::terms);
                     let kept = ended.get(&row.id).and_then(|by_party| by_party.get(&party)).copied();
-                    let is_paused = share.is_some()
-                        && kept.is_some()
-                        && !self.policies.after_restore(vec![(row.id, party)]).await?.is_empty();
+                    let mut share = row.shares.get(&party).map(StoredShare::terms);
+                    let mut is_paused = false;
+                    if share.is_some() && (kept.is_some() || with_lost_shares.contains(&(row.id, party))) {
+                        let situation = self.policies.after_restore(vec![(row.id, party)]).await?.into_values().next();
+                        is_paused = situation.is_some();
+                        // People have replaced the stored terms by the lost share, whose terms the party has reported.
+                        share = share.filter(|_| situation != Some(AfterRestore::LostShare));
+                    }
                     let purpose = self.kept_purpose(reader, row.id, party, kept).await?;
                     let known = KnownTerms { share, kept };
                     let KnownTerms { share, kept } = known.replaced_by(new, is_paused, purpose.as_ref());

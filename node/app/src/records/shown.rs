@@ -11,7 +11,7 @@ use comity_core::action::Correction;
 use comity_core::approval::RecordDetails;
 use comity_core::canonical;
 use comity_core::document::{Document, Title};
-use comity_core::holder::Holder;
+use comity_core::holder::{AfterRestore, Holder};
 use comity_core::list::BallotId;
 use comity_core::no_access::NoAccess;
 use comity_core::share_terms::ShareTerms;
@@ -141,8 +141,9 @@ impl Records {
         if let Origin::Own(facts) = &mut shown.origin {
             facts.may_have_more_holders = self.may_have_more_holders(facts.created).await?;
             let is_in_force = |share: &StoredShare| share.until.is_none_or(|until| until > comity_system::now());
-            for (party, _, terms) in self.policies.lost_shares_of(shown.id).await? {
-                if !facts.shares.get(&party).is_some_and(is_in_force) {
+            for (party, situation, terms) in self.policies.lost_shares_of(shown.id).await? {
+                // A lost share beside one in force has extended that.
+                if situation == AfterRestore::LostShare || !facts.shares.get(&party).is_some_and(is_in_force) {
                     facts.shares.remove(&party);
                     facts.lost_shares.insert(party, terms);
                 }

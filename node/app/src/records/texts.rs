@@ -1,11 +1,11 @@
 //! The texts of records and of the notes on them, for a search by name.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::holdings::{Ended, Place};
 use comity_core::subject::Subject;
-use comity_core::{RecordKind, SpiffeId};
+use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
@@ -23,6 +23,8 @@ impl Records {
         notes: &mut BTreeMap<String, Candidate>,
         to: &Candidates,
     ) -> Result<u64, AppError> {
+        let lost_shares = self.store.records().lost_shares().await.map_err(InternalError::Store)?;
+        let with_lost_shares: BTreeSet<RecordId> = lost_shares.into_iter().map(|(record, _)| record).collect();
         let mut count = 0;
         loop {
             let rows = self.rows_from(person, &RecordFilter::default(), position).await?;
@@ -35,6 +37,9 @@ impl Records {
                     RecordView::Received(copy) => {
                         copy.documents.iter().for_each(|it| candidate.add_json(it.text.as_bytes(), None, None));
                     }
+                }
+                if with_lost_shares.contains(&view.id()) {
+                    self.add_reported_purposes(view.id(), &mut candidate).await?;
                 }
                 if let Some(note) = notes.remove(&view.id().to_string()) {
                     candidate.absorb(note);
@@ -67,6 +72,15 @@ impl Records {
                 return Ok(all);
             }
         }
+    }
+
+    /// The grants that a restore has lost are no records, so only the partners' reports have their purposes.
+    async fn add_reported_purposes(&self, record: RecordId, to: &mut Candidate) -> Result<(), AppError> {
+        let reported = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
+        for purpose in reported.into_values().filter_map(|terms| terms.purpose) {
+            to.add("purpose", purpose.text, None);
+        }
+        Ok(())
     }
 
     /// INVARIANT: an earlier version or a condition is searched only if the person is cleared for its own marking.

@@ -1,7 +1,7 @@
 //! All that can change a share's row. Times and positions arrive with the event, so the rule reads no clock.
 
 use crate::list::EntryId;
-use crate::share_row::{ShareCap, StoredShare};
+use crate::share_row::row::{ShareCap, StoredShare};
 use crate::share_terms::ShareTerms;
 use crate::{RecordId, Timestamp, VersionId};
 
@@ -15,6 +15,8 @@ pub enum ShareEvent {
         /// The position of the approval that asks for it.
         approval: Option<u64>,
         after_annulment: Option<EntryId>,
+        /// The last line about the pair in the file of erasures.
+        last_line: Option<ShareLine>,
     },
     /// Two people take the record back from the party. `is_blind` if that may hold what no item shows.
     TakeBack {

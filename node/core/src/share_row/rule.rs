@@ -1,12 +1,13 @@
 //! The rule by which a share's row changes.
 
+use crate::canonical::{self, Hex32};
 use crate::release::Share;
-use crate::share_row::{
-    GivenShare, LaterDecision, LostTakeBack, ProvenCopy, Report, ReportedCopy, ShareDecision, ShareEvent, ShareLine,
-    ShareRow, StoreFacts, TakingBack,
+use crate::share_row::event::{ProvenCopy, ShareEvent, ShareLine, StoreFacts};
+use crate::share_row::row::{
+    GivenShare, LaterDecision, LostTakeBack, Report, ReportedCopy, ShareDecision, ShareRow, TakingBack,
 };
 use crate::share_terms::{EndedTerms, KnownTerms, ShareTerms};
-use crate::{RecordId, Timestamp, VersionId};
+use crate::{RecordId, Timestamp, VersionId, sha256};
 
 /// A row after an event, and what else the store must do in the same transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,13 +24,13 @@ pub struct Transition {
 /// # Errors
 /// The event is a share that would undo a later decision.
 pub fn next(row: ShareRow, event: &ShareEvent, facts: StoreFacts) -> Result<Transition, LaterDecision> {
-    let mut it = Transition { row, is_queued: false, line: None };
+    let mut after = Transition { row, is_queued: false, line: None };
     match event {
-        ShareEvent::Share { terms, at, approval, after_annulment } => {
-            if let Some(later) = approval.and_then(|approval| it.row.later_decision(terms, approval)) {
+        ShareEvent::Share { terms, at, approval, after_annulment, last_line } => {
+            if let Some(later) = approval.and_then(|approval| after.row.later_decision(terms, approval)) {
                 return Err(later);
             }
-            it.share(GivenShare {
+            let share = GivenShare {
                 terms: terms.clone(),
                 at: *at,
                 newest_approval: facts.newest_approval,
@@ -38,88 +39,98 @@ pub fn next(row: ShareRow, event: &ShareEvent, facts: StoreFacts) -> Result<Tran
                 cap: None,
                 after_annulment: after_annulment.clone(),
                 is_before_expulsion: false,
-            });
+            };
+            after.share(share, *last_line);
         }
         ShareEvent::TakeBack { at, is_blind } => {
-            it.take_back(Some(*at), *is_blind, facts);
-            it.line = Some(ShareLine::Ended);
+            after.take_back(Some(*at), *is_blind, facts);
+            after.line = Some(ShareLine::Ended);
         }
-        ShareEvent::Line { line: ShareLine::Ended, at, .. } => it.take_back(Some(*at), false, facts),
+        ShareEvent::Line { line: ShareLine::Ended, at, .. } => after.take_back(Some(*at), false, facts),
         ShareEvent::Line { line: ShareLine::Renewed { grant, until }, is_late, .. } => {
-            it.renew(*grant, *until, *is_late, facts);
+            after.renew(*grant, *until, *is_late, facts);
         }
         ShareEvent::WithdrawnAfterBackup { at } => {
             // The record does not count as withdrawn in this store, but a suspended party must get its retraction.
-            it.end_share(facts.version);
-            it.set_taken_back(Some(*at), false, facts);
+            after.end_share(facts.version);
+            after.set_taken_back(Some(*at), false, facts);
         }
         ShareEvent::Revised { keeps_this_share, keeps_any_share } => {
             // INVARIANT: a party gets only versions that two people have decided to share.
-            let has_ended = !keeps_this_share && it.end_share(facts.version);
-            it.is_queued |= it.row.share().is_some();
-            it.row.is_paused &= *keeps_any_share && !has_ended;
-            it.forget_report_of(facts.version);
+            let has_ended = !keeps_this_share && after.end_share(facts.version);
+            after.is_queued |= after.row.share().is_some();
+            after.row.is_paused &= *keeps_any_share && !has_ended;
+            after.forget_report_of(facts.version);
         }
         ShareEvent::Withdrawn => {
-            it.is_queued = it.row.share().is_some();
-            it.row.is_paused = false;
+            after.is_queued = after.row.share().is_some();
+            after.row.is_paused = false;
         }
-        ShareEvent::Recalled => it.drop_share(),
+        ShareEvent::Recalled => after.drop_share(),
         ShareEvent::Erased => {
-            it.drop_share();
-            it.row.reported = None;
-            it.row.kept = None;
+            after.drop_share();
+            after.row.reported = None;
+            after.row.kept = None;
         }
-        ShareEvent::GrantErased { grant, at } => it.end_grant(*grant, *at, facts),
+        ShareEvent::GrantErased { grant, at } => after.end_grant(*grant, *at, facts),
         ShareEvent::VersionReplaced => {
-            it.row.is_paused |= it.end_share(facts.version);
-            it.forget_report_of(facts.version);
+            after.row.is_paused |= after.end_share(facts.version);
+            after.forget_report_of(facts.version);
         }
         ShareEvent::Restored { at } => {
-            let is_from_backup = it.row.share().is_some_and(|share| share.at <= *at && share.terms.holds(*at));
-            it.row.is_paused |= is_from_backup && !facts.is_withdrawn;
+            let is_from_backup = after.row.share().is_some_and(|share| share.at <= *at && share.terms.holds(*at));
+            after.row.is_paused |= is_from_backup && !facts.is_withdrawn;
         }
-        ShareEvent::ReportedLostVersion { copy, at, grant } => it.report_lost_version(copy, *at, *grant, facts),
+        ShareEvent::ReportedLostVersion { copy, at, grant } => after.report_lost_version(copy, *at, *grant, facts),
+        // INVARIANT: a party that has missed the end of an erased grant does not bring its purpose back.
+        ShareEvent::ReportedStoredVersion { copy, .. } if is_by_erased_grant(&after.row, copy) => {
+            after.row.reported = None
+        }
         ShareEvent::ReportedStoredVersion { copy, at, is_as_shared, is_ended_by_policy } => {
             if *is_as_shared {
-                it.row.is_paused = false;
+                after.row.is_paused = false;
             } else {
-                it.keep_reported_terms(copy, *at, facts);
+                after.keep_reported_terms(copy, *at, facts);
             }
-            it.report_lost_share(copy, *at, *is_ended_by_policy, facts);
+            after.report_lost_share(copy, *at, *is_ended_by_policy, facts);
         }
-        ShareEvent::Proven => it.row.is_paused = false,
+        ShareEvent::Proven => after.row.is_paused = false,
         ShareEvent::EndedByPolicy => {
-            if let Some(report) = &mut it.row.reported {
+            if let Some(report) = &mut after.row.reported {
                 report.copy.is_ended_by_policy = true;
             }
         }
-        ShareEvent::SentAgain => it.row.reported = None,
-        ShareEvent::Capped(cap) => it.change_share(|share| share.cap = Some(*cap)),
-        ShareEvent::Expelled => it.change_share(|share| share.is_before_expulsion = true),
+        ShareEvent::SentAgain => after.row.reported = None,
+        ShareEvent::Capped(cap) => after.change_share(|share| share.cap = Some(*cap)),
+        ShareEvent::Expelled => after.change_share(|share| share.is_before_expulsion = true),
         ShareEvent::Retracted => {
-            if let ShareDecision::TakenBack(taking_back) = &mut it.row.decision {
+            if let ShareDecision::TakenBack(taking_back) = &mut after.row.decision {
                 taking_back.is_blind = false;
             }
         }
-        ShareEvent::LostTakeBack { at } => it.change_share(|share| {
+        ShareEvent::LostTakeBack { at } => after.change_share(|share| {
             if share.lost_take_back == LostTakeBack::No && share.terms.holds(*at) {
                 share.lost_take_back = LostTakeBack::Open;
             }
         }),
     }
-    Ok(it)
+    Ok(after)
 }
 
 impl Transition {
     /// A new share replaces everything else, because both people have been shown that.
-    fn share(&mut self, mut share: GivenShare) {
+    fn share(&mut self, mut share: GivenShare, last_line: Option<ShareLine>) {
         if self.row.share().is_some_and(|earlier| earlier.lost_take_back != LostTakeBack::No) {
             share.lost_take_back = LostTakeBack::Decided;
         }
-        // Without this line, a restore would take the record back for the earlier line.
+        // Without a new line, a restore would take the record back for the last one, or cut the share to its end.
+        let is_cut_by = |line| match line {
+            ShareLine::Renewed { grant, until } => grant == share.terms.grant() && ends_later(share.terms.until, until),
+            ShareLine::Ended => false,
+        };
+        let extends_renewal = self.row.share().is_some() && last_line.is_some_and(is_cut_by);
         let renewed = ShareLine::Renewed { grant: share.terms.grant(), until: share.terms.until };
-        self.line = self.row.is_taken_back().then_some(renewed);
+        self.line = (self.row.is_taken_back() || extends_renewal).then_some(renewed);
         self.row = ShareRow { decision: ShareDecision::Shared(share), ..ShareRow::default() };
         self.is_queued = true;
     }
@@ -146,7 +157,10 @@ impl Transition {
                 share.terms.until = earlier_end(share.terms.until, until);
                 share.renewed_until = until;
                 let is_from_before = |it: &mut Report| it.copy.extends_share && ends_later(it.copy.terms.until, until);
-                self.is_queued = self.row.reported.take_if(is_from_before).is_some();
+                if self.row.reported.take_if(is_from_before).is_some() {
+                    self.row.kept = None;
+                    self.is_queued = true;
+                }
             }
             // The party may have reported the renewed copy by now, and such a row gives it nothing new.
             _ if is_late && (self.row.is_paused || self.row.reported.is_some()) => {}
@@ -179,12 +193,14 @@ impl Transition {
     /// INVARIANT: the share ends with its grant. Without its purpose, it would be a looser one.
     fn end_grant(&mut self, grant: RecordId, at: Timestamp, facts: StoreFacts) {
         let Some(share) = self.row.share().filter(|share| share.terms.grant() == Some(grant)) else { return };
+        let erased = digest_of_terms(share.terms.purpose(), share.terms.until);
         // A share in force has come back with a backup, and the party may have the record by a later one.
         self.row.is_paused |= share.terms.holds(at) && !facts.is_withdrawn;
         if let Some(report) = &mut self.row.reported {
             report.purpose = None;
         }
         self.end_share(facts.version);
+        self.row.kept = self.row.kept.map(|kept| EndedTerms { erased_grant: Some(erased), ..kept });
     }
 
     /// A lost share goes with its version. Otherwise its copy would then count as that of a lost version.
@@ -228,12 +244,17 @@ impl Transition {
         // A share decides on the copy while it is in force, or if it was made after the copy was sent.
         let share = self.row.share().filter(|share| share.terms.holds(at) || share.at >= copy.sent_at);
         let extends_share = share.is_some_and(|share| is_extended_by(share, copy));
-        let is_explained = share.is_some() && !extends_share && !is_ended_by_policy;
+        let has_share = share.is_some();
+        let is_explained = has_share && !extends_share && !is_ended_by_policy;
         if is_explained || !self.overtakes_taking_back(copy) {
             return;
         }
         let report = Report { copy: ReportedCopy { extends_share, ..reported(copy) }, purpose: copy.purpose.clone() };
         self.row.reported = Some(report);
+        if extends_share || !has_share {
+            // Whoever shares it again is shown the terms of the copy, which are newer than those of any stored share.
+            self.row.kept = KnownTerms::default().kept_at_report(&copy.terms(), copy.version, at).or(self.row.kept);
+        }
         // INVARIANT: the party keeps its copy, and only two people lengthen the share or shorten the copy.
         self.row.is_paused |= extends_share;
         self.is_queued = true;
@@ -263,6 +284,15 @@ fn is_extended_by(share: &GivenShare, copy: &ProvenCopy) -> bool {
         && copy.purpose.as_deref() == share.terms.purpose()
         && ends_later(copy.until, share.terms.until)
         && !ends_later(copy.until, share.renewed_until)
+}
+
+fn is_by_erased_grant(row: &ShareRow, copy: &ProvenCopy) -> bool {
+    let erased = row.kept.and_then(|kept| kept.erased_grant);
+    erased.is_some_and(|erased| erased == digest_of_terms(copy.purpose.as_deref(), copy.until))
+}
+
+fn digest_of_terms(purpose: Option<&str>, until: Option<Timestamp>) -> Hex32 {
+    Hex32(sha256(&canonical::to_vec(&(purpose, until))))
 }
 
 fn reported(copy: &ProvenCopy) -> ReportedCopy {

@@ -1,6 +1,6 @@
 use super::*;
-use crate::RecordKind;
 use crate::testing::member;
+use crate::{RecordId, RecordKind, Timestamp, VersionId};
 
 const VERSION: VersionId = VersionId::new([1; 16]);
 const FACTS: StoreFacts = StoreFacts { version: VERSION, is_withdrawn: false, is_replaced: false, newest_approval: 5 };
@@ -23,7 +23,7 @@ fn granted() -> StoredShare {
 
 /// A share on day 1.
 fn share(terms: StoredShare) -> ShareEvent {
-    ShareEvent::Share { terms, at: day(1), approval: None, after_annulment: None }
+    ShareEvent::Share { terms, at: day(1), approval: None, after_annulment: None, last_line: None }
 }
 
 fn take_back() -> ShareEvent {
@@ -61,7 +61,13 @@ fn only_a_taking_back_and_the_share_after_it_are_written_to_the_file_of_erasures
 #[test]
 fn an_approval_undoes_no_decision_that_came_after_its_request() {
     let refusal = |before: &[ShareEvent], approval| {
-        let event = ShareEvent::Share { terms: until(10), at: day(3), approval: Some(approval), after_annulment: None };
+        let event = ShareEvent::Share {
+            terms: until(10),
+            at: day(3),
+            approval: Some(approval),
+            after_annulment: None,
+            last_line: None,
+        };
         next(after(before).row, &event, FACTS).err()
     };
     assert_eq!(refusal(&[take_back()], 5), Some(LaterDecision::TakenBack));
@@ -132,4 +138,33 @@ fn a_copy_counts_after_a_taking_back_only_if_it_was_sent_later() {
     let later = after(&[take_back(), report(3, None)]).row;
     assert_eq!(later.decision, ShareDecision::None);
     assert!(later.reported.is_some());
+}
+
+#[test]
+fn a_later_end_than_that_of_the_last_renewal_gets_a_line_of_its_own() {
+    let last_line = Some(ShareLine::Renewed { grant: None, until: Some(day(20)) });
+    let line_for = |terms| {
+        let again = ShareEvent::Share { terms, at: day(3), approval: None, after_annulment: None, last_line };
+        after(&[share(until(20)), again]).line
+    };
+    assert_eq!(line_for(until(90)), Some(ShareLine::Renewed { grant: None, until: Some(day(90)) }));
+    assert_eq!(line_for(until(20)), None);
+    assert_eq!(line_for(granted()), None);
+}
+
+#[test]
+fn the_terms_of_an_extension_are_kept_for_whoever_shares_again() {
+    let kept = after(&[share(until(10)), report(3, Some(90))]).row.kept.unwrap();
+    assert_eq!((kept.until, kept.reported), (Some(day(90)), Some(day(5))));
+}
+
+#[test]
+fn a_copy_by_an_erased_grant_is_no_lost_share_and_one_by_another_grant_is() {
+    for (purpose, is_lost_share) in [("a trial", false), ("an inquiry", true)] {
+        let copy = ProvenCopy { version: VERSION, until: None, purpose: Some(purpose.to_owned()), sent_at: day(3) };
+        let report =
+            ShareEvent::ReportedStoredVersion { copy, at: day(5), is_as_shared: false, is_ended_by_policy: false };
+        let row = after(&[share(granted()), ShareEvent::GrantErased { grant: grant(), at: day(4) }, report]).row;
+        assert_eq!(row.reported.is_some(), is_lost_share, "{purpose}");
+    }
 }

@@ -45,7 +45,7 @@ note_kinds! {
     GapDraft = "draft",
     /// The reasons of a review.
     ReviewReasons = "review_reasons",
-    /// A person has dismissed or reopened a gap. The document is a [`super::GapNote`].
+    /// A person has dismissed or reopened a gap. The document is a `GapNote`.
     Gap = "gap",
     /// The entry that a draft is meant to amend.
     Amends = "amends",

@@ -21,7 +21,8 @@ const DUE: &str = "SELECT f.record AS record
     WHERE (i.level IS NOT NULL OR i.unsure = 1)
     AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
     AND (r.state = 'withdrawn' OR r.recalled_at IS NOT NULL OR (i.level IS NULL AND i.replaced_level IS NOT NULL)
-         OR EXISTS (SELECT 1 FROM share b WHERE b.party = i.party AND b.record = i.record AND b.decision = 'taken_back'))
+         OR EXISTS (SELECT 1 FROM share b
+                    WHERE b.party = i.party AND b.record = i.record AND b.decision = 'taken_back'))
     UNION SELECT record FROM share WHERE party = $1 AND decision = 'taken_back' AND blind = 1
     ORDER BY record LIMIT $2";
 

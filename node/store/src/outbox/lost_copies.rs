@@ -14,7 +14,8 @@ use crate::shares::{self, table::pair_of};
 use crate::sql::{query, select_in};
 
 /// The reported copies of lost versions that no later item has replaced or retracted.
-const HELD: &str = "SELECT c.record, c.party FROM share c JOIN record r ON r.id = c.record AND r.version <> c.reported_version
+const HELD: &str = "SELECT c.record, c.party
+    FROM share c JOIN record r ON r.id = c.record AND r.version <> c.reported_version
     JOIN outbox_item i ON i.record = c.record AND i.party || '' = c.party AND i.version = c.reported_version
     WHERE NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
     AND c.record IN ";

@@ -17,6 +17,7 @@ use crate::records::rows::{self, Doubt};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
 use crate::records::{Records, insert, lost_version};
 use crate::seal::Sealer;
+use crate::shares::Pair;
 use crate::shares::table::pair_of;
 use crate::sql::query;
 use crate::{columns, shares, taken_back};
@@ -116,18 +117,7 @@ impl Records {
                     let mut events = Vec::new();
                     for share in &shares {
                         mark_as_shared(c, &sealer, &erasures, share).await?;
-                        events.extend(share.pairs().into_iter().map(|pair| {
-                            let after_annulment = annulled.get(&pair.0).cloned();
-                            (
-                                pair,
-                                ShareEvent::Share {
-                                    terms: share.terms.clone(),
-                                    at: share.at,
-                                    approval,
-                                    after_annulment,
-                                },
-                            )
-                        }));
+                        events.extend(events_of(share, &annulled, approval, &erasures));
                     }
                     let applied = shares::apply(c, &sealer, events).await?;
                     if let Some(&(pair, kind)) = applied.refused.first() {
@@ -139,6 +129,23 @@ impl Records {
             .await;
         self.notified(result)
     }
+}
+
+fn events_of(
+    share: &NewShare,
+    annulled: &BTreeMap<RecordId, EntryId>,
+    approval: Option<u64>,
+    erasures: &Erasures,
+) -> Vec<(Pair, ShareEvent)> {
+    let last_lines = erasures.last_lines();
+    let event = |pair @ (record, _): Pair| ShareEvent::Share {
+        terms: share.terms.clone(),
+        at: share.at,
+        approval,
+        after_annulment: annulled.get(&record).cloned(),
+        last_line: last_lines.get(&pair).copied(),
+    };
+    share.pairs().into_iter().map(|pair| (pair, event(pair))).collect()
 }
 
 /// A record that already exists with the same content was stored by the same decision before.

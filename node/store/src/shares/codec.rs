@@ -31,7 +31,8 @@ pub(super) type Secrets = [Option<Vec<u8>>; 4];
 /// The columns in the order of [`values`].
 pub(super) const INSERT: &str = "INSERT INTO share (record, party, decision, at, newest_approval, ends_at, onward,
     renewed_until, lost_take_back, cap_number, cap_level, before_expulsion, blind, is_paused, reported_version,
-    reported_ends_at, reported_granted, is_ended_by_policy, is_extended, purpose, after_annulment, reported_purpose, kept)";
+    reported_ends_at, reported_granted, is_ended_by_policy, is_extended, purpose, after_annulment,
+    reported_purpose, kept)";
 
 /// Stands for kept terms that cannot be read. They count as reported, so that the end of a share does not replace them.
 pub(super) const UNREADABLE_TERMS: EndedTerms = EndedTerms {
@@ -41,6 +42,7 @@ pub(super) const UNREADABLE_TERMS: EndedTerms = EndedTerms {
     has_purpose: None,
     grant: None,
     reported: Some(Timestamp::MAX),
+    erased_grant: None,
 };
 
 /// Reads a row. `secrets` are its opened values, and an empty one stands for a value that does not open.

@@ -147,7 +147,8 @@ async fn with_old_notes(test: TestStore, notes: Vec<(&'static str, String, &str)
     };
     test.store.judgements().add(notes.into_iter().map(note).collect(), None).await.unwrap();
     test.tamper(
-        "UPDATE judgement SET kind = CASE kind WHEN 'match' THEN 'last_terms' WHEN 'scope' THEN 'share_cap' ELSE 'shared_again' END;
+        "UPDATE judgement
+         SET kind = CASE kind WHEN 'match' THEN 'last_terms' WHEN 'scope' THEN 'share_cap' ELSE 'shared_again' END;
          INSERT INTO store_note (name, value) VALUES ('shares_to_complete', '')",
     )
     .await;

@@ -25,7 +25,13 @@ fn granted() -> StoredShare {
 }
 
 fn share(terms: StoredShare) -> ShareEvent {
-    ShareEvent::Share { terms, at: at(2), approval: None, after_annulment: "CW-2026-0001".parse().ok() }
+    ShareEvent::Share {
+        terms,
+        at: at(2),
+        approval: None,
+        after_annulment: "CW-2026-0001".parse().ok(),
+        last_line: None,
+    }
 }
 
 async fn happen(store: &NationalStore, event: ShareEvent) {

@@ -99,7 +99,8 @@ pub(super) struct Party {
     since: [Number; RECORDS],
     /// It has reported a lost version, and nobody has decided on that.
     has_lost_version: [bool; RECORDS],
-    /// It has reported the present version, for which the store had no share or a shorter one, and nobody has decided on that.
+    /// It has reported the present version, for which the store had no share or a shorter one, and nobody has
+    /// decided on that.
     has_lost_share: [bool; RECORDS],
     /// That lost share is an extension of one that the store has.
     #[serde(default)]
@@ -237,7 +238,14 @@ impl Model {
     }
 
     fn share(&mut self, (record, party): Pair, terms: Terms) {
+        let last_line = self
+            .erasures
+            .iter()
+            .rfind(|line| matches!(line, Erasure::TakenBack(of) | Erasure::Renewed(of, _) if *of == (record, party)));
+        let outlasts_line =
+            matches!(last_line, Some(Erasure::Renewed(_, old)) if old.grant == terms.grant && terms.loosen(*old));
         let stored = &mut self.store.records[record];
+        let extends_renewal = outlasts_line && stored.shares[party].is_some();
         stored.was_shared = true;
         stored.shares[party] = Some(Share {
             terms,
@@ -247,7 +255,7 @@ impl Model {
             restored: Restored::No,
             renewed_until: None,
         });
-        if stored.taken_back[party].take().is_some() {
+        if stored.taken_back[party].take().is_some() || extends_renewal {
             self.erasures.push(Erasure::Renewed((record, party), terms));
         }
         self.parties[party].has_lost_version[record] = false;

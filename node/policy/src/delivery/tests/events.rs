@@ -116,7 +116,7 @@ impl Event {
         let at = world.time_of_decision();
         let share = |terms: Terms| {
             let after_annulment = world.has_annulment.then(|| ANNULLED_ENTRY.clone());
-            ShareEvent::Share { terms: terms.stored(), at, approval: None, after_annulment }
+            ShareEvent::Share { terms: terms.stored(), at, approval: None, after_annulment, last_line: None }
         };
         let event = match (self, preview.cap) {
             (Self::Share, _) => share(Terms::Plain),

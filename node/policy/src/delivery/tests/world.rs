@@ -1,7 +1,8 @@
 //! One piece of evidence with a provider's condition, its originator's node and one party, reduced to what matters.
 //!
-//! The node has only its [`ShareRow`], which changes by [`next`], and does what the sender of pages does with the answer
-//! of [`deliver`]. All else is what people have decided and what the party really has. The rules speak of that.
+//! The node has only its [`ShareRow`], which changes by [`next`], and does what the sender of pages does with the
+//! answer of [`deliver`]. All else is what people have decided and what the party really has.
+//! The rules speak of that.
 
 use std::cell::RefCell;
 use std::cmp::Ordering;
