@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::policy_preview::{GainedRecords, PolicyPreview};
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, counted};
 use comity_offline::member_codes::joined;
 use comity_offline::page::Page;
@@ -49,11 +49,11 @@ pub(crate) fn show_gained(page: &mut Page, gained: &GainedRecords) {
 }
 
 /// How much of a record a partner sees.
-pub(crate) fn seen(record: RecordId, sees: Action) -> String {
+pub(crate) fn seen(record: RecordId, sees: ReleaseLevel) -> String {
     match sees {
-        Action::Discover => format!("that {record} exists, and its marking"),
-        Action::Read => format!("{record} without its sources"),
-        Action::ReadSources => format!("{record} with its sources"),
+        ReleaseLevel::Discover => format!("that {record} exists, and its marking"),
+        ReleaseLevel::Read => format!("{record} without its sources"),
+        ReleaseLevel::ReadSources => format!("{record} with its sources"),
     }
 }
 

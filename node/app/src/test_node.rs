@@ -15,7 +15,7 @@ use comity_core::clearance::People;
 use comity_core::document::Document;
 use comity_core::list::EntryId;
 use comity_core::marking::equivalence::Equivalences;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::testing::{Federation, member, roster_member};
 use comity_core::view::{Change, PageItem, SealedItem, Terms, Views};
 use comity_core::{RecordId, RecordKind, SpiffeId, Tier, VersionId};
@@ -269,7 +269,7 @@ fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>
     let kinds = [RecordKind::Inquiry, RecordKind::DelistingRequest, RecordKind::DelistingRefusal];
     let document = kinds.into_iter().find_map(|kind| read(kind).ok()).unwrap_or_else(|| read(record.kind()).unwrap());
     let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
-    Change::Upsert(views.up_to(View::Read, document.marking(), terms, document.links().to_vec()))
+    Change::Upsert(views.up_to(ReleaseLevel::Read, document.marking(), terms, document.links().to_vec()))
 }
 
 pub(crate) fn person(role: &str, name: &str) -> SpiffeId {

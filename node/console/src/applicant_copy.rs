@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{ApplicantCopy, ExportedRecord, ExportedVersion};
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 
 use crate::language::{Language, capitalised};
 use crate::parts::{Fact, facts_of};
@@ -96,9 +96,9 @@ fn facts(language: Language, version: &ExportedVersion, is_tabled: bool) -> Vec<
     let words = Words::of(language);
     let sent = version.sent.iter().map(|(party, view, at)| {
         let text = match view {
-            Action::Discover => words.discover,
-            Action::Read => words.read,
-            Action::ReadSources => words.read_sources,
+            ReleaseLevel::Discover => words.discover,
+            ReleaseLevel::Read => words.read,
+            ReleaseLevel::ReadSources => words.read_sources,
         };
         fill(text, &[language.member(party.as_str()), &language.time(*at)])
     });
@@ -119,7 +119,7 @@ mod tests {
     #[test]
     fn the_file_has_its_marking_its_warning_the_receivers_and_texts_as_text() {
         let document = json!({"title": "<script>alert(1)</script>"});
-        let sent = vec![(member("DE"), Action::Read, None)];
+        let sent = vec![(member("DE"), ReleaseLevel::Read, None)];
         let versions = vec![ExportedVersion { written: None, banner: "RESTRICTED".into(), document, sent }];
         let id = proposal_id(member("FR"), 1);
         let record = ExportedRecord { id, kind: RecordKind::Proposal, versions, is_tabled: false, authorities: vec![] };

@@ -2,7 +2,7 @@
 
 use crate::member::MemberId;
 use crate::record::VersionId;
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 
 /// A copy that a party has, or may have. While a change is on its way, a party can be the holder of two.
@@ -13,7 +13,7 @@ pub struct Holder {
     /// Whether this node's store has lost that version.
     pub is_lost_version: bool,
     /// How much of it was sent.
-    pub view: Action,
+    pub view: ReleaseLevel,
     /// When it was sent.
     pub since: Timestamp,
     pub state: HolderState,

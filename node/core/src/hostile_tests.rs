@@ -16,7 +16,7 @@ use crate::list::{Choice, ListState, PublicText, Submission, check_accepted};
 use crate::merkle;
 use crate::proposal::{Proposal, PublicPart};
 use crate::record::{RecordId, RecordKind, VersionId};
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
 use crate::view::{Change, PAGE_TYPE, PageItem, PageStatement, SealedItem, Views, verify_page};
 
@@ -230,7 +230,7 @@ proptest! {
         let proposal = Proposal::from_json(PROPOSAL.as_bytes()).unwrap();
         let document = crate::document::Document::Proposal(Box::new(proposal));
         let views = Views::of(record, VersionId::new([2; 16]), &document, [Hex32([3; 32]), Hex32([4; 32])]);
-        let items = [Change::Upsert(views.up_to(Action::ReadSources, document.marking(), None, Vec::new())), Change::Retract];
+        let items = [Change::Upsert(views.up_to(ReleaseLevel::ReadSources, document.marking(), None, Vec::new())), Change::Retract];
         let mut sealed: Vec<SealedItem> = items
             .into_iter()
             .zip([first, first.wrapping_add(1)])

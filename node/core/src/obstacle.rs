@@ -9,7 +9,7 @@ use crate::marking::Tier;
 use crate::member::MemberId;
 use crate::no_access::{NoAccess, PAUSED};
 use crate::record::RecordId;
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {
@@ -51,12 +51,12 @@ crate::code::codes! {
         #[error("there is no policy for {party}: write one and put it into force")]
         NoPolicy = "NO_POLICY" { party: MemberId },
         #[error("`{policy}` cannot be evaluated, which denies {}: correct it", join(actions, "and"))]
-        PolicyError = "POLICY_ERROR" { policy: String, actions: Vec<Action> },
+        PolicyError = "POLICY_ERROR" { policy: String, actions: Vec<ReleaseLevel> },
         #[error("{}", forbidden(policy, actions))]
-        Forbidden = "FORBIDDEN" { policy: String, actions: Vec<Action> },
+        Forbidden = "FORBIDDEN" { policy: String, actions: Vec<ReleaseLevel> },
         /// `near` has the first permits that almost apply, and `more` counts the others.
         #[error("no policy permits {}: {}", join(actions, "or"), near_permits(near, more))]
-        NotPermitted = "NOT_PERMITTED" { actions: Vec<Action>, near: Vec<NearPermit>, more: usize },
+        NotPermitted = "NOT_PERMITTED" { actions: Vec<ReleaseLevel>, near: Vec<NearPermit>, more: usize },
         #[error("it could not be decided, which denies it")]
         Undecided = "UNDECIDED",
         /// A policy that waits for approval would deny what the partner has now.
@@ -86,8 +86,8 @@ impl fmt::Display for NearPermit {
     }
 }
 
-fn forbidden(policy: &str, actions: &[Action]) -> String {
-    match actions == Action::ALL {
+fn forbidden(policy: &str, actions: &[ReleaseLevel]) -> String {
+    match actions == ReleaseLevel::ALL {
         true => format!("forbidden by `{policy}`"),
         false => format!("`{policy}` forbids {}", join(actions, "and")),
     }
@@ -102,7 +102,7 @@ fn near_permits(near: &[NearPermit], more: &usize) -> String {
     near.iter().map(ToString::to_string).chain(more).collect::<Vec<_>>().join("; ")
 }
 
-fn join(actions: &[Action], word: &str) -> String {
+fn join(actions: &[ReleaseLevel], word: &str) -> String {
     let names: Vec<&str> = actions.iter().map(|action| action.as_str()).collect();
     match names.split_last() {
         Some((last, [])) => (*last).to_owned(),

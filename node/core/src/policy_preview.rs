@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical::Hex32;
 use crate::member::MemberId;
 use crate::record::RecordId;
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -38,6 +38,6 @@ pub struct GainedRecords {
 #[serde(deny_unknown_fields)]
 pub struct GainedRecord {
     pub record: RecordId,
-    pub sees: Action,
+    pub sees: ReleaseLevel,
     pub parties: Vec<MemberId>,
 }

@@ -8,7 +8,7 @@ use crate::code::{Code as _, RawCode};
 use crate::member::MemberId;
 use crate::obstacle::Obstacle;
 use crate::record::RecordId;
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -16,7 +16,7 @@ pub struct Reached {
     pub party: MemberId,
     pub record: RecordId,
     /// `None` if it sees nothing.
-    pub sees: Option<Action>,
+    pub sees: Option<ReleaseLevel>,
     /// Why it sees nothing, in English.
     #[serde(default)]
     pub missing: Vec<String>,
@@ -29,7 +29,7 @@ pub struct Reached {
 }
 
 impl Reached {
-    pub fn new(party: MemberId, record: RecordId, sees: Option<Action>, missing: &[Obstacle]) -> Self {
+    pub fn new(party: MemberId, record: RecordId, sees: Option<ReleaseLevel>, missing: &[Obstacle]) -> Self {
         let missing_codes = missing.iter().map(Obstacle::to_raw).collect();
         let missing = missing.iter().map(ToString::to_string).collect();
         Self { party, record, sees, missing, missing_codes, widens: None }

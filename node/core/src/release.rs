@@ -11,7 +11,7 @@ use crate::timestamp::Timestamp;
 /// How much of a record a party may have. Each level adds a document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Action {
+pub enum ReleaseLevel {
     /// That the record exists: its id, kind and marking, but no title.
     Discover,
     /// The content, without what reveals sources.
@@ -20,7 +20,7 @@ pub enum Action {
     ReadSources,
 }
 
-impl Action {
+impl ReleaseLevel {
     /// The lowest level first.
     pub const ALL: [Self; 3] = [Self::Discover, Self::Read, Self::ReadSources];
 

@@ -1,7 +1,7 @@
 //! Sorts policies by the actions in their scope, so that Cedar does not evaluate those that are about another action.
 
 use cedar_policy::{ActionConstraint, EntityUid, Policy, PolicySet};
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 
 /// For each action, the policies that can apply to it. Cedar checks the scope of a policy before its conditions, so a policy for another
 /// action neither applies nor fails.
@@ -18,9 +18,9 @@ impl ByAction {
         for policy in policies {
             let scope = policy.action_constraint();
             let sets = [
-                (Action::Discover, &mut sorted.discover),
-                (Action::Read, &mut sorted.read),
-                (Action::ReadSources, &mut sorted.read_sources),
+                (ReleaseLevel::Discover, &mut sorted.discover),
+                (ReleaseLevel::Read, &mut sorted.read),
+                (ReleaseLevel::ReadSources, &mut sorted.read_sources),
             ];
             for (action, set) in sets {
                 // INVARIANT: all ids come from one set, so they are different. If two were equal, nothing would be permitted.
@@ -32,17 +32,17 @@ impl ByAction {
         sorted
     }
 
-    pub(crate) fn on(&self, action: Action) -> &PolicySet {
+    pub(crate) fn on(&self, action: ReleaseLevel) -> &PolicySet {
         match action {
-            Action::Discover => &self.discover,
-            Action::Read => &self.read,
-            Action::ReadSources => &self.read_sources,
+            ReleaseLevel::Discover => &self.discover,
+            ReleaseLevel::Read => &self.read,
+            ReleaseLevel::ReadSources => &self.read_sources,
         }
     }
 }
 
 /// The schema has no groups of actions, so `in` means one of those named.
-fn includes(scope: &ActionConstraint, action: Action) -> bool {
+fn includes(scope: &ActionConstraint, action: ReleaseLevel) -> bool {
     let names_it = |uid: &EntityUid| uid.id().unescaped() == action.as_str();
     match scope {
         ActionConstraint::Any => true,
@@ -67,7 +67,7 @@ mod tests {
             .parse()
             .unwrap();
         let sorted = ByAction::new(all.policies());
-        let ids = Action::ALL.map(|action| {
+        let ids = ReleaseLevel::ALL.map(|action| {
             let mut ids: Vec<String> = sorted.on(action).policies().map(|policy| policy.id().to_string()).collect();
             ids.sort();
             ids.join(" ")
@@ -79,6 +79,6 @@ mod tests {
     fn the_schema_has_no_groups_of_actions() {
         let schema = &model().unwrap().schema;
         assert_eq!(schema.action_groups().count(), 0);
-        assert_eq!(schema.actions().count(), Action::ALL.len());
+        assert_eq!(schema.actions().count(), ReleaseLevel::ALL.len());
     }
 }

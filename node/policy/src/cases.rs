@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use comity_core::marking::{Caveat, Compartment, Handling};
-use comity_core::release::{Action, Party, RecordHeader, Share};
+use comity_core::release::{Party, RecordHeader, ReleaseLevel, Share};
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, Tier, Timestamp, Violations, canonical};
 use serde::Deserialize;
 
@@ -85,7 +85,7 @@ pub struct CaseOutcome {
     pub name: String,
     pub party: MemberId,
     /// The action that was expected. `None` for nothing.
-    pub expected: Option<Action>,
+    pub expected: Option<ReleaseLevel>,
     /// The expected reasons, sorted, if the case names any.
     pub expected_because: Option<Vec<String>>,
     /// The decision. `None` if the party is unknown.
@@ -209,9 +209,9 @@ impl Case {
         let found = party.map(|party| policies.level(own, &party, &header, share.as_ref(), at));
         let expected = match self.expect {
             Expected::Nothing => None,
-            Expected::Discover => Some(Action::Discover),
-            Expected::Read => Some(Action::Read),
-            Expected::ReadSources => Some(Action::ReadSources),
+            Expected::Discover => Some(ReleaseLevel::Discover),
+            Expected::Read => Some(ReleaseLevel::Read),
+            Expected::ReadSources => Some(ReleaseLevel::ReadSources),
         };
         let expected_because: Option<Vec<String>> = self.because.as_ref().map(|ids| ids.iter().cloned().collect());
         let passed = found.as_ref().is_some_and(|found| {
@@ -223,8 +223,8 @@ impl Case {
 
 impl CaseOutcome {
     /// The name of a level in a document of cases: `nothing`, `discover`, `read` or `read_sources`.
-    pub fn word(level: Option<Action>) -> &'static str {
-        level.map_or("nothing", Action::as_str)
+    pub fn word(level: Option<ReleaseLevel>) -> &'static str {
+        level.map_or("nothing", ReleaseLevel::as_str)
     }
 }
 

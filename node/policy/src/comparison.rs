@@ -1,7 +1,7 @@
 //! What a party gains and loses of one record by a new policy or a share: [`deliver`] now, and whenever a rule ends.
 
 use comity_core::Timestamp;
-use comity_core::release::{Action, PartyStatus};
+use comity_core::release::{PartyStatus, ReleaseLevel};
 
 use crate::delivery::{Cap, Delivery, Holding, Loss, Permission, Situation, deliver};
 
@@ -30,8 +30,8 @@ pub struct Change {
     pub at: Timestamp,
     pub when: When,
     /// For a gain, what the party would have under the policy in force. For a loss, what it has of that.
-    pub before: Option<Action>,
-    pub after: Option<Action>,
+    pub before: Option<ReleaseLevel>,
+    pub after: Option<ReleaseLevel>,
 }
 
 /// All that a new policy changes of one record.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use cedar_policy::{Authorizer, Response};
 use comity_core::no_access::NoAccess;
-use comity_core::release::{Action, HardRule, Party, PartyStatus, RecordHeader, Share, hard_rules};
+use comity_core::release::{HardRule, Party, PartyStatus, RecordHeader, ReleaseLevel, Share, hard_rules};
 use comity_core::{MemberId, Timestamp};
 
 pub(crate) use memory::{Answer, Verdict};
@@ -45,7 +45,7 @@ impl Decision {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Level {
     /// The highest action that is allowed together with all lower ones. `None` if the party must not learn that the record exists.
-    pub action: Option<Action>,
+    pub action: Option<ReleaseLevel>,
     /// The reasons for that action or, if nothing is allowed, for refusing `discover`. As in [`Decision::because`].
     pub because: Vec<String>,
     /// As in [`Decision::until`].
@@ -119,7 +119,7 @@ impl Policies {
         &self,
         own: MemberId,
         party: &Party,
-        action: Action,
+        action: ReleaseLevel,
         header: &RecordHeader,
         share: Option<&Share>,
         at: Timestamp,
@@ -148,8 +148,8 @@ impl Policies {
             Ok(answer) => answer,
             Err(refusal) => return Level { action: None, because: vec![refusal.to_owned()], until },
         };
-        let allowed = Action::ALL.into_iter().take_while(|action| answer.on(*action).allow).last();
-        let because = answer.on(allowed.unwrap_or(Action::Discover)).because.clone();
+        let allowed = ReleaseLevel::ALL.into_iter().take_while(|action| answer.on(*action).allow).last();
+        let because = answer.on(allowed.unwrap_or(ReleaseLevel::Discover)).because.clone();
         Level { action: allowed, because, until }
     }
 
@@ -224,9 +224,9 @@ pub(crate) fn answer(
         Ok(verdict(&Authorizer::new().is_authorized(&request, policies.on(action), &entities)))
     };
     Ok(Answer {
-        discover: verdict(Action::Discover)?,
-        read: verdict(Action::Read)?,
-        read_sources: verdict(Action::ReadSources)?,
+        discover: verdict(ReleaseLevel::Discover)?,
+        read: verdict(ReleaseLevel::Read)?,
+        read_sources: verdict(ReleaseLevel::ReadSources)?,
     })
 }
 

@@ -2,12 +2,12 @@
 
 use comity_core::list::EntryId;
 use comity_core::no_access::NoAccess;
-use comity_core::release::{Action, PartyStatus, Share};
+use comity_core::release::{PartyStatus, ReleaseLevel, Share};
 use comity_core::share_row::{ReportedCopy, ShareRow};
 use comity_core::{Timestamp, VersionId};
 
 /// What the hard rules and the policy allow an active party, or why they allow nothing.
-pub type Permission = Result<Action, NoAccess>;
+pub type Permission = Result<ReleaseLevel, NoAccess>;
 
 /// All that decides between one record and one party, except the policy and the time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub struct Pauses {
 
 /// The most that a party could have before a wider policy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cap(pub Option<Action>);
+pub struct Cap(pub Option<ReleaseLevel>);
 
 /// What a party has of a record once it has every item that was numbered for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub enum Holding {
     /// Its last item was turned into a retraction. If it had stored that item as a copy, it still has it.
     Retracted,
     /// This view was sent before a loss of this node's store, and the party has not yet said what it has.
-    Unconfirmed(Action),
+    Unconfirmed(ReleaseLevel),
     Copy(HeldCopy),
     /// The party has proven to have a copy whose version or share this node's store has lost.
     Lost(LostCopy),
@@ -75,7 +75,7 @@ pub enum Loss {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LostCopy {
     pub loss: Loss,
-    pub view: Action,
+    pub view: ReleaseLevel,
     /// The terms on which the copy was sent.
     pub terms: Share,
     /// Whether the file of erasures says that this version was replaced or withdrawn in its turn.
@@ -85,7 +85,7 @@ pub struct LostCopy {
 /// A copy that was sent to a party, or that the party has proven to have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HeldCopy {
-    pub view: Action,
+    pub view: ReleaseLevel,
     pub is_present_version: bool,
     /// Whether the terms of the share are known to be no looser than those of the copy.
     pub has_terms_of_share: bool,
@@ -100,7 +100,7 @@ pub struct HeldCopy {
 pub enum Delivery {
     /// It gets this view of the present version, unless it has just that. `pause` is why that is less than the policy
     /// allows.
-    Send { view: Action, terms: Share, pause: Option<NoAccess> },
+    Send { view: ReleaseLevel, terms: Share, pause: Option<NoAccess> },
     /// It keeps what it has, which may be nothing, and gets nothing new.
     Keep(NoAccess),
     /// It gets nothing, and loses what it has.
@@ -228,7 +228,7 @@ impl Situation {
     }
 
     /// How much the party has of any version.
-    pub fn held_view(&self) -> Option<Action> {
+    pub fn held_view(&self) -> Option<ReleaseLevel> {
         match self.holds {
             Holding::Copy(copy) if !copy.is_refused => Some(copy.view),
             Holding::Unconfirmed(view) | Holding::Lost(LostCopy { view, .. }) => Some(view),
@@ -291,7 +291,7 @@ impl Situation {
     ///
     /// INVARIANT: a share from before an annulment or an expulsion gives no more than the party has of the present
     /// version, and no other terms, which may allow its use in court.
-    fn limit(&self) -> Option<(Option<Action>, NoAccess)> {
+    fn limit(&self) -> Option<(Option<ReleaseLevel>, NoAccess)> {
         let has = match self.holds {
             Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
             // Its other terms may be from a lost grant after the annulment, and the restore's pause sends none.
@@ -371,7 +371,7 @@ impl LostCopy {
 
 impl Delivery {
     /// The view that is sent.
-    pub fn view(self) -> Option<Action> {
+    pub fn view(self) -> Option<ReleaseLevel> {
         match self {
             Self::Send { view, .. } => Some(view),
             Self::Keep(_) | Self::Nothing(_) => None,

@@ -5,7 +5,7 @@ mod missing;
 mod parts;
 
 use cedar_policy::Effect;
-use comity_core::release::{Action, HardRule, Party, RecordHeader, Share};
+use comity_core::release::{HardRule, Party, RecordHeader, ReleaseLevel, Share};
 use comity_core::{MemberId, Timestamp};
 
 pub use self::explanation::{ActionState, Condition, Conjunct, Explanation, PolicyState, RuleState};
@@ -35,7 +35,7 @@ impl Policies {
             .iter()
             .map(|entry| (entry, Parts::of(&entry.policy)))
             .collect();
-        let actions = Action::ALL.map(|action| ActionState {
+        let actions = ReleaseLevel::ALL.map(|action| ActionState {
             action,
             decision: self.decide(own, party, action, header, share, at),
             policies: states(&parts, party, action, header, onward, at),
@@ -55,7 +55,7 @@ impl Policies {
 fn states(
     parts: &[(&Entry, Option<Parts>)],
     party: &Party,
-    action: Action,
+    action: ReleaseLevel,
     header: &RecordHeader,
     onward: bool,
     at: Timestamp,

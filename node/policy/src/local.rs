@@ -1,7 +1,7 @@
 //! The decision for the node's own people.
 
 use comity_core::clearance::{Clearance, Lacking};
-use comity_core::release::{Action, HardRule, RecordHeader};
+use comity_core::release::{HardRule, RecordHeader, ReleaseLevel};
 use comity_core::{MemberId, Role, Timestamp};
 
 use crate::decide::Decision;
@@ -33,7 +33,7 @@ pub fn decide_local(
     own: MemberId,
     role: Role,
     clearance: &Clearance,
-    action: Action,
+    action: ReleaseLevel,
     header: &RecordHeader,
     held: Option<&Held>,
     at: Timestamp,
@@ -41,7 +41,7 @@ pub fn decide_local(
     let is_own = header.originator == own;
     let by_role = match role {
         Role::Operator | Role::Approver => true,
-        Role::Policy => is_own && action == Action::Discover,
+        Role::Policy => is_own && action == ReleaseLevel::Discover,
         Role::Auditor | Role::Admin | Role::Node => false,
     };
     if !by_role {
@@ -95,17 +95,17 @@ mod tests {
         let (own, copy) = (header("DE"), header("FR"));
         let (held, lost) = (Held { for_us: true, until: None }, Held { for_us: false, until: None });
         for role in Role::ALL {
-            for action in Action::ALL {
+            for action in ReleaseLevel::ALL {
                 let ask = |header, held| decide_local(de, role, &clearance, action, header, held, now()).allow;
                 let reads = matches!(role, Role::Operator | Role::Approver);
-                let tests = role == Role::Policy && action == Action::Discover;
+                let tests = role == Role::Policy && action == ReleaseLevel::Discover;
                 assert_eq!(ask(&own, None), reads || tests, "{role} own {action:?}");
                 assert_eq!(ask(&copy, Some(&held)), reads, "{role} copy {action:?}");
                 assert!(!ask(&copy, Some(&lost)), "{role} copy that is no longer for us");
                 assert!(!ask(&copy, None), "{role} copy of unknown terms");
             }
         }
-        let because = |role, held| decide_local(de, role, &clearance, Action::Read, &copy, held, now()).because;
+        let because = |role, held| decide_local(de, role, &clearance, ReleaseLevel::Read, &copy, held, now()).because;
         assert_eq!(because(Role::Operator, Some(&lost)), ["hard:not-releasable"]);
         assert_eq!(because(Role::Operator, None), ["hard:not-releasable"]);
         assert_eq!(because(Role::Operator, Some(&held)), ["local:operator"]);
@@ -121,7 +121,7 @@ mod tests {
             let mut record = header(originator);
             record.marking.compartments.insert("TIGER".parse().unwrap());
             let ask = |role, clearance: &Clearance, record: &RecordHeader| {
-                decide_local(de, role, clearance, Action::Discover, record, Some(&held), now())
+                decide_local(de, role, clearance, ReleaseLevel::Discover, record, Some(&held), now())
             };
             let full = cleared(Tier::Confidential, &["LION", "TIGER"]);
             let wording = RecordHeader { tier: Tier::Secret, ..record.clone() };
@@ -141,7 +141,7 @@ mod tests {
         let (de, copy, clearance) = (member("DE"), header("FR"), cleared(Tier::Secret, &[]));
         let ask = |until| {
             let held = Held { for_us: true, until: Timestamp::from_micros(until) };
-            decide_local(de, Role::Operator, &clearance, Action::Read, &copy, Some(&held), now())
+            decide_local(de, Role::Operator, &clearance, ReleaseLevel::Read, &copy, Some(&held), now())
         };
         assert_eq!((ask(1_001).allow, ask(1_001).until), (true, Timestamp::from_micros(1_001)));
         assert_eq!(ask(1_000), Decision::deny("hard:ended"));

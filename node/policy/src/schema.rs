@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use cedar_policy::{
     Context, Entities, Entity, EntityId, EntityTypeName, EntityUid, Request, RestrictedExpression, Schema,
 };
-use comity_core::release::{Action, Party, RecordHeader};
+use comity_core::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{MemberId, Tier};
 
 /// The schema for policies, in Cedar's syntax, with a comment for each attribute.
@@ -91,7 +91,7 @@ impl Model {
     }
 
     /// The question for Cedar. `None` if Cedar refuses it, which denies.
-    pub(crate) fn request(&self, party: &Party, action: Action, header: &RecordHeader) -> Option<Request> {
+    pub(crate) fn request(&self, party: &Party, action: ReleaseLevel, header: &RecordHeader) -> Option<Request> {
         let action = EntityUid::from_type_name_and_id(self.action.clone(), EntityId::new(action.as_str()));
         Request::new(self.party_uid(party.member), action, self.record_uid(header), Context::empty(), None).ok()
     }
@@ -153,7 +153,7 @@ mod tests {
             let header = RecordHeader { about: onward.then_some(id), ..RecordHeader::new(id, marking) };
             let entities = model.entities(&party, &header, onward).unwrap();
             Entities::from_entities(entities.iter().cloned(), Some(&model.schema)).unwrap();
-            for action in Action::ALL {
+            for action in ReleaseLevel::ALL {
                 let request = model.request(&party, action, &header).unwrap();
                 let uid = |uid: Option<&EntityUid>| uid.unwrap().clone();
                 let (principal, resource) = (uid(request.principal()), uid(request.resource()));

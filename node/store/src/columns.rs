@@ -5,7 +5,7 @@ use std::str::FromStr;
 use comity_core::Timestamp;
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::DocumentVersion;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 
 use crate::error::StoreError;
 use crate::sql::Row;
@@ -76,8 +76,8 @@ pub(crate) fn document<T: serde::de::DeserializeOwned>(bytes: &[u8], column: &'s
     canonical::from_slice(bytes).map_err(|_| StoreError::Corrupt { column })
 }
 
-pub(crate) fn action(text: &str, column: &'static str) -> Result<Action, StoreError> {
-    Action::ALL.into_iter().find(|action| action.as_str() == text).ok_or(StoreError::Corrupt { column })
+pub(crate) fn action(text: &str, column: &'static str) -> Result<ReleaseLevel, StoreError> {
+    ReleaseLevel::ALL.into_iter().find(|action| action.as_str() == text).ok_or(StoreError::Corrupt { column })
 }
 
 /// SQL integers are signed. No count here comes near their maximum.

@@ -1,5 +1,5 @@
 use comity_core::merkle::{self, MerkleLog};
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::view::{Change, Views};
 
 use super::*;
@@ -12,7 +12,7 @@ fn upsert(number: u64, of: u8, title: &str) -> PageItem {
     PageItem {
         number,
         record,
-        change: Change::Upsert(views.up_to(Action::Read, proposal(title).marking(), None, Vec::new())),
+        change: Change::Upsert(views.up_to(ReleaseLevel::Read, proposal(title).marking(), None, Vec::new())),
     }
 }
 

@@ -1,6 +1,6 @@
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{RecordKind, VersionId};
 
@@ -15,8 +15,9 @@ use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, rec
 /// Allows only what is shared. Returns what is released to the party: number, record, and whether the party may have it.
 async fn told(test: &TestStore, party: MemberId) -> Vec<(u64, RecordId, bool)> {
     let outbox = test.store.outbox();
-    let access =
-        |c: &Candidate| c.share.is_some().then_some(PartyAccess { level: Action::Read, shown: None, until: None });
+    let access = |c: &Candidate| {
+        c.share.is_some().then_some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None })
+    };
     let queued = outbox.pending(party, None, 100).await.unwrap();
     let decided =
         queued.iter().map(|c| Decided { record: c.record, ticket: c.ticket, version: c.version, access: access(c) });
@@ -26,7 +27,7 @@ async fn told(test: &TestStore, party: MemberId) -> Vec<(u64, RecordId, bool)> {
 
 /// Records that a party has in their first version. Their numbers are those in their ids.
 fn held_by(records: &[u8]) -> Vec<HeldRecord> {
-    let access = PartyAccess { level: Action::Read, shown: None, until: None };
+    let access = PartyAccess { level: ReleaseLevel::Read, shown: None, until: None };
     let held = |n: &u8| HeldRecord {
         record: record("FR", *n),
         number: u64::from(*n),

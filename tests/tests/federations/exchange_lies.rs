@@ -7,7 +7,7 @@ use comity_core::canonical::Hex32;
 use comity_core::document::Document;
 use comity_core::dsse::Envelope;
 use comity_core::recall::{RecallStatement, sign_recall};
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page, verify_receipt};
 use comity_core::{MemberId, RecordId, RecordKind, Role, VersionId, merkle};
 use comity_demo::federation::Federation;
@@ -58,7 +58,7 @@ impl FakeSender {
         let document = Document::from_json(RecordKind::Incident, document.to_string().as_bytes()).unwrap();
         let salts = [Hex32(self.random.bytes()), Hex32(self.random.bytes())];
         let views = Views::of(record, VersionId::new(self.random.bytes()), &document, salts);
-        let documents = views.up_to(Action::Read, document.marking(), None, Vec::new());
+        let documents = views.up_to(ReleaseLevel::Read, document.marking(), None, Vec::new());
         serde_json::to_value(PageItem { number, record, change: Change::Upsert(documents) }).unwrap()
     }
 

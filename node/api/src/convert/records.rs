@@ -9,7 +9,7 @@ use comity_core::document::Purpose;
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
 use comity_core::reached::Reached;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{Cause, MemberId, RecordKind, Timestamp};
 use comity_proto::v1;
@@ -76,7 +76,7 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
     v1::Reached {
         party: reached.party.to_string(),
         record: reached.record.to_string(),
-        sees: reached.sees.map_or("", Action::as_str).to_owned(),
+        sees: reached.sees.map_or("", ReleaseLevel::as_str).to_owned(),
         missing: reached.missing,
         missing_codes: reached.missing_codes.into_iter().map(raw_code).collect(),
     }

@@ -7,7 +7,7 @@ mod people;
 mod run;
 mod steps;
 
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use proptest::prelude::*;
 use proptest::test_runner::Config;
 
@@ -74,7 +74,7 @@ fn a_paused_copy_ends_with_its_share_and_with_its_own_terms() {
 fn a_party_that_has_lost_a_paused_copy_is_no_holder() {
     let paused = [Decide(Share(FIRST, Some(3))), Backup, Decide(Grant(FIRST, None)), RESTORE];
     run(&[&paused[..], &[PartyLosesStore(0)]].concat());
-    let wider = Policy { party: 0, policy: steps::Policy::always(Some(View::ReadSources)), is_hidden: false };
+    let wider = Policy { party: 0, policy: steps::Policy::always(Some(ReleaseLevel::ReadSources)), is_hidden: false };
     let suspended = [Decide(Share(FIRST, None)), SuspendOrReadmit(0), Decide(wider)];
     run(&[&suspended[..], &[Backup, RESTORE, SuspendOrReadmit(0), PartyLosesStore(0)]].concat());
 }

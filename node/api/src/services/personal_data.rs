@@ -7,7 +7,7 @@ use comity_core::access::Touched;
 use comity_core::action::Erasures;
 use comity_core::approval::ApprovalId;
 use comity_core::holdings::{Ended, NotSearched, inventory};
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::{FieldProblem, RecordId, canonical};
 use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
@@ -127,7 +127,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let first = if page_token.is_empty() { 0 } else { page_token.parse().map_err(|_| paging::unknown_token())? };
         let exported = self.node.recalls.export_record(&caller.peer.id, record, first, with_sources).await;
         let exported = exported.map_err(status::of)?;
-        let view = if with_sources { View::ReadSources } else { View::Read };
+        let view = if with_sources { ReleaseLevel::ReadSources } else { ReleaseLevel::Read };
         scope.touch_all(exported.versions.iter().map(|it| Touched::record(record, Some(it.version)).by(view.as_str())));
         Ok(Response::new(v1::ExportRecordResponse {
             kind: exported.kind.to_string(),

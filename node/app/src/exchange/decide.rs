@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::access::TAKEN_BACK;
 use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
-use comity_core::release::{Action as View, Party};
+use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, Holding, Level, Situation};
 use comity_store::outbox::Candidate;
@@ -36,10 +36,10 @@ impl Exchange {
             let (delivery, level) = self.policies.delivery(party, candidate, situation);
             Decision {
                 links: match delivery.view() {
-                    Some(View::Read | View::ReadSources) => {
+                    Some(ReleaseLevel::Read | ReleaseLevel::ReadSources) => {
                         candidate.links.iter().filter(|link| named(link)).cloned().collect()
                     }
-                    Some(View::Discover) | None => Vec::new(),
+                    Some(ReleaseLevel::Discover) | None => Vec::new(),
                 },
                 terms: delivery.view().and(candidate.share.as_ref()).and_then(terms_of),
                 delivery,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::access::Touched;
 use comity_core::canonical;
 use comity_core::no_access::NoAccess;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
 use comity_policy::{Delivery, HeldCopy, Holding};
@@ -181,13 +181,13 @@ fn keeps_terms(share: &StoredShare, copy: &HeldRecord) -> bool {
 /// The version and access that an item gave to a party; `None` for a retraction.
 fn held_copy(item: &PageItem, released_at: Timestamp) -> Option<HeldRecord> {
     let Change::Upsert(documents) = &item.change else { return None };
-    let (mut discover, mut links, mut level): (Option<DiscoverView>, _, _) = (None, Vec::new(), View::Discover);
+    let (mut discover, mut links, mut level): (Option<DiscoverView>, _, _) = (None, Vec::new(), ReleaseLevel::Discover);
     for document in documents {
         let text = document.text.as_bytes();
         match document.view {
             ViewName::Discover => discover = canonical::from_slice(text).ok(),
-            ViewName::Read => level = level.max(View::Read),
-            ViewName::ReadSources => level = level.max(View::ReadSources),
+            ViewName::Read => level = level.max(ReleaseLevel::Read),
+            ViewName::ReadSources => level = level.max(ReleaseLevel::ReadSources),
             ViewName::Links => links = canonical::from_slice::<LinksView>(text).ok()?.links,
         }
     }

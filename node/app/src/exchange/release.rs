@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use comity_core::access::{ExchangedPage, Touched};
 use comity_core::canonical::Hex32;
 use comity_core::no_access::NoAccess;
-use comity_core::release::{Action as View, Party, PartyStatus};
+use comity_core::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
 use comity_core::{MemberId, RecordId, merkle};
 use comity_policy::Delivery;
@@ -316,7 +316,7 @@ fn has_ended_whatever_the_policy(delivery: Delivery) -> bool {
     matches!(delivery, Delivery::Nothing(Withdrawn | NotReleasable | Expired | AboveCeiling))
 }
 
-fn upsert(views: Option<Views>, level: View, candidate: &Candidate, decision: Decision) -> (Change, Touched) {
+fn upsert(views: Option<Views>, level: ReleaseLevel, candidate: &Candidate, decision: Decision) -> (Change, Touched) {
     // INVARIANT: the version that was decided on is sent, even if the record has changed since.
     let Some(views) = views else {
         return (Change::Retract, retracted(candidate.record, vec!["overtaken".into()]));

@@ -5,7 +5,7 @@
 use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
-use comity_core::release::{Action as View, Party};
+use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_policy::{Delivery, Situation};
 use comity_store::markings::MarkedVersion;
@@ -87,6 +87,6 @@ impl Policies {
     }
 
     pub(crate) fn may_discover(&self, person: &SpiffeId, candidate: &Candidate) -> bool {
-        self.may_see(person, View::Discover, &self.candidate_header(candidate), None)
+        self.may_see(person, ReleaseLevel::Discover, &self.candidate_header(candidate), None)
     }
 }

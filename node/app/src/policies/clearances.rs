@@ -3,7 +3,7 @@
 use comity_core::access::Touched;
 use comity_core::clearance::{Clearance, People};
 use comity_core::reason::Reason;
-use comity_core::release::{Action as View, RecordHeader};
+use comity_core::release::{RecordHeader, ReleaseLevel};
 use comity_core::warning::Warning;
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
@@ -77,7 +77,13 @@ impl Policies {
         self.clearance(person).tier
     }
 
-    pub(crate) fn may_see(&self, person: &SpiffeId, view: View, header: &RecordHeader, held: Option<Held>) -> bool {
+    pub(crate) fn may_see(
+        &self,
+        person: &SpiffeId,
+        view: ReleaseLevel,
+        header: &RecordHeader,
+        held: Option<Held>,
+    ) -> bool {
         let clearance = self.clearance(person);
         let now = comity_system::now();
         let own = self.members.member();
@@ -87,7 +93,12 @@ impl Policies {
 
     /// Whether a person may know that one of this member's records exists, by the marking of one version.
     pub(crate) fn may_discover_version(&self, person: &SpiffeId, record: RecordId, version: &MarkedVersion) -> bool {
-        self.may_see(person, View::Discover, &self.header_of_version(record, &version.marking, version.since), None)
+        self.may_see(
+            person,
+            ReleaseLevel::Discover,
+            &self.header_of_version(record, &version.marking, version.since),
+            None,
+        )
     }
 
     /// The input of access decisions for a version of one of this member's records.

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::DocumentVersion;
-use comity_core::release::{Action as View, Party, RecordHeader};
+use comity_core::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
     Comparison, Delivery, Explanation, Holding, Level, Permission, Policies as PolicySet, Situation, Step, compare,
@@ -59,7 +59,7 @@ impl Policies {
         party: &Party,
         candidate: &Candidate,
         mut situation: Situation,
-    ) -> BTreeMap<View, Timestamp> {
+    ) -> BTreeMap<ReleaseLevel, Timestamp> {
         let in_force = self.in_force.load();
         let header = self.candidate_header(candidate);
         let terms = situation.terms();
@@ -71,7 +71,7 @@ impl Policies {
             let delivery = deliver(&situation, self.permission(&in_force, party, candidate, &situation, at).0, at);
             situation = situation.after(delivery);
             let mut is_with_lower_ones = true;
-            for action in View::ALL {
+            for action in ReleaseLevel::ALL {
                 let by_rules = in_force.decide(self.members.member(), party, action, &header, terms.as_ref(), at).allow;
                 is_with_lower_ones &= by_rules;
                 let answer = if is_with_lower_ones { Some(action) <= delivery.view() } else { by_rules };

@@ -4,7 +4,7 @@ use comity_core::approval::Attention;
 use comity_core::conditions::ConditionChange;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
@@ -113,7 +113,7 @@ async fn the_approver_of_a_share_sees_what_a_readmission_would_release() {
     let view = node.approvals.approval(&approver(), &id).await.unwrap();
     assert_eq!(view.warnings.cautions, [later(None, 1, 0)]);
     let details = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details;
-    assert_eq!(details.reaches[0].sees, Some(View::Read));
+    assert_eq!(details.reaches[0].sees, Some(ReleaseLevel::Read));
 }
 
 #[tokio::test]

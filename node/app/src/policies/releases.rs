@@ -8,7 +8,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
 use comity_core::reason::Reason;
-use comity_core::release::{Action as View, Party, PartyStatus, Share};
+use comity_core::release::{Party, PartyStatus, ReleaseLevel, Share};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, Explanation, Situation, deliver, gains_by_share};
 use comity_store::outbox::Candidate;
@@ -170,7 +170,7 @@ impl Policies {
             state.decision.until = ends.get(&state.action).copied();
         }
         // A pause is named even while the policy allows no more than it, because a wider policy would not help.
-        let at_best = deliver(&situation.as_if_active(), Ok(View::ReadSources), comity_system::now());
+        let at_best = deliver(&situation.as_if_active(), Ok(ReleaseLevel::ReadSources), comity_system::now());
         if let Some(obstacle) = self.obstacle_for(officer, &party, &candidate, at_best).await? {
             explained.missing.insert(0, obstacle);
         }

@@ -6,7 +6,7 @@ use comity_core::action::PolicyAction;
 use comity_core::approval::Attention;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
-use comity_core::release::{Action as View, Party, PartyStatus};
+use comity_core::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
     Cap, CaseOutcome, Cases, Change, Comparison, InvalidPolicy, PartnerPolicy, Policies as PolicySet, Situation, When,
@@ -47,9 +47,9 @@ pub struct Simulated {
     /// Its marking, as a banner line.
     pub banner: String,
     /// What the partner has of it, or would have, under the policy in force.
-    pub before: Option<View>,
+    pub before: Option<ReleaseLevel>,
     /// What it would have.
-    pub after: Option<View>,
+    pub after: Option<ReleaseLevel>,
     /// Which policies would decide.
     pub because: Vec<String>,
 }

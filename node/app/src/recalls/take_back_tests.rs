@@ -9,7 +9,7 @@ use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::holder::HolderState::{self, Acknowledged, Retracting, Sent};
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::view::{Change, PageItem, Terms};
@@ -310,7 +310,9 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     };
     let low = person("approver", "low");
     let all = ["discover", "read", "read_sources"];
-    for (actions, expected) in [(&all[..], View::Read), (&all[..1], View::Discover), (&all[..], View::Discover)] {
+    for (actions, expected) in
+        [(&all[..], ReleaseLevel::Read), (&all[..1], ReleaseLevel::Discover), (&all[..], ReleaseLevel::Discover)]
+    {
         let id = node.approvals.ask(ask_policy(&node, "DE", actions).await).await.unwrap().approval.id;
         assert_eq!(node.approvals.approval(&low, &id).await.unwrap().with_conditions().count(), 0);
         node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
@@ -326,10 +328,10 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     node.edit(other, &proposal("Another title")).await;
     node.approvals.decide(&approver(), &failing, Decided::Yes(None)).await.unwrap_err();
     node.store.outbox().enqueue(party, tape).await.unwrap();
-    assert_eq!(released().await, View::Discover);
+    assert_eq!(released().await, ReleaseLevel::Discover);
 
     share(&node, tape).await;
-    assert_eq!(released().await, View::ReadSources);
+    assert_eq!(released().await, ReleaseLevel::ReadSources);
 }
 
 #[tokio::test]
@@ -350,7 +352,7 @@ async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_re
 async fn taking_all_back_names_the_lost_records_that_stay() {
     let node = node().await;
     let party = member("DE");
-    let access = PartyAccess { level: View::Read, shown: None, until: None };
+    let access = PartyAccess { level: ReleaseLevel::Read, shown: None, until: None };
     let version = comity_core::VersionId::new([9; 16]);
     let lost = HeldRecord {
         record: proposal_id(member("FR"), 9),

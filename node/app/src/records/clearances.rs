@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::document::{Document, LinkTarget};
-use comity_core::release::{Action as View, RecordHeader};
+use comity_core::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_policy::Held;
 use comity_store::markings::MarkedVersion;
@@ -25,7 +25,7 @@ impl Records {
             ..header
         };
         let held = Held { for_us: copy.discover.is_for(self.members.member()), until: copy.discover.until() };
-        self.policies.may_see(person, View::Read, &header, Some(held))
+        self.policies.may_see(person, ReleaseLevel::Read, &header, Some(held))
     }
 
     pub(crate) fn may_see_own(&self, person: &SpiffeId, row: &StoredRecord) -> bool {
@@ -39,7 +39,12 @@ impl Records {
         marking: &Marking,
         since: Timestamp,
     ) -> bool {
-        self.policies.may_see(person, View::ReadSources, &self.policies.header_of_version(id, marking, since), None)
+        self.policies.may_see(
+            person,
+            ReleaseLevel::ReadSources,
+            &self.policies.header_of_version(id, marking, since),
+            None,
+        )
     }
 
     pub(crate) fn may_see_view(&self, person: &SpiffeId, record: &RecordView) -> bool {
@@ -173,6 +178,6 @@ impl Records {
     /// Whether a person may see and recall records whose marking is lost.
     pub(crate) fn may_see_lost(&self, person: &SpiffeId) -> bool {
         let any = RecordId::new(self.members.member(), RecordKind::Recall, [0; 10]);
-        self.policies.may_see(person, View::ReadSources, &RecordHeader::new(any, self.marking_of_lost()), None)
+        self.policies.may_see(person, ReleaseLevel::ReadSources, &RecordHeader::new(any, self.marking_of_lost()), None)
     }
 }

@@ -3,7 +3,7 @@
 use comity_core::approval::Attention;
 use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;
 use comity_core::{RecordId, Timestamp};
@@ -125,7 +125,7 @@ async fn an_edit_a_taking_back_a_withdrawal_and_a_policy_end_it_and_a_correction
 async fn a_copy_that_the_restored_policy_has_ended_stays_listed_until_people_decide() {
     let node = node().await;
     let record = node.draft().await.id;
-    let access = PartyAccess { level: View::ReadSources, shown: None, until: None };
+    let access = PartyAccess { level: ReleaseLevel::ReadSources, shown: None, until: None };
     let (mut germany, is_lost) = restore(&node, HeldRecord { access, ..copy_of(&node, record).await }).await;
     assert!(is_lost);
     node.approve(ask_policy(&node, "DE", &["discover", "read", "read_sources"]).await).await;

@@ -8,7 +8,7 @@ use comity_core::erasure::Remainder;
 use comity_core::holder::AfterRestore;
 use comity_core::obstacle::Obstacle;
 use comity_core::reason::Reason;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};
@@ -38,7 +38,7 @@ fn text() -> String {
 
 /// A copy of an unknown version that is sent just now.
 pub(super) fn later_copy(record: RecordId) -> HeldRecord {
-    let access = PartyAccess { level: View::Read, shown: None, until: None };
+    let access = PartyAccess { level: ReleaseLevel::Read, shown: None, until: None };
     let version = VersionId::new([9; 16]);
     HeldRecord { record, number: LOST_UP_TO, version, access, purpose: None, released_at: comity_system::now() }
 }

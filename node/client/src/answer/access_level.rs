@@ -1,6 +1,6 @@
 //! How much of a record a partner may see.
 
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 
 use crate::wire::states;
 
@@ -16,13 +16,13 @@ states! {
     }
 }
 
-impl From<Option<Action>> for AccessLevel {
-    fn from(action: Option<Action>) -> Self {
+impl From<Option<ReleaseLevel>> for AccessLevel {
+    fn from(action: Option<ReleaseLevel>) -> Self {
         match action {
             None => Self::Nothing,
-            Some(Action::Discover) => Self::Discover,
-            Some(Action::Read) => Self::Read,
-            Some(Action::ReadSources) => Self::ReadSources,
+            Some(ReleaseLevel::Discover) => Self::Discover,
+            Some(ReleaseLevel::Read) => Self::Read,
+            Some(ReleaseLevel::ReadSources) => Self::ReadSources,
         }
     }
 }
@@ -33,7 +33,7 @@ mod tests {
 
     #[test]
     fn each_level_has_the_word_of_its_action() {
-        for action in Action::ALL {
+        for action in ReleaseLevel::ALL {
             assert_eq!(AccessLevel::from_word(action.as_str()), AccessLevel::from(Some(action)));
         }
         assert_eq!(AccessLevel::from_word("read_everything"), AccessLevel::Unknown);

@@ -1,6 +1,6 @@
 //! What a member keeps of some records, for the person whom they are about.
 
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -40,7 +40,7 @@ pub struct ExportedVersion {
     pub banner: String,
     pub document: Value,
     /// Each party with the view that it was sent, and when.
-    pub sent: Vec<(MemberId, Action, Option<Timestamp>)>,
+    pub sent: Vec<(MemberId, ReleaseLevel, Option<Timestamp>)>,
 }
 
 impl ApplicantCopy {
@@ -89,7 +89,7 @@ impl ApplicantCopy {
 impl ExportedVersion {
     fn read(version: v1::ExportedVersion) -> Result<Self, CallError> {
         let sent = version.sent.iter().map(|sent| {
-            let view = Action::ALL.into_iter().find(|view| view.as_str() == sent.view);
+            let view = ReleaseLevel::ALL.into_iter().find(|view| view.as_str() == sent.view);
             let view = view.ok_or(CallError::InvalidAnswer { field: "sent.view" })?;
             Ok((parse("sent.party", &sent.party)?, view, instant(sent.send_time.as_ref())))
         });

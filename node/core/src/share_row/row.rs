@@ -1,7 +1,7 @@
 //! The row of one record and one party.
 
 use crate::list::EntryId;
-use crate::release::{Action, Share};
+use crate::release::{ReleaseLevel, Share};
 use crate::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use crate::{RecordId, Timestamp, VersionId};
 
@@ -79,7 +79,7 @@ pub enum LostTakeBack {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ShareCap {
     /// What the party could have before that policy.
-    pub most: Option<Action>,
+    pub most: Option<ReleaseLevel>,
     /// It differs for each such policy, so that a person's tick on the task covers only one of them.
     pub number: u64,
 }

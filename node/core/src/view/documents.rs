@@ -11,7 +11,7 @@ use crate::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use crate::marking::Marking;
 use crate::member::MemberId;
 use crate::record::{RecordId, RecordKind, VersionId};
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 
 /// Shows that the record exists, without its title or subject.
@@ -111,7 +111,7 @@ impl Views {
     /// The documents that a receiver gets for an allowed action, the least revealing first.
     pub fn up_to(
         &self,
-        action: Action,
+        action: ReleaseLevel,
         marking: &Marking,
         terms: Option<Terms>,
         links: Vec<LinkTarget>,
@@ -128,21 +128,21 @@ impl Views {
             terms,
         });
         let mut documents = vec![ItemDocument { view: ViewName::Discover, salt: None, text: lossless(&discover) }];
-        if action >= Action::Read {
+        if action >= ReleaseLevel::Read {
             documents.push(ItemDocument {
                 view: ViewName::Read,
                 salt: Some(self.read_salt),
                 text: lossless(&self.read),
             });
         }
-        if action >= Action::ReadSources {
+        if action >= ReleaseLevel::ReadSources {
             documents.push(ItemDocument {
                 view: ViewName::ReadSources,
                 salt: Some(self.read_sources_salt),
                 text: lossless(&self.read_sources),
             });
         }
-        if action >= Action::Read && !links.is_empty() {
+        if action >= ReleaseLevel::Read && !links.is_empty() {
             let links = canonical::to_vec(&LinksView { record, version, links });
             documents.push(ItemDocument { view: ViewName::Links, salt: None, text: lossless(&links) });
         }

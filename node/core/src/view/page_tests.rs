@@ -1,6 +1,6 @@
 use super::*;
 use crate::record::{RecordKind, VersionId};
-use crate::release::Action;
+use crate::release::ReleaseLevel;
 use crate::view::documents::Views;
 
 fn member(code: &str) -> MemberId {
@@ -18,7 +18,7 @@ fn proposal() -> Document {
     .unwrap()
 }
 
-fn page(action: Action) -> (Envelope, Vec<SealedItem>, SigningKey) {
+fn page(action: ReleaseLevel) -> (Envelope, Vec<SealedItem>, SigningKey) {
     let key = SigningKey::from_bytes(&[5; 32]);
     let record = RecordId::new(member("FR"), RecordKind::Proposal, [1; 10]);
     let views = Views::of(record, VersionId::new([2; 16]), &proposal(), [Hex32([3; 32]), Hex32([4; 32])]);
@@ -54,9 +54,9 @@ fn check(envelope: &Envelope, sealed: &[SealedItem], key: &SigningKey) -> Result
 #[test]
 fn each_level_shows_nothing_of_higher_levels() {
     for (action, shown, hidden) in [
-        (Action::Discover, vec!["confidential"], vec!["Quiet title", "DOE", "What we think", "human source"]),
-        (Action::Read, vec!["Quiet title", "DOE", "What we think"], vec!["human source"]),
-        (Action::ReadSources, vec!["Quiet title", "human source"], vec![]),
+        (ReleaseLevel::Discover, vec!["confidential"], vec!["Quiet title", "DOE", "What we think", "human source"]),
+        (ReleaseLevel::Read, vec!["Quiet title", "DOE", "What we think"], vec!["human source"]),
+        (ReleaseLevel::ReadSources, vec!["Quiet title", "human source"], vec![]),
     ] {
         let (envelope, sealed, key) = page(action);
         check(&envelope, &sealed, &key).unwrap();
@@ -68,7 +68,7 @@ fn each_level_shows_nothing_of_higher_levels() {
 
 #[test]
 fn a_changed_page_is_refused() {
-    let (envelope, sealed, key) = page(Action::Read);
+    let (envelope, sealed, key) = page(ReleaseLevel::Read);
     let mut bent = sealed.clone();
     bent[0].bytes[20] ^= 1;
     assert_eq!(check(&envelope, &bent, &key), Err(RefusedPage::Root));
@@ -83,7 +83,7 @@ fn a_changed_page_is_refused() {
 
 #[test]
 fn a_sender_cannot_speak_of_anothers_record_or_open_a_commitment_falsely() {
-    let (_, _, key) = page(Action::Read);
+    let (_, _, key) = page(ReleaseLevel::Read);
     let foreign = PageItem {
         number: 8,
         record: RecordId::new(member("CA"), RecordKind::Proposal, [1; 10]),
@@ -94,7 +94,7 @@ fn a_sender_cannot_speak_of_anothers_record_or_open_a_commitment_falsely() {
 
     let record = RecordId::new(member("FR"), RecordKind::Proposal, [1; 10]);
     let views = Views::of(record, VersionId::new([2; 16]), &proposal(), [Hex32([3; 32]), Hex32([4; 32])]);
-    let mut documents = views.up_to(Action::Read, proposal().marking(), None, Vec::new());
+    let mut documents = views.up_to(ReleaseLevel::Read, proposal().marking(), None, Vec::new());
     documents[1].text = documents[1].text.replace("Quiet", "Other");
     let item = PageItem { number: 8, record, change: Change::Upsert(documents) };
     let sealed = vec![SealedItem::new(&item, Hex32([1; 32]))];
@@ -124,7 +124,7 @@ fn numbers_that_json_readers_would_round_are_refused() {
 
 #[test]
 fn a_page_has_items_and_not_too_many_or_too_large_ones() {
-    let (_, _, key) = page(Action::Read);
+    let (_, _, key) = page(ReleaseLevel::Read);
     let record = RecordId::new(member("FR"), RecordKind::Proposal, [1; 10]);
     let retractions = |count: u64| -> Vec<SealedItem> {
         let items = (8..8 + count).map(|number| PageItem { number, record, change: Change::Retract });
@@ -159,7 +159,7 @@ fn the_largest_record_fits_into_an_item_whatever_its_characters() {
         let text = with(&filler.repeat(count));
         let document = Document::from_json(RecordKind::Incident, &text).unwrap();
         let views = Views::of(record, VersionId::new([2; 16]), &document, [Hex32([3; 32]), Hex32([4; 32])]);
-        let documents = views.up_to(Action::ReadSources, document.marking(), None, Vec::new());
+        let documents = views.up_to(ReleaseLevel::ReadSources, document.marking(), None, Vec::new());
         let item = PageItem { number: canonical::MAX_INTEGER, record, change: Change::Upsert(documents) };
         let sealed = SealedItem::new(&item, Hex32([1; 32]));
         assert!(sealed.bytes.len() < 4_000 + 3 * text.len(), "{} of {}", sealed.bytes.len(), text.len());

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use comity_core::MemberId;
-use comity_core::release::{Action, Party, RecordHeader};
+use comity_core::release::{Party, RecordHeader, ReleaseLevel};
 
 /// The answer of the policies for one action.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,11 +24,11 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    pub(crate) fn on(&self, action: Action) -> &Verdict {
+    pub(crate) fn on(&self, action: ReleaseLevel) -> &Verdict {
         match action {
-            Action::Discover => &self.discover,
-            Action::Read => &self.read,
-            Action::ReadSources => &self.read_sources,
+            ReleaseLevel::Discover => &self.discover,
+            ReleaseLevel::Read => &self.read,
+            ReleaseLevel::ReadSources => &self.read_sources,
         }
     }
 }

@@ -48,11 +48,11 @@ impl Case {
         Self { policies, party, header, share: Some(Share::PLAIN) }
     }
 
-    fn decide(&self, action: Action) -> Decision {
+    fn decide(&self, action: ReleaseLevel) -> Decision {
         self.decide_at(action, at(0))
     }
 
-    fn decide_at(&self, action: Action, at: Timestamp) -> Decision {
+    fn decide_at(&self, action: ReleaseLevel, at: Timestamp) -> Decision {
         self.policies.decide(member("FR"), &self.party, action, &self.header, self.share.as_ref(), at)
     }
 
@@ -72,16 +72,16 @@ impl Case {
 #[test]
 fn the_example_gives_the_documented_decisions() {
     let mut case = Case::new(policies(EXAMPLE));
-    let allowed = case.decide(Action::Read);
+    let allowed = case.decide(ReleaseLevel::Read);
     // One of its policies ends: until then this holds.
     let until = Some("2099-12-31T00:00:00Z".parse().unwrap());
     assert_eq!(allowed, Decision { allow: true, because: vec!["de-proposals".to_owned()], until });
-    assert_eq!(case.decide(Action::ReadSources), Decision { until, ..Decision::deny("default-deny") });
+    assert_eq!(case.decide(ReleaseLevel::ReadSources), Decision { until, ..Decision::deny("default-deny") });
     let level = case.level();
-    assert_eq!((level.action, level.because), (Some(Action::Read), vec!["de-proposals".to_owned()]));
+    assert_eq!((level.action, level.because), (Some(ReleaseLevel::Read), vec!["de-proposals".to_owned()]));
 
     case.tiger();
-    assert_eq!(case.decide(Action::Read), Decision { until, ..Decision::deny("de-no-tiger") });
+    assert_eq!(case.decide(ReleaseLevel::Read), Decision { until, ..Decision::deny("de-no-tiger") });
     let level = case.level();
     assert_eq!((level.action, level.because), (None, vec!["de-no-tiger".to_owned()]));
 }
@@ -90,7 +90,7 @@ fn the_example_gives_the_documented_decisions() {
 fn no_file_an_empty_file_and_comments_deny_everything() {
     for policies in [Policies::default(), policies(""), policies("// to be written")] {
         let case = Case::new(policies);
-        for action in Action::ALL {
+        for action in ReleaseLevel::ALL {
             assert_eq!(case.decide(action), Decision::deny("default-deny"));
         }
         assert_eq!(case.level().action, None);
@@ -102,7 +102,7 @@ fn one_partners_file_says_nothing_about_another() {
     let mut case = Case::new(policies("permit(principal, action, resource);"));
     case.party.member = member("CA");
     case.header.marking.releasable_to.insert(member("CA"));
-    assert_eq!(case.decide(Action::Discover), Decision::deny("default-deny"));
+    assert_eq!(case.decide(ReleaseLevel::Discover), Decision::deny("default-deny"));
 }
 
 /// Cedar answers Allow here: the forbid that errs is passed over.
@@ -112,16 +112,16 @@ fn a_policy_that_errs_denies() {
     let all = "@id(\"all\") permit(principal, action, resource);";
     for effect in ["forbid", "permit"] {
         let case = Case::new(policies(&format!("{all} @id(\"bad\") {effect}(principal, action, resource) {overflow}")));
-        assert_eq!(case.decide(Action::Read), Decision::deny("error:bad"), "{effect}");
+        assert_eq!(case.decide(ReleaseLevel::Read), Decision::deny("error:bad"), "{effect}");
         assert_eq!(case.level().because, ["error:bad"]);
-        assert_eq!(case.decide(Action::Read), Decision::deny("error:bad"), "remembered");
+        assert_eq!(case.decide(ReleaseLevel::Read), Decision::deny("error:bad"), "remembered");
     }
 }
 
 #[test]
 fn a_higher_level_needs_the_lower_ones() {
     let case = Case::new(policies("permit(principal, action == Action::\"read_sources\", resource);"));
-    assert!(case.decide(Action::ReadSources).allow);
+    assert!(case.decide(ReleaseLevel::ReadSources).allow);
     assert_eq!(case.level().action, None);
 }
 
@@ -135,9 +135,9 @@ fn a_policy_may_name_one_record() {
     ));
     let like = RecordId::new(member("FR"), RecordKind::Proposal, [8; 10]);
     for _ in 0..2 {
-        assert_eq!(case.decide(Action::Discover), Decision::deny("not-this-one"));
+        assert_eq!(case.decide(ReleaseLevel::Discover), Decision::deny("not-this-one"));
         let named = std::mem::replace(&mut case.header.id, like);
-        assert!(case.decide(Action::Discover).allow, "the answer on the one is not remembered for its like");
+        assert!(case.decide(ReleaseLevel::Discover).allow, "the answer on the one is not remembered for its like");
         case.header.id = named;
     }
 }
@@ -145,20 +145,20 @@ fn a_policy_may_name_one_record() {
 #[test]
 fn policies_see_the_effective_tier_and_onward_releases() {
     let mut case = Case::new(policies("permit(principal, action, resource) when { resource.tier <= 3 };"));
-    assert!(case.decide(Action::Read).allow);
+    assert!(case.decide(ReleaseLevel::Read).allow);
     case.header.tier = Tier::Secret;
-    assert_eq!(case.decide(Action::Read), Decision::deny("default-deny"), "the national wording is worth more");
+    assert_eq!(case.decide(ReleaseLevel::Read), Decision::deny("default-deny"), "the national wording is worth more");
 
     let mut case = Case::new(policies("permit(principal, action, resource) when { resource.onward };"));
-    assert!(!case.decide(Action::Read).allow);
+    assert!(!case.decide(ReleaseLevel::Read).allow);
     case.header.marking.releasable_to.clear();
     case.share = Some(Share { granted: true, until: None });
-    assert!(case.decide(Action::Read).allow);
+    assert!(case.decide(ReleaseLevel::Read).allow);
 
     let mut case = Case::new(policies("permit(principal, action, resource) when { resource.answers };"));
-    assert!(!case.decide(Action::Read).allow);
+    assert!(!case.decide(ReleaseLevel::Read).allow);
     case.header.about = Some(RecordId::new(member("DE"), RecordKind::Proposal, [8; 10]));
-    assert!(case.decide(Action::Read).allow);
+    assert!(case.decide(ReleaseLevel::Read).allow);
 }
 
 #[test]
@@ -171,10 +171,10 @@ fn a_policy_ends_at_its_instant() {
     let second = |n: i64| at(n * 1_000_000);
     let level = |at| {
         let level = case.level_at(at);
-        assert_eq!(case.decide_at(Action::Discover, at).until, level.until);
+        assert_eq!(case.decide_at(ReleaseLevel::Discover, at).until, level.until);
         (level.action, level.because.join(" "), level.until)
     };
-    let (read, sources) = (Some(Action::Read), Some(Action::ReadSources));
+    let (read, sources) = (Some(ReleaseLevel::Read), Some(ReleaseLevel::ReadSources));
     let (a, none) = ("a".to_owned(), "default-deny".to_owned());
     // Back and forth, so that an answer of one time would be seen at another.
     for _ in 0..2 {
@@ -205,7 +205,7 @@ fn the_number_of_cached_answers_is_limited() {
     for n in 0..5_000_u32 {
         header.marking.compartments = [format!("C{n}").parse().unwrap()].into();
         let level = case.policies.level(member("FR"), &case.party, &header, case.share.as_ref(), at(0));
-        assert_eq!(level.action, Some(Action::ReadSources));
+        assert_eq!(level.action, Some(ReleaseLevel::ReadSources));
     }
     assert_eq!(remembered(&case.policies), 5_000 - 4_096);
     assert_eq!(remembered(&case.policies.clone()), 5_000 - 4_096, "clones share it");
@@ -215,15 +215,15 @@ fn the_number_of_cached_answers_is_limited() {
 #[test]
 fn cached_answers_do_not_replace_hard_rules() {
     let mut case = Case::new(policies("permit(principal, action, resource);"));
-    assert!(case.decide(Action::Read).allow);
-    assert!(case.decide(Action::Discover).allow);
+    assert!(case.decide(ReleaseLevel::Read).allow);
+    assert!(case.decide(ReleaseLevel::Discover).allow);
     // The same question of another record, without its national wording.
     case.header.id = RecordId::new(member("FR"), RecordKind::Proposal, [9; 10]);
     case.header.marking.national = Some("CONFIDENTIEL".to_owned());
     assert!(case.level().action.is_some());
     assert_eq!(remembered(&case.policies), 1);
     case.party.status = PartyStatus::Suspended;
-    assert_eq!(case.decide(Action::Read), Decision::deny("hard:not-active"));
+    assert_eq!(case.decide(ReleaseLevel::Read), Decision::deny("hard:not-active"));
 }
 
 /// INVARIANT of the memory: whatever Cedar is shown is in the key.

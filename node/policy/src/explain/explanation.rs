@@ -1,7 +1,7 @@
 //! What an explanation contains.
 
 use comity_core::obstacle::Obstacle;
-use comity_core::release::{Action, HardRule};
+use comity_core::release::{HardRule, ReleaseLevel};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::decide::Decision;
@@ -31,7 +31,7 @@ pub struct RuleState {
 /// The result for one action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ActionState {
-    pub action: Action,
+    pub action: ReleaseLevel,
     /// The decision, hard rules included.
     pub decision: Decision,
     /// The result of each policy for the party, in the order of the file, without the hard rules.

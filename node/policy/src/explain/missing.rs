@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::obstacle::{NearPermit, Obstacle};
-use comity_core::release::{Action, HardRule, Party, PartyStatus, RecordHeader, Share};
+use comity_core::release::{HardRule, Party, PartyStatus, RecordHeader, ReleaseLevel, Share};
 
 use super::explanation::{ActionState, Condition, Explanation, PolicyState};
 use crate::probe::Truth;
@@ -29,7 +29,7 @@ pub(super) fn obstacles(
     let forbidding = opposing(explanation, |state| !state.permits && state.is_in_force());
     obstacles.extend(forbidding.map(|(policy, actions)| Obstacle::Forbidden { policy, actions }));
     // Actions next to each other that lack the same thing share an obstacle.
-    let mut lacking: Vec<(Vec<Action>, Vec<NearPermit>)> = Vec::new();
+    let mut lacking: Vec<(Vec<ReleaseLevel>, Vec<NearPermit>)> = Vec::new();
     for state in &explanation.actions {
         let Some(near) = near_permits(state) else { continue };
         match lacking.last_mut().filter(|(_, last)| *last == near) {
@@ -68,8 +68,8 @@ fn hard(rule: HardRule, party: &Party, header: &RecordHeader, share: Option<&Sha
 fn opposing(
     explanation: &Explanation,
     is_so: impl Fn(&PolicyState) -> bool,
-) -> impl Iterator<Item = (String, Vec<Action>)> {
-    let mut found: BTreeMap<usize, (String, Vec<Action>)> = BTreeMap::new();
+) -> impl Iterator<Item = (String, Vec<ReleaseLevel>)> {
+    let mut found: BTreeMap<usize, (String, Vec<ReleaseLevel>)> = BTreeMap::new();
     for action in &explanation.actions {
         for (n, policy) in action.policies.iter().enumerate().filter(|(_, policy)| is_so(policy)) {
             found.entry(n).or_insert_with(|| (policy.id.to_string(), Vec::new())).1.push(action.action);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use cedar_policy::{Entities, PolicySet};
 use comity_core::document::DocumentVersion;
 use comity_core::marking::{Caveat, Compartment, Handling};
-use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
+use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 
 use super::mentions::{Aspect, Mentions};
@@ -32,7 +32,7 @@ struct Sample {
     party: Party,
     header: RecordHeader,
     onward: bool,
-    action: Action,
+    action: ReleaseLevel,
 }
 
 impl Space {
@@ -166,7 +166,7 @@ impl Space {
         };
         let id = RecordId::new(self.party, RecordKind::Proposal, [0xFF; 10]);
         let header = RecordHeader::new(id, Marking::originator_only(Tier::Public));
-        let mut sample = Sample { party, header, onward: false, action: Action::Discover };
+        let mut sample = Sample { party, header, onward: false, action: ReleaseLevel::Discover };
         for (aspect, value) in choice {
             self.set(&mut sample, *aspect, *value);
         }
@@ -192,7 +192,7 @@ impl Space {
             Aspect::Answers => header.about = (value == 1).then_some(header.id),
             Aspect::Voting => sample.party.voting = value == 1,
             Aspect::Ceiling => sample.party.ceiling = tier(),
-            Aspect::Action => sample.action = Action::ALL.get(value).copied().unwrap_or(Action::Discover),
+            Aspect::Action => sample.action = ReleaseLevel::ALL.get(value).copied().unwrap_or(ReleaseLevel::Discover),
         }
     }
 }

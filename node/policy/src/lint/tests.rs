@@ -1,7 +1,7 @@
 use cedar_policy::PolicySet;
 use comity_core::document::DocumentVersion;
 use comity_core::marking::{Caveat, Handling};
-use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
+use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
 use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
@@ -51,7 +51,7 @@ fn a_permit_that_always_holds_permits_everything() {
     assert_eq!(notes(&permit("a", "resource.tier <= principal.ceiling")), ["a: PermitsEverything"]);
     let one_action = "@id(\"a\") permit(principal, action == Action::\"read\", resource);";
     assert_eq!(notes(one_action), [""; 0]);
-    let one_by_one: Vec<String> = Action::ALL
+    let one_by_one: Vec<String> = ReleaseLevel::ALL
         .map(|action| format!("action == Action::\"{}\"", action.as_str()))
         .iter()
         .map(|condition| condition.replace("action ==", "action in"))
@@ -240,7 +240,7 @@ fn allowed(policies: &[String], questions: &[(RecordHeader, bool)]) -> Vec<bool>
         document_version: DocumentVersion::CURRENT,
     };
     let answers = questions.iter().map(|(header, onward)| answer(&set, &party, header, *onward).unwrap());
-    answers.flat_map(|answer| Action::ALL.map(|action| answer.on(action).allow)).collect()
+    answers.flat_map(|answer| ReleaseLevel::ALL.map(|action| answer.on(action).allow)).collect()
 }
 
 #[test]

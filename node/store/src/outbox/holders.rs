@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::holder::{Holder, HolderState};
 use comity_core::recall::Answer;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::handle::Outbox;
@@ -39,7 +39,7 @@ struct History {
 struct Item {
     number: u64,
     /// What the party may have stored under this number.
-    copy: Option<(VersionId, Action)>,
+    copy: Option<(VersionId, ReleaseLevel)>,
     /// Whether it is sent as a retraction now. It may have been sent as a copy before.
     is_retraction: bool,
     is_lost_version: bool,
@@ -164,7 +164,7 @@ impl History {
 
     /// The positions of the items that gave most of each version, the oldest first.
     fn widest_of_each_version(&self) -> impl Iterator<Item = usize> {
-        let mut widest = BTreeMap::<VersionId, (Action, usize)>::new();
+        let mut widest = BTreeMap::<VersionId, (ReleaseLevel, usize)>::new();
         for (index, (version, view)) in self.items.iter().enumerate().filter_map(|(at, it)| Some((at, it.copy?))) {
             widest.entry(version).and_modify(|most| *most = (view, index).max(*most)).or_insert((view, index));
         }
@@ -202,7 +202,7 @@ mod tests {
     fn history(items: &str) -> History {
         let acknowledged = items.find('!').unwrap_or(0) as u64;
         let item = |(letter, number): (char, u8)| {
-            let copy = letter.to_digit(10).map(|digit| (version(digit as u8), Action::Read));
+            let copy = letter.to_digit(10).map(|digit| (version(digit as u8), ReleaseLevel::Read));
             Item {
                 number: number.into(),
                 copy,
@@ -257,7 +257,7 @@ mod tests {
     #[test]
     fn a_party_that_retains_a_record_may_have_the_widest_view_of_each_version() {
         let mut retained = History { answer: Some(Answer::Retained), ..history("11-2-!") };
-        retained.items[1].copy = Some((version(1), Action::Discover));
+        retained.items[1].copy = Some((version(1), ReleaseLevel::Discover));
         assert_eq!(held(&retained), [(version(1), at(1), Retained), (version(2), at(4), Retained)]);
     }
 }

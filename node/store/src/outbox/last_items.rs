@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::handle::Outbox;
@@ -17,7 +17,7 @@ use crate::sql::{Row, select_in};
 pub struct LastItem {
     pub number: u64,
     pub version: VersionId,
-    pub level: Action,
+    pub level: ReleaseLevel,
     /// SHA-256 of its links and terms. `None` if it has neither.
     pub shown: Option<Hex32>,
     /// When its share or a rule of its policy ends.

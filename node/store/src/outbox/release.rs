@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{Decided, Numbered, OutboxError, ReleasedChange};
@@ -19,7 +19,7 @@ enum Holds {
     /// It never had the record, or the record was retracted.
     Nothing,
     /// This version, this much of it, with the links and terms of this digest.
-    Exactly(VersionId, Action, Option<Hex32>),
+    Exactly(VersionId, ReleaseLevel, Option<Hex32>),
     /// An upsert was replaced with a retraction before it was sent again. The party may have stored either.
     Unsure,
 }

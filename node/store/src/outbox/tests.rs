@@ -1,6 +1,6 @@
 use comity_core::VersionId;
 use comity_core::canonical::Hex32;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 
 use super::*;
 use crate::test_store::{TestStore, at, member, record, version};
@@ -8,7 +8,7 @@ use crate::test_store::{TestStore, at, member, record, version};
 mod model;
 
 /// Decides everything that is queued for DE in the same way.
-async fn pull(outbox: &Outbox, version: VersionId, level: Option<Action>) -> Vec<Numbered> {
+async fn pull(outbox: &Outbox, version: VersionId, level: Option<ReleaseLevel>) -> Vec<Numbered> {
     let queued = outbox.pending(member("DE"), None, 100).await.unwrap();
     let access = level.map(|level| PartyAccess { level, shown: None, until: None });
     let decided = queued.iter().map(|q| Decided { record: q.record, ticket: q.ticket, version, access }).collect();
@@ -25,13 +25,13 @@ async fn a_denied_record_gets_no_number_and_a_revoked_one_is_retracted_once() {
     assert!(outbox.ever_received(id).await.unwrap().is_empty());
 
     outbox.enqueue(de, id).await.unwrap();
-    let sent = pull(outbox, version(1), Some(Action::Discover)).await;
-    let upsert = ReleasedChange::Upsert { version: version(1), level: Action::Discover, shown: None };
+    let sent = pull(outbox, version(1), Some(ReleaseLevel::Discover)).await;
+    let upsert = ReleasedChange::Upsert { version: version(1), level: ReleaseLevel::Discover, shown: None };
     assert_eq!(sent, [Numbered { number: 1, record: id, change: upsert, superseded: false }]);
     outbox.enqueue(de, id).await.unwrap();
-    assert_eq!(pull(outbox, version(1), Some(Action::Discover)).await, [], "it holds that already");
+    assert_eq!(pull(outbox, version(1), Some(ReleaseLevel::Discover)).await, [], "it holds that already");
     outbox.enqueue(de, id).await.unwrap();
-    assert_eq!(pull(outbox, version(1), Some(Action::Read)).await[0].number, 2);
+    assert_eq!(pull(outbox, version(1), Some(ReleaseLevel::Read)).await[0].number, 2);
     for expected in [1, 0] {
         outbox.enqueue(de, id).await.unwrap();
         assert_eq!(pull(outbox, version(1), None).await.len(), expected);
@@ -49,7 +49,7 @@ async fn an_outdated_decision_releases_nothing() {
     let ticket = outbox.pending(de, None, 10).await.unwrap()[0].ticket;
     // The proposal is withdrawn between the decision and the release.
     outbox.enqueue(de, id).await.unwrap();
-    let access = Some(PartyAccess { level: Action::Read, shown: None, until: None });
+    let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
     let decided = Decided { record: id, ticket, version: version(1), access };
     assert_eq!(outbox.release(de, vec![decided.clone()], usize::MAX, at(1)).await.unwrap(), []);
     assert_eq!(outbox.pending(de, None, 10).await.unwrap().len(), 1, "it waits for a fresh decision");
@@ -84,9 +84,9 @@ async fn a_released_item_can_be_rewritten_as_a_retraction_with_its_number() {
     let (outbox, de) = (test.store.outbox(), member("DE"));
     let (first, second) = (record("FR", 1), record("FR", 2));
     outbox.requeue_party(de, vec![first, second]).await.unwrap();
-    pull(outbox, version(1), Some(Action::Read)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     outbox.enqueue(de, first).await.unwrap();
-    pull(outbox, version(2), Some(Action::Read)).await;
+    pull(outbox, version(2), Some(ReleaseLevel::Read)).await;
     let again = outbox.released_after(de, 0, 10).await.unwrap();
     assert_eq!(again.iter().map(|n| (n.number, n.superseded)).collect::<Vec<_>>(), [(1, true), (2, false), (3, false)]);
     assert_eq!(outbox.released_after(de, 2, 10).await.unwrap(), again[2..]);
@@ -97,7 +97,7 @@ async fn a_released_item_can_be_rewritten_as_a_retraction_with_its_number() {
     assert_eq!(outbox.released_after(de, 1, 1).await.unwrap(), [rewritten]);
     // It is unknown whether DE stored number 2 before it was replaced. So the next decision is released in any case.
     assert_eq!(outbox.pending(de, None, 10).await.unwrap().iter().map(|q| q.record).collect::<Vec<_>>(), [second]);
-    let told = pull(outbox, version(1), Some(Action::Read)).await;
+    let told = pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     assert_eq!(told.iter().map(|n| n.number).collect::<Vec<_>>(), [4]);
     let unknown = outbox.rewrite_as_retraction(de, 9).await;
     assert!(matches!(unknown, Err(OutboxError::NoSuchNumber { last_number: 4, .. })), "{unknown:?}");
@@ -111,7 +111,7 @@ async fn receipts_are_kept_for_what_was_sent() {
     let early = outbox.record_receipt(de, receipt(1)).await;
     assert!(matches!(early, Err(OutboxError::NoSuchNumber { .. })), "{early:?}");
     outbox.requeue_party(de, vec![record("FR", 1), record("FR", 2)]).await.unwrap();
-    pull(outbox, version(1), Some(Action::Read)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     outbox.record_receipt(de, receipt(2)).await.unwrap();
     outbox.record_receipt(de, receipt(1)).await.unwrap();
     assert_eq!(
@@ -135,7 +135,7 @@ async fn an_access_that_has_ended_is_decided_again() {
         record: q.record,
         ticket: q.ticket,
         version: q.version,
-        access: Some(PartyAccess { level: Action::Read, shown: None, until: until(n) }),
+        access: Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: until(n) }),
     });
     outbox.release(de, decided.collect(), usize::MAX, at(1)).await.unwrap();
     assert_eq!(outbox.next_end(at(0)).await.unwrap(), Some(at(50)));
@@ -155,7 +155,7 @@ async fn changed_terms_are_sent_and_equal_ones_are_not() {
     for (shown, told) in [(None, 1), (None, 0), (Some(Hex32([1; 32])), 1), (Some(Hex32([1; 32])), 0), (None, 1)] {
         outbox.enqueue(de, id).await.unwrap();
         let ticket = outbox.pending(de, None, 10).await.unwrap()[0].ticket;
-        let access = Some(PartyAccess { level: Action::Read, shown, until: None });
+        let access = Some(PartyAccess { level: ReleaseLevel::Read, shown, until: None });
         let decided = Decided { record: id, ticket, version: version(1), access };
         assert_eq!(outbox.release(de, vec![decided], usize::MAX, at(1)).await.unwrap().len(), told, "{shown:?}");
     }
@@ -170,7 +170,7 @@ async fn everything_that_concerns_a_party_is_queued_in_one_step() {
     }
     // One record is with the party but not shared any more.
     outbox.enqueue(de, record("FR", 9)).await.unwrap();
-    pull(outbox, version(1), Some(Action::Read)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     let before = outbox.pending(member("CA"), None, 100).await.unwrap();
     assert_eq!(outbox.requeue_everything(de).await.unwrap(), 9);
     let queued = outbox.pending(de, None, 100).await.unwrap();
@@ -190,7 +190,7 @@ async fn links_to_a_record_that_is_refused_are_decided_again() {
     let test = TestStore::with_drafts(1).await;
     let (outbox, de, target) = (test.store.outbox(), member("DE"), record("FR", 1));
     let id = test.evidence_on(target, &["DE"]).await;
-    pull(outbox, version(1), Some(Action::Read)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     outbox.enqueue(de, target).await.unwrap();
     let ticket = outbox.pending(de, None, 10).await.unwrap()[0].ticket;
     outbox.dismiss(de, [(target, ticket - 1)].into()).await.unwrap();
@@ -209,8 +209,8 @@ async fn links_to_a_record_are_decided_again_when_it_is_released_or_retracted() 
         outbox.pending(de, None, 10).await.unwrap()[0].links,
         [comity_core::document::LinkTarget::Record(target)]
     );
-    pull(outbox, version(1), Some(Action::Read)).await;
-    for level in [Some(Action::Discover), None] {
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
+    for level in [Some(ReleaseLevel::Discover), None] {
         outbox.enqueue(de, target).await.unwrap();
         pull(outbox, version(1), level).await;
         assert_eq!(
@@ -218,14 +218,14 @@ async fn links_to_a_record_are_decided_again_when_it_is_released_or_retracted() 
             [id],
             "{level:?}"
         );
-        pull(outbox, version(1), Some(Action::Read)).await;
+        pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     }
     // A higher level changes nothing for links, because the record could already be discovered.
     outbox.enqueue(de, target).await.unwrap();
-    pull(outbox, version(1), Some(Action::Discover)).await;
-    pull(outbox, version(1), Some(Action::Read)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Discover)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     outbox.enqueue(de, target).await.unwrap();
-    pull(outbox, version(1), Some(Action::Read)).await;
+    pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     assert!(outbox.pending(de, None, 10).await.unwrap().is_empty());
 }
 
@@ -236,19 +236,19 @@ async fn links_to_a_record_are_decided_again_when_its_terms_change() {
     let (outbox, de, target) = (test.store.outbox(), member("DE"), record("FR", 1));
     test.share(1, 1, &["DE"]).await;
     let evidence = test.evidence_on(target, &["DE"]).await;
-    let tell = async |level: Option<Action>, shown: Option<u8>| {
+    let tell = async |level: Option<ReleaseLevel>, shown: Option<u8>| {
         let queued = outbox.pending(de, None, 10).await.unwrap();
         let access = level.map(|level| PartyAccess { level, shown: shown.map(|n| Hex32([n; 32])), until: None });
         let decided = |q: &Candidate| Decided { record: q.record, ticket: q.ticket, version: version(1), access };
         outbox.release(de, queued.iter().map(decided).collect(), usize::MAX, at(1)).await.unwrap().len()
     };
-    assert_eq!(tell(Some(Action::Read), Some(1)).await, 2);
-    tell(Some(Action::Read), Some(1)).await;
+    assert_eq!(tell(Some(ReleaseLevel::Read), Some(1)).await, 2);
+    tell(Some(ReleaseLevel::Read), Some(1)).await;
     assert!(outbox.pending(de, None, 10).await.unwrap().is_empty());
     // The release of the target ends, and the evidence is decided without the link. Before this is released, the target is allowed on
     // other terms.
     outbox.enqueue(de, target).await.unwrap();
-    assert_eq!(tell(Some(Action::Read), Some(2)).await, 1);
+    assert_eq!(tell(Some(ReleaseLevel::Read), Some(2)).await, 1);
     let queued = outbox.pending(de, None, 10).await.unwrap();
     assert_eq!(queued.iter().map(|q| q.record).collect::<Vec<_>>(), [evidence]);
 }
@@ -261,7 +261,7 @@ async fn records_over_the_limit_of_a_release_stay_queued() {
         outbox.enqueue(de, record("FR", n)).await.unwrap();
     }
     let queued = outbox.pending(de, None, 10).await.unwrap();
-    let access = |n| (n != 1).then_some(PartyAccess { level: Action::Read, shown: None, until: None });
+    let access = |n| (n != 1).then_some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
     let decided = (0..).zip(&queued).map(|(n, q)| Decided {
         record: q.record,
         ticket: q.ticket,
@@ -282,7 +282,7 @@ async fn a_later_end_replaces_one_that_has_passed() {
     let (outbox, de, id) = (test.store.outbox(), member("DE"), record("FR", 1));
     let tell = async |until: Option<i64>| {
         let ticket = outbox.pending(de, None, 10).await.unwrap()[0].ticket;
-        let access = Some(PartyAccess { level: Action::Read, shown: None, until: until.map(at) });
+        let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: until.map(at) });
         let decided = Decided { record: id, ticket, version: version(1), access };
         outbox.release(de, vec![decided], usize::MAX, at(1)).await.unwrap().len()
     };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::document::{DocumentVersion, LinkTarget};
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{ReportedCopy, StoredShare};
 use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
@@ -100,7 +100,7 @@ pub struct Decided {
 /// How much a party may have of a version, and on what terms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PartyAccess {
-    pub level: Action,
+    pub level: ReleaseLevel,
     /// SHA-256 of its links and terms. `None` if it has neither.
     pub shown: Option<Hex32>,
     /// When it must be decided again.
@@ -112,7 +112,7 @@ pub struct PartyAccess {
 pub struct Release {
     pub party: MemberId,
     pub version: VersionId,
-    pub view: Action,
+    pub view: ReleaseLevel,
     pub at: Timestamp,
 }
 
@@ -134,7 +134,7 @@ pub enum ReleasedChange {
     /// Store this version, and only so much of it.
     Upsert {
         version: VersionId,
-        level: Action,
+        level: ReleaseLevel,
         /// As in [`PartyAccess::shown`].
         shown: Option<Hex32>,
     },

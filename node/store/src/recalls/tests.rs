@@ -1,5 +1,5 @@
 use comity_core::RecordKind;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_testkit::wait_until;
 
 use super::*;
@@ -21,7 +21,7 @@ async fn released(test: &TestStore, of: u8, parties: &[&str]) {
     test.share(of, of, parties).await;
     for party in parties {
         let queued = test.store.outbox().pending(member(party), None, 100).await.unwrap();
-        let access = Some(PartyAccess { level: Action::Read, shown: None, until: None });
+        let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
         let decided = queued.iter().map(|q| Decided { record: q.record, ticket: q.ticket, version: q.version, access });
         test.store.outbox().release(member(party), decided.collect(), usize::MAX, at(3)).await.unwrap();
     }

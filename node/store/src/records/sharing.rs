@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::EntryId;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{ShareCap, ShareEvent};
 use comity_core::{MemberId, RecordId, Timestamp};
 
@@ -69,7 +69,7 @@ impl Records {
     pub async fn cap_shares(
         &self,
         record: RecordId,
-        caps: Vec<(MemberId, Option<Action>)>,
+        caps: Vec<(MemberId, Option<ReleaseLevel>)>,
         at: Timestamp,
     ) -> Result<(), StoreError> {
         let number = at.as_micros().unsigned_abs();

@@ -1,4 +1,4 @@
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::view::Views;
 
 use super::*;
@@ -77,7 +77,7 @@ async fn a_withdrawal_reaches_everybody_who_received_it() {
     let (id, de, ca) = (record("FR", 1), member("DE"), member("CA"));
     records.create(draft(1)).await.unwrap();
     records.share(shown(id, 1, &[de, ca], 2)).await.unwrap();
-    let access = Some(PartyAccess { level: Action::Read, shown: None, until: None });
+    let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
     let queued = outbox.pending(de, None, 10).await.unwrap();
     let decided = Decided { record: id, ticket: queued[0].ticket, version: version(1), access };
     outbox.release(de, vec![decided], usize::MAX, at(3)).await.unwrap();

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::EntryId;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{ShareCap, ShareDecision, ShareRow};
 use comity_core::share_terms::EndedTerms;
 use comity_core::{MemberId, RecordId, canonical};
@@ -39,7 +39,7 @@ const LAST_NOTES: &str = "SELECT * FROM judgement j WHERE kind = $1 AND position
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum CapNote {
-    At(Option<Action>),
+    At(Option<ReleaseLevel>),
     Lifted,
 }
 

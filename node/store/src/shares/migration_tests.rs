@@ -188,5 +188,5 @@ async fn only_the_last_note_counts_however_many_steps_the_notes_need() {
     let test = with_old_notes(test, notes).await;
     let rows = all_rows(&test.store).await;
     let caps: Vec<_> = rows.iter().map(|(_, row)| row.share().unwrap().cap.map(|cap| cap.most)).collect();
-    assert_eq!(caps, [None, Some(Some(Action::Read))]);
+    assert_eq!(caps, [None, Some(Some(ReleaseLevel::Read))]);
 }

@@ -3,7 +3,7 @@ use std::path::{Path, PathBuf};
 use comity_core::RecordKind;
 use comity_core::document::Document;
 use comity_core::erased_record::ErasedRecord;
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};
 
 use super::*;
@@ -85,7 +85,7 @@ async fn every_field_of_a_row_is_read_as_it_was_written() {
     let mut expected = ShareRow::default();
     for event in [
         share(StoredShare { until: Some(at(90)), ..granted() }),
-        ShareEvent::Capped(ShareCap { most: Some(Action::Read), number: 7 }),
+        ShareEvent::Capped(ShareCap { most: Some(ReleaseLevel::Read), number: 7 }),
         ShareEvent::Expelled,
         ShareEvent::LostTakeBack { at: at(4) },
         ShareEvent::Line {

@@ -7,7 +7,7 @@ use comity_bench::measure::micros;
 use comity_bench::report::{Row, percentile};
 use comity_core::document::DocumentVersion;
 use comity_core::marking::Caveat;
-use comity_core::release::{Action, Party, PartyStatus, RecordHeader, Share};
+use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel, Share};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier, Timestamp};
 use comity_policy::{PartnerPolicy, Policies};
 use comity_tests::Problem;
@@ -208,7 +208,7 @@ impl Bare {
             for (header, (request, entities)) in partner.headers.iter().zip(questions) {
                 let answer = Authorizer::new().is_authorized(request, set, entities);
                 let bare = answer.decision() == cedar_policy::Decision::Allow;
-                let ours = policies.decide(own, &partner.party, Action::Read, header, Some(&Share::PLAIN), at);
+                let ours = policies.decide(own, &partner.party, ReleaseLevel::Read, header, Some(&Share::PLAIN), at);
                 if bare != ours.allow {
                     return Err(format!("bare Cedar says {bare}, the release decision {ours:?} on {header:?}").into());
                 }

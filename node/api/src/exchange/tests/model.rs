@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use serde::Deserialize;
 
 use super::steps::{Hour, PARTIES, Pair, Policy, RECORDS, Request, pairs};
@@ -60,7 +60,7 @@ struct Share {
     approved: Number,
     is_after_annulment: bool,
     /// The most that it gives, by a policy whose approver could not see the condition.
-    cap: Option<View>,
+    cap: Option<ReleaseLevel>,
     restored: Restored,
     /// The end on which `erasures` says that it was given again.
     #[serde(default)]
@@ -84,7 +84,7 @@ pub(super) struct Terms {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(super) struct Held {
     pub(super) version: Number,
-    pub(super) view: View,
+    pub(super) view: ReleaseLevel,
     pub(super) terms: Terms,
 }
 
@@ -251,7 +251,7 @@ impl Model {
             terms,
             approved: self.step,
             is_after_annulment: self.is_annulled,
-            cap: Some(View::ReadSources),
+            cap: Some(ReleaseLevel::ReadSources),
             restored: Restored::No,
             renewed_until: None,
         });
@@ -327,7 +327,7 @@ impl Model {
     }
 
     /// The most that an active party has now, and in each hour in which anything can still end.
-    pub(super) fn views_ahead(&self, pair: Pair) -> [Option<View>; 4] {
+    pub(super) fn views_ahead(&self, pair: Pair) -> [Option<ReleaseLevel>; 4] {
         let mut model = self.clone();
         std::array::from_fn(|_| {
             let held = model.for_active_party(pair).into_iter().flatten().max_by_key(|held| held.view);
@@ -493,7 +493,7 @@ impl Model {
         }
     }
 
-    fn allowed(&self, party: usize, hour: Hour) -> Option<View> {
+    fn allowed(&self, party: usize, hour: Hour) -> Option<ReleaseLevel> {
         self.store.policies[party]?.at(hour)
     }
 

@@ -8,7 +8,7 @@ use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::holder::HolderState;
 use comity_core::reason::Reason;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordKind, VersionId};
 use comity_system::simulation::Clock;
@@ -27,7 +27,7 @@ struct Run {
     versions: BTreeMap<VersionId, Number>,
     waiting: VecDeque<Waiting>,
     /// By this step's preview, the party has one of these views afterwards.
-    promises: Vec<(Pair, Vec<Option<View>>)>,
+    promises: Vec<(Pair, Vec<Option<ReleaseLevel>>)>,
 }
 
 struct Waiting {
@@ -68,7 +68,7 @@ impl Run {
         let nodes = Nodes::start(tempfile::tempdir().unwrap(), Vec::new()).await;
         let desk = Desk::set_up(&nodes.fr.node).await;
         let mut run = Self::new(nodes, clock, (desk, Model::default(), BTreeMap::new()));
-        let policy = Policy::always(Some(View::Read));
+        let policy = Policy::always(Some(ReleaseLevel::Read));
         for party in 0..PARTIES.len() {
             run.take_all(&[Step::Decide(Request::Policy { party, policy, is_hidden: false })]).await;
         }

@@ -1,6 +1,6 @@
 //! What can happen, and how often it is drawn.
 
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -9,7 +9,7 @@ use serde::Deserialize;
 /// Evidence of FR. The first is about an entry, and has a provider's condition.
 pub(super) const RECORDS: usize = 2;
 pub(super) const PARTIES: [&str; 2] = ["DE", "CA"];
-pub(super) const VIEWS: [View; 3] = [View::Discover, View::Read, View::ReadSources];
+pub(super) const VIEWS: [ReleaseLevel; 3] = [ReleaseLevel::Discover, ReleaseLevel::Read, ReleaseLevel::ReadSources];
 
 /// The hours since the sequence began. In a [`Step`], the hours from that step on.
 pub(super) type Hour = u32;
@@ -68,17 +68,17 @@ pub(super) enum Request {
 /// It allows one view until a rule ends, and another one afterwards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(super) struct Policy {
-    pub(super) first: Option<View>,
+    pub(super) first: Option<ReleaseLevel>,
     pub(super) until: Hour,
-    pub(super) then: Option<View>,
+    pub(super) then: Option<ReleaseLevel>,
 }
 
 impl Policy {
-    pub(super) const fn always(view: Option<View>) -> Self {
+    pub(super) const fn always(view: Option<ReleaseLevel>) -> Self {
         Self { first: view, until: 1, then: view }
     }
 
-    pub(super) fn at(self, hour: Hour) -> Option<View> {
+    pub(super) fn at(self, hour: Hour) -> Option<ReleaseLevel> {
         if hour < self.until { self.first } else { self.then }
     }
 }
@@ -116,7 +116,15 @@ fn request() -> impl Strategy<Value = Request> {
     let pair = || (index(), index());
     let until = || select(&[None, None, Some(1), Some(3)][..]);
     let view = || {
-        select(&[Some(View::Read), Some(View::ReadSources), Some(View::ReadSources), Some(View::Discover), None][..])
+        select(
+            &[
+                Some(ReleaseLevel::Read),
+                Some(ReleaseLevel::ReadSources),
+                Some(ReleaseLevel::ReadSources),
+                Some(ReleaseLevel::Discover),
+                None,
+            ][..],
+        )
     };
     let policy = prop_oneof![
         view().prop_map(Policy::always),

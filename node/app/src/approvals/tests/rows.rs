@@ -8,7 +8,7 @@ use comity_core::document::{GrantDecision, IntendedUse, LinkTarget};
 use comity_core::list::{BallotId, ChangeContact, Choice, Command, EntryId, Measure};
 use comity_core::outcome::Outcome;
 use comity_core::pins::Pins;
-use comity_core::release::Action as View;
+use comity_core::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Tier};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
@@ -327,7 +327,7 @@ pub(super) async fn hand_over(node: &TestNode, record: RecordId) -> Result<Optio
 
 /// DE reports a version of a record that the store does not have.
 pub(super) async fn report_lost(node: &TestNode, record: RecordId) -> RecordId {
-    let access = PartyAccess { level: View::Read, shown: None, until: None };
+    let access = PartyAccess { level: ReleaseLevel::Read, shown: None, until: None };
     let now = comity_system::now();
     let held =
         HeldRecord { record, number: 1, version: fresh::version().unwrap(), access, purpose: None, released_at: now };

@@ -150,7 +150,7 @@ mod tests {
     use comity_core::action::RecordAction;
     use comity_core::document::DocumentVersion;
     use comity_core::obstacle::Obstacle;
-    use comity_core::release::Action::Read;
+    use comity_core::release::ReleaseLevel::Read;
 
     use super::*;
 

@@ -268,13 +268,13 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
                 let tone = if reached.is_held_back() { Tone::Waiting } else { Tone::Alarm };
                 Cell::tag(words.nothing, tone).note(why_nothing(language, reached))
             }
-            Some(release::Action::Discover) => Cell::from(words.discover),
+            Some(release::ReleaseLevel::Discover) => Cell::from(words.discover),
             // The texts of a decided approval may be gone.
             level if records == 0 => Cell::from(partners::sees(language, reached.record, level.into())),
-            Some(release::Action::Read) if has_assessment => Cell::from(words.read_assessment),
-            Some(release::Action::Read) => Cell::from(words.read),
-            Some(release::Action::ReadSources) if has_assessment => Cell::from(words.read_all),
-            Some(release::Action::ReadSources) => Cell::from(words.read_sources),
+            Some(release::ReleaseLevel::Read) if has_assessment => Cell::from(words.read_assessment),
+            Some(release::ReleaseLevel::Read) => Cell::from(words.read),
+            Some(release::ReleaseLevel::ReadSources) if has_assessment => Cell::from(words.read_all),
+            Some(release::ReleaseLevel::ReadSources) => Cell::from(words.read_sources),
         };
         // A single record is on the page already.
         let record = match titles.get(&reached.record) {

@@ -65,7 +65,7 @@ pub(super) struct Widening {
 /// A record of which partners will see more or less.
 struct Affected {
     record: RecordId,
-    sees: Option<release::Action>,
+    sees: Option<release::ReleaseLevel>,
     parties: Vec<MemberId>,
     /// `None` if the node does not say.
     widens: Option<bool>,
@@ -96,7 +96,7 @@ impl Widening {
         sentences.extend((!is_compared && !sentences.is_empty()).then(|| words.replaces.to_owned()));
 
         let affected = affected(details);
-        let with_sources = affected.iter().filter(|it| it.sees == Some(release::Action::ReadSources)).count();
+        let with_sources = affected.iter().filter(|it| it.sees == Some(release::ReleaseLevel::ReadSources)).count();
         sentences.extend((with_sources > 0).then(|| fill(words.sources, &[&with_sources.to_string()])));
         sentences.extend(details.gained.iter().filter(|it| it.has_more).map(|_| words.partly.to_owned()));
         sentences.extend(after.is_none().then(|| words.by_hand.to_owned()));
@@ -152,8 +152,10 @@ fn row(language: Language, titles: &Titles, it: &Affected) -> Vec<Cell> {
         Cell::from(name_of(language, titles, id)).note(if title.is_some() { format!("{kind}, {id}") } else { kind }),
         Cell::marking(title.map_or("", |title| &title.banner)),
         match it.sees {
-            Some(release::Action::ReadSources) => Cell::tag(Words::of(language).with_sources, Tone::Alarm).note(sees),
-            Some(release::Action::Read | release::Action::Discover) | None => Cell::from(sees),
+            Some(release::ReleaseLevel::ReadSources) => {
+                Cell::tag(Words::of(language).with_sources, Tone::Alarm).note(sees)
+            }
+            Some(release::ReleaseLevel::Read | release::ReleaseLevel::Discover) | None => Cell::from(sees),
         },
         Cell::from(party_names(language, &it.parties)),
     ]

@@ -36,7 +36,7 @@ impl Sent<'_> {
         let words = Words::of(language);
         // A party whose node is too old may get them after its upgrade.
         let reached = self.reaches.iter().filter(|reached| reached.record == record && !reached.is_held_back());
-        let without = reached.filter(|reached| reached.sees != Some(release::Action::ReadSources));
+        let without = reached.filter(|reached| reached.sees != Some(release::ReleaseLevel::ReadSources));
         let (later, never): (Vec<&Reached>, _) = without.partition(|reached| self.gets_more_later(reached.party));
         let mut sentences = Vec::new();
         for (sentence, reached) in [(words.not_sent, never), (words.not_yet, later)] {

@@ -65,7 +65,7 @@ impl Condition {
 #[derive(Debug, Clone)]
 struct Rule {
     permit: bool,
-    actions: Vec<Action>,
+    actions: Vec<ReleaseLevel>,
     condition: Condition,
     /// In seconds.
     until: Option<i64>,
@@ -95,7 +95,7 @@ fn second(n: i64) -> Timestamp {
 }
 
 /// The decision, written directly from the rules.
-fn oracle(rules: &[Rule], own: MemberId, question: &Question, action: Action) -> bool {
+fn oracle(rules: &[Rule], own: MemberId, question: &Question, action: ReleaseLevel) -> bool {
     let Question { party, header, share, at } = question;
     let Some(share) = share else { return false };
     let lawful = header.originator == own
@@ -146,7 +146,7 @@ fn rule() -> impl Strategy<Value = Rule> {
         1 => (0..6_u8).prop_map(Condition::CeilingBelow),
         1 => Just(Condition::Overflow),
     ];
-    let actions = proptest::sample::subsequence(Action::ALL.to_vec(), 1..=3);
+    let actions = proptest::sample::subsequence(ReleaseLevel::ALL.to_vec(), 1..=3);
     let until = proptest::option::weighted(0.3, 1..6_i64);
     (proptest::bool::weighted(0.75), actions, condition, until).prop_map(|(permit, actions, condition, until)| Rule {
         permit,
@@ -218,7 +218,7 @@ fn text(rules: &[Rule]) -> String {
 fn ask(policies: &Policies, question: &Question) -> (Vec<Decision>, Level) {
     let Question { party, header, share, at } = question;
     let (own, share, at) = (member("FR"), share.as_ref(), second(*at));
-    let decisions = Action::ALL.map(|action| policies.decide(own, party, action, header, share, at));
+    let decisions = ReleaseLevel::ALL.map(|action| policies.decide(own, party, action, header, share, at));
     (decisions.into(), policies.level(own, party, header, share, at))
 }
 
@@ -235,7 +235,7 @@ proptest! {
             let rules = if question.party.member == member("DE") { rules.as_slice() } else { &[] };
             let (decisions, level) = ask(&policies, question);
             let mut expected_level = None;
-            for (action, decision) in Action::ALL.into_iter().zip(&decisions) {
+            for (action, decision) in ReleaseLevel::ALL.into_iter().zip(&decisions) {
                 let expected = oracle(rules, member("FR"), question, action);
                 prop_assert_eq!(decision.allow, expected, "{:?}: {:?}", action, &decision);
                 prop_assert!(!decision.because.is_empty());
@@ -308,6 +308,6 @@ proptest! {
     }
 }
 
-fn action_below(action: Action) -> Option<Action> {
-    Action::ALL.into_iter().rev().find(|other| *other < action)
+fn action_below(action: ReleaseLevel) -> Option<ReleaseLevel> {
+    ReleaseLevel::ALL.into_iter().rev().find(|other| *other < action)
 }

@@ -1,6 +1,6 @@
 //! All that can happen to a share.
 
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{ShareCap, ShareEvent};
 
 use super::world::{
@@ -62,7 +62,7 @@ impl Event {
                 all.extend([false, true].map(|is_hidden| Self::Policy { new: Policy { now, later }, is_hidden }));
             }
         }
-        for view in [Action::Read, Action::ReadSources] {
+        for view in [ReleaseLevel::Read, ReleaseLevel::ReadSources] {
             for (version, terms) in [
                 (Version::Present, Terms::Plain),
                 (Version::Present, Terms::Strict),

@@ -12,7 +12,7 @@ use std::sync::LazyLock;
 
 use comity_core::list::EntryId;
 use comity_core::no_access::NoAccess;
-use comity_core::release::{Action, PartyStatus, Share};
+use comity_core::release::{PartyStatus, ReleaseLevel, Share};
 use comity_core::share_row::{
     Onward, ProvenCopy, ShareDecision, ShareEvent, ShareRow, StoreFacts, StoredShare, TakingBack, next,
 };
@@ -24,9 +24,9 @@ use crate::delivery::{
     ends_pause_of_restore,
 };
 
-pub(super) type View = Option<Action>;
+pub(super) type View = Option<ReleaseLevel>;
 
-pub(super) const VIEWS: [View; 3] = [None, Some(Action::Read), Some(Action::ReadSources)];
+pub(super) const VIEWS: [View; 3] = [None, Some(ReleaseLevel::Read), Some(ReleaseLevel::ReadSources)];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Terms {
@@ -81,7 +81,7 @@ pub(super) enum Noted {
 /// What the party really has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct PartyCopy {
-    pub(super) view: Action,
+    pub(super) view: ReleaseLevel,
     pub(super) version: Version,
     pub(super) terms: Terms,
 }

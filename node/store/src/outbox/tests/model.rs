@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::release::Action;
+use comity_core::release::ReleaseLevel;
 use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, VersionId};
 use proptest::prelude::*;
@@ -18,11 +18,11 @@ enum Step {
     /// The originator writes a new version.
     Revise(u8),
     /// A policy allows a party this much of a record, or nothing.
-    Allow(usize, u8, Option<Action>),
+    Allow(usize, u8, Option<ReleaseLevel>),
     /// A party fetches changes. The connection can fail before the page arrives.
     Pull { party: usize, limit: usize, arrives: bool },
     /// The same, but the decision changes before the release.
-    Overtaken { party: usize, of: u8, level: Option<Action> },
+    Overtaken { party: usize, of: u8, level: Option<ReleaseLevel> },
     /// A party lost its connection and asks for the missing changes. Some may not be allowed any more.
     Resend { party: usize, arrives: bool },
     /// A second stream asks for changes that the party has already stored.
@@ -33,8 +33,8 @@ enum Step {
     Backup { party: usize },
 }
 
-fn level() -> impl Strategy<Value = Option<Action>> {
-    prop_oneof![Just(None), Just(None), Just(Some(Action::Discover)), Just(Some(Action::Read))]
+fn level() -> impl Strategy<Value = Option<ReleaseLevel>> {
+    prop_oneof![Just(None), Just(None), Just(Some(ReleaseLevel::Discover)), Just(Some(ReleaseLevel::Read))]
 }
 
 fn step() -> impl Strategy<Value = Step> {
@@ -60,7 +60,7 @@ fn step() -> impl Strategy<Value = Step> {
 #[derive(Debug, Clone, Default)]
 struct Receiver {
     last_number: u64,
-    holds: BTreeMap<RecordId, (VersionId, Action)>,
+    holds: BTreeMap<RecordId, (VersionId, ReleaseLevel)>,
 }
 
 impl Receiver {
@@ -82,17 +82,17 @@ impl Receiver {
 struct World<'a> {
     outbox: &'a Outbox,
     versions: BTreeMap<RecordId, u8>,
-    allowed: BTreeMap<(MemberId, RecordId), Action>,
+    allowed: BTreeMap<(MemberId, RecordId), ReleaseLevel>,
     ever_allowed: BTreeSet<(MemberId, RecordId)>,
     receivers: BTreeMap<MemberId, (Receiver, Receiver)>,
 }
 
 impl World<'_> {
-    fn may(&self, party: MemberId, record: RecordId) -> (VersionId, Option<Action>) {
+    fn may(&self, party: MemberId, record: RecordId) -> (VersionId, Option<ReleaseLevel>) {
         (version(self.versions[&record]), self.allowed.get(&(party, record)).copied())
     }
 
-    async fn allow(&mut self, party: MemberId, record: RecordId, level: Option<Action>) {
+    async fn allow(&mut self, party: MemberId, record: RecordId, level: Option<ReleaseLevel>) {
         match level {
             Some(level) => {
                 self.ever_allowed.insert((party, record));
@@ -229,9 +229,9 @@ fn live(steps: Vec<Step>) {
 /// This is rare in random runs: an upsert had arrived, but was sent again as a retraction.
 #[test]
 fn a_rewritten_number_that_had_arrived_is_corrected_by_a_later_one() {
-    for level in [None, Some(Action::Read), Some(Action::Discover)] {
+    for level in [None, Some(ReleaseLevel::Read), Some(ReleaseLevel::Discover)] {
         live(vec![
-            Step::Allow(0, 1, Some(Action::Read)),
+            Step::Allow(0, 1, Some(ReleaseLevel::Read)),
             Step::Pull { party: 0, limit: 1, arrives: true },
             Step::Allow(0, 1, None),
             Step::SecondStream { party: 0 },
