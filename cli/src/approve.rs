@@ -23,7 +23,7 @@ use comity_client::Node;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest};
 use comity_client::signing::{self, ToSign};
 use comity_core::approval::ApprovalId;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::reason::Reason;
@@ -246,7 +246,7 @@ async fn show(
     seen::remember(session, &view);
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
-    let must_wait = view.cautions.iter().any(|it| it.code.as_ref().is_some_and(Attention::will_pass));
+    let must_wait = view.cautions.iter().any(|it| it.code.as_ref().is_some_and(CautionCode::will_pass));
     let taken_back = take_back::Named::of(node, &view).await?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
@@ -303,7 +303,7 @@ async fn show(
     crate::merger::show_entries(session, node, view.pending_motion()).await?;
     links::show_ends(session, node, &view).await?;
     // The page has said these.
-    view.cautions.retain(|it| !warnings::is_condition(it) && !it.code.as_ref().is_some_and(Attention::prevents));
+    view.cautions.retain(|it| !warnings::is_condition(it) && !it.code.as_ref().is_some_and(CautionCode::prevents));
     warnings::warn(session, &view);
     if over.is_some() && must_wait {
         session.output.note(&format!("next:  once that is settled, comity approve show {}", view.id));
@@ -329,7 +329,7 @@ fn why_not_approvable(approval: &Approval) -> Option<String> {
             "Another vote of this member came first: {choice}. An operator replaces it by voting with --correct."
         ));
     }
-    if let Some(caution) = approval.cautions.iter().find(|it| it.code.as_ref().is_some_and(Attention::prevents)) {
+    if let Some(caution) = approval.cautions.iter().find(|it| it.code.as_ref().is_some_and(CautionCode::prevents)) {
         return Some(format!("As things stand, {}.", caution.english));
     }
     // The author must make a new request for the newer text.

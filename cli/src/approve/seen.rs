@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use comity_client::Coded;
 use comity_client::answer::{Approval, SetItem};
 use comity_console::{Language, Warnings};
-use comity_core::approval::{ApprovalId, Attention, Details};
+use comity_core::approval::{ApprovalId, CautionCode, Details};
 use comity_core::canonical::Hex32;
 use comity_core::erasure::Remainder;
 use comity_core::reason::Reason;
@@ -38,8 +38,8 @@ fn warnings_of(approval: &Approval) -> BTreeSet<&'static str> {
 }
 
 /// A caution that prevents the action warns of nothing, since nothing is done.
-fn is_warning(caution: &Coded<Attention>) -> bool {
-    !caution.code.as_ref().is_some_and(Attention::prevents)
+fn is_warning(caution: &Coded<CautionCode>) -> bool {
+    !caution.code.as_ref().is_some_and(CautionCode::prevents)
 }
 
 /// What a request or an item has, so that nobody approves it unread. `None` if it has nothing of the kind.

@@ -3,19 +3,19 @@
 use comity_client::Coded;
 use comity_client::answer::Approval;
 use comity_console::{Language, Warnings};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_offline::output::Output;
 use comity_offline::page::one_line;
 
 use crate::session::Session;
 
-pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<Attention>]) {
+pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<CautionCode>]) {
     print(session.output, Warnings::of(Language::English, cautions));
 }
 
 /// Whether it is a condition of a provider of evidence.
-pub(crate) fn is_condition(caution: &Coded<Attention>) -> bool {
-    caution.code.as_ref().and_then(Attention::condition_of).is_some()
+pub(crate) fn is_condition(caution: &Coded<CautionCode>) -> bool {
+    caution.code.as_ref().and_then(CautionCode::condition_of).is_some()
 }
 
 pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
@@ -27,7 +27,7 @@ pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
 }
 
 /// The warnings as English paragraphs, for a page or a table.
-pub(super) fn paragraphs(cautions: &[Coded<Attention>]) -> impl Iterator<Item = String> + use<> {
+pub(super) fn paragraphs(cautions: &[Coded<CautionCode>]) -> impl Iterator<Item = String> + use<> {
     let warnings = Warnings::of(Language::English, cautions).for_terminal();
     warnings.map(|(heading, details)| format!("{heading}. {}", details.join(" ")))
 }
@@ -52,7 +52,7 @@ mod tests {
     #[test]
     fn a_command_prints_each_warning_once() {
         let (mut output, captured) = Output::captured();
-        let found = [Attention::NamesSubject, Attention::Struck];
+        let found = [CautionCode::NamesSubject, CautionCode::Struck];
         let found = found.map(|code| Coded { code: Some(code), english: String::new() });
         print(&mut output, Warnings::of(Language::English, &found[..1]));
         print(&mut output, Warnings::of(Language::English, &found));

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::PoliciesRequest;
 use comity_core::MemberId;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::party_group::PartyOrGroup;
 use comity_core::policy_preview::PolicyPreview;
 use comity_offline::failure::Failure;
@@ -85,5 +85,5 @@ fn page(style: &Style, view: &PreviewsView) -> String {
 struct PreviewsView {
     previews: Vec<PolicyPreview>,
     /// What does not change at once, and the last copies that it ends.
-    cautions: Vec<Coded<Attention>>,
+    cautions: Vec<Coded<CautionCode>>,
 }

@@ -3,7 +3,7 @@
 use clap::Args;
 use comity_client::answer::{Record, RecordChange, RecordState, Share};
 use comity_client::{CallError, Node};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
@@ -170,7 +170,7 @@ fn show_saved(session: &mut Session<'_>, etag: VersionId, saved: &Record) -> Res
 /// Another marking may end the last copy of a lost version at once. A program that cannot be asked is only warned.
 fn confirm_other_marking(session: &mut Session<'_>, before: &Record, document: &Document) -> Result<(), Failure> {
     let mut last_copies = before.cautions.clone();
-    last_copies.retain(|caution| caution.code.as_ref().and_then(Attention::last_copy).is_some());
+    last_copies.retain(|caution| caution.code.as_ref().and_then(CautionCode::last_copy).is_some());
     if last_copies.is_empty() || before.marking().as_ref() == Some(document.marking()) {
         return Ok(());
     }

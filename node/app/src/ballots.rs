@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub(crate) mod acknowledgements;
+mod batch_cautions;
 mod carried_out;
 pub(crate) mod cases;
 mod cautions;
@@ -10,7 +11,7 @@ pub(crate) mod commands;
 mod concurrent;
 pub(crate) mod consequences;
 mod duplicates;
-pub(crate) mod entry_attention;
+pub(crate) mod entry_cautions;
 pub(crate) mod erased;
 mod keys;
 mod last_comparison;
@@ -28,7 +29,6 @@ mod order;
 pub(crate) mod plans;
 mod preconditions;
 pub(crate) mod proposals;
-mod set_attention;
 mod set_comparison;
 mod set_corrections;
 mod set_entries;

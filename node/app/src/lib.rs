@@ -64,7 +64,7 @@ pub use approvals::view::{ApprovalView, ApprovalWarnings, Decided, SetDecision, 
 pub use ballots::acknowledgements::{Acknowledgements, BallotToAcknowledge};
 pub use ballots::cases::{CaseView, NewsFilter, NewsLine};
 pub use ballots::consequences::BallotConsequences;
-pub use ballots::entry_attention::GapsOfEntries;
+pub use ballots::entry_cautions::GapsOfEntries;
 pub use ballots::listed_already::ListedAlready;
 pub use ballots::set_requests::{AskedSet, ProposalToTable};
 pub use ballots::{BallotView, Ballots, Tabled};

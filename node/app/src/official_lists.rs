@@ -53,7 +53,7 @@ use tokio::sync::Notify;
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
 use crate::ballots::Ballots;
-use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;

@@ -1,6 +1,6 @@
 //! What a node still knows of its restrictions when its database is from before them.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::conditions::ConditionChange;
 use comity_core::dossier::DossierChange;
 use comity_core::testing::proposal_id;
@@ -16,7 +16,7 @@ fn erasures(node: &TestNode) -> String {
 
 async fn conditions(node: &TestNode, record: RecordId) -> Vec<String> {
     let text = |shown| match shown {
-        Attention::Condition { text, .. } => text,
+        CautionCode::Condition { text, .. } => text,
         other => panic!("{other:?}"),
     };
     node.records.conditions(&operator(), record).await.unwrap().into_iter().map(text).collect()

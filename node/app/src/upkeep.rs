@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use comity_consensus::cosign::Agreed;
 use comity_consensus::{Detour, RosterStanding};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
 use comity_core::task::OwnCertificate;
@@ -149,12 +149,12 @@ impl Upkeep {
     }
 
     /// A node can miss its own suspension. Then it only sees that no partner sends it anything.
-    pub(crate) fn caution_if_cut_off(&self) -> Option<Attention> {
+    pub(crate) fn caution_if_cut_off(&self) -> Option<CautionCode> {
         let mut partners = self.members.recall_sources();
         partners.retain(|party| self.members.exchanges_with(*party));
         let is_cut_off =
             self.members.is_suspended_or_expelled() || self.fetches.fail_for_all(&partners, Instant::now());
-        is_cut_off.then_some(Attention::NotFetched)
+        is_cut_off.then_some(CautionCode::NotFetched)
     }
 
     /// Forgets all partners except these.
@@ -187,7 +187,7 @@ impl Upkeep {
     }
 
     /// What those who request or approve a release must know about the roster.
-    pub(crate) async fn caution_of_release(&self) -> Option<Attention> {
+    pub(crate) async fn caution_of_release(&self) -> Option<CautionCode> {
         let started = self.members.consensus().until_roster_standing(|standing| standing != RosterStanding::Starting);
         let standing = tokio::time::timeout(START_WAIT, started).await.unwrap_or(RosterStanding::Starting);
         following::caution(standing, comity_system::now())

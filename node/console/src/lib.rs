@@ -109,7 +109,7 @@ pub use crate::language::Language;
 pub use crate::link_file::Link;
 pub use crate::page::Page;
 pub use crate::pages::all as pages;
-pub use crate::pages::approvals::attention::Warnings;
+pub use crate::pages::approvals::cautions::Warnings;
 pub use crate::permission::{Permission, Records};
 pub use crate::person::{CALLING, Person};
 pub use crate::tour_stops::{Arrival, BankHit, BankResult, Detour, Scene, Tour, TourRequest};

@@ -7,7 +7,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 
 use crate::page::Done;
-use crate::pages::approvals::attention::{marking, of_approval_in_full};
+use crate::pages::approvals::cautions::{marking, of_approval_in_full};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;

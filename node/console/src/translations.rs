@@ -1,6 +1,6 @@
 //! Finds the translations that were written for an earlier statement of an entry.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::proposal::{PublicPart, Translation};
 
@@ -20,7 +20,7 @@ pub(crate) async fn outdated<'a>(
     let texts = history.iter().rev().filter(|leaf| leaf.sets_text()).filter_map(|leaf| leaf.public_part());
     let warnings = part.outdated_translations(&Vec::from_iter(texts));
     let is_outdated = |translation: &&Translation| {
-        warnings.contains(&Attention::OutdatedTranslation { language: translation.language.to_string() })
+        warnings.contains(&CautionCode::OutdatedTranslation { language: translation.language.to_string() })
     };
     Ok(part.translations.iter().filter(is_outdated).collect())
 }

@@ -1,6 +1,6 @@
 //! What a node and its clients share of an approval: its id, its kind, and what the approver sees.
 
-mod attention;
+mod caution;
 mod details;
 mod items;
 
@@ -9,7 +9,7 @@ use std::str::FromStr;
 
 use serde::Serialize;
 
-pub use self::attention::Attention;
+pub use self::caution::CautionCode;
 pub use self::details::{Change, Details, RecordDetails};
 pub use self::items::{InvalidItemState, ItemState, LeftOut, SetCounts};
 pub use crate::approval_kind::ApprovalKind;

@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::approval::Attention;
+use crate::approval::CautionCode;
 use crate::subject::check_text;
 use crate::{FieldProblem, Marking, RecordId, Violations};
 
@@ -103,15 +103,15 @@ impl Conditions {
     }
 
     /// Each condition as a reader sees it. Of one above their clearance they learn that it exists.
-    pub fn shown(self, record: RecordId, may_read: impl Fn(&Marking) -> bool) -> Vec<Attention> {
+    pub fn shown(self, record: RecordId, may_read: impl Fn(&Marking) -> bool) -> Vec<CautionCode> {
         let show = |(Condition { text, marking, removal }, number)| {
             let banner = unreleased(&marking).to_string();
             match removal {
-                _ if !may_read(&marking) => Attention::ConditionHidden { record, is_removed: removal.is_some() },
+                _ if !may_read(&marking) => CautionCode::ConditionHidden { record, is_removed: removal.is_some() },
                 Some(Removal { by, reason }) => {
-                    Attention::ConditionRemoved { record, number, banner, text, by, reason }
+                    CautionCode::ConditionRemoved { record, number, banner, text, by, reason }
                 }
-                None => Attention::Condition { record, number, banner, text },
+                None => CautionCode::Condition { record, number, banner, text },
             }
         };
         self.0.into_iter().zip(1..).map(show).collect()

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_app::{ItemView, SetDecision, ToSign};
 use comity_core::FieldProblem;
-use comity_core::approval::{Attention, ItemState, LeftOut};
+use comity_core::approval::{CautionCode, ItemState, LeftOut};
 use comity_core::code::RawCode;
 use comity_core::dsse::EnvelopeSignature;
 use comity_proto::v1;
@@ -43,7 +43,7 @@ pub(crate) fn approval_item(item: ItemView, scope: &AccessScope) -> v1::Approval
     };
     let (to_sign, tabled) = item.to_sign.map(sign).unzip();
     let (outcome, outcome_code) = item.outcome.map(|stored| (stored.english, stored.code)).unwrap_or_default();
-    let attention = |it: &Attention| v1::ItemAttention { code: Some(code(it)), message: it.to_string() };
+    let attention = |it: &CautionCode| v1::ItemAttention { code: Some(code(it)), message: it.to_string() };
     let draft = item.draft.map(|(title, marking, author)| (title, marking.to_string(), author.to_string()));
     let (title, banner, author) = draft.unwrap_or_default();
     v1::ApprovalItem {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{EntryStatus, Motion};
 use comity_core::proposal::PublicPart;
@@ -93,7 +93,7 @@ impl AgreedList {
     }
 
     /// Each text that a motion would erase, with what the entry would lose.
-    pub(crate) async fn cautions_of_erasure(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
+    pub(crate) async fn cautions_of_erasure(&self, motion: &Motion) -> Result<Vec<CautionCode>, AppError> {
         let Motion::EraseTexts { entry, count } = motion else { return Ok(Vec::new()) };
         let (texts, count, mut found) =
             (self.consensus.read(|list| list.entry_texts(entry)), *count as usize, Vec::new());
@@ -105,7 +105,7 @@ impl AgreedList {
             // A text that has not arrived may say anything.
             let Parts { texts: lost, fields } =
                 part.map_or_else(|_| Parts::unknown(), |part| part.lost_by_erasure(kept.as_deref(), &network));
-            found.extend(ballot.map(|ballot| Attention::ErasesText {
+            found.extend(ballot.map(|ballot| CautionCode::ErasesText {
                 entry: entry.clone(),
                 number,
                 ballot,
@@ -115,7 +115,7 @@ impl AgreedList {
         }
         // The proposer's node refuses this, unless it is of an earlier release, or the merger has come since.
         found.extend(
-            self.restored_by_erasure(motion).await?.map(|named| Attention::ErasureRestores { entry: named.id }),
+            self.restored_by_erasure(motion).await?.map(|named| CautionCode::ErasureRestores { entry: named.id }),
         );
         Ok(found)
     }

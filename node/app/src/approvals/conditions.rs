@@ -2,7 +2,7 @@
 
 use comity_core::RecordId;
 use comity_core::action::Action;
-use comity_core::approval::{Attention, Details};
+use comity_core::approval::{CautionCode, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::reason::Reason;
 
@@ -12,7 +12,7 @@ use crate::error::AppError;
 impl ApprovalView {
     /// The record of each condition that it shows.
     pub fn with_conditions(&self) -> impl Iterator<Item = RecordId> {
-        self.warnings.cautions.iter().filter_map(Attention::condition_of)
+        self.warnings.cautions.iter().filter_map(CautionCode::condition_of)
     }
 
     /// The check for a client that does not show conditions.
@@ -27,7 +27,7 @@ impl ApprovalView {
 
     pub(super) fn ensure_conditions_are_readable(&self) -> Result<(), AppError> {
         self.warnings.cautions.iter().try_for_each(|caution| match caution {
-            Attention::ConditionHidden { record, is_removed: false } => unseen(*record, "you are not cleared for it"),
+            CautionCode::ConditionHidden { record, is_removed: false } => unseen(*record, "you are not cleared for it"),
             _ => Ok(()),
         })
     }
@@ -36,11 +36,11 @@ impl ApprovalView {
     pub(super) fn etag(&self, details: &Details) -> String {
         // The counts of a policy change whenever a record is shared, which must not block its approval.
         let gives_records = matches!(self.action, Action::Record(_));
-        let binds = |it: &&Attention| {
+        let binds = |it: &&CautionCode| {
             it.condition_of().is_some()
                 || it.is_of_lost_version()
-                || matches!(it, Attention::ReplacesTerms { .. } | Attention::Granted { .. })
-                || (gives_records && matches!(it, Attention::TakesEffectLater { at: Some(_), .. }))
+                || matches!(it, CautionCode::ReplacesTerms { .. } | CautionCode::Granted { .. })
+                || (gives_records && matches!(it, CautionCode::TakesEffectLater { at: Some(_), .. }))
         };
         match Vec::from_iter(self.warnings.cautions.iter().filter(binds).map(ToString::to_string)) {
             terms if terms.is_empty() => details.etag(),
@@ -103,7 +103,7 @@ mod tests {
                 node.approvals.decide_as_seen((&approver, Hex32([0; 32])), &id, Decided::Yes(None), Some(&etag));
             assert_eq!(decided.await.unwrap_err().reason(), Reason::ApprovalChanged);
             let cautions = node.approvals.approval(&approver, &id).await.unwrap().warnings.cautions;
-            assert_eq!(Vec::from_iter(cautions.iter().map(Attention::code)), expected);
+            assert_eq!(Vec::from_iter(cautions.iter().map(CautionCode::code)), expected);
         }
     }
 
@@ -118,7 +118,7 @@ mod tests {
             assert!(banner.starts_with(tier), "{banner}");
         }
         let cautions = node.approvals.approval(&low, &id).await.unwrap().warnings.cautions;
-        assert_eq!(cautions, [Attention::ConditionHidden { record, is_removed: false }]);
+        assert_eq!(cautions, [CautionCode::ConditionHidden { record, is_removed: false }]);
         assert_eq!(
             node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap_err().reason(),
             Reason::ConditionsUnseen

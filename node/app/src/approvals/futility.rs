@@ -2,7 +2,7 @@
 
 use comity_core::MemberId;
 use comity_core::action::{Action, CommandAction};
-use comity_core::approval::{Attention, Details};
+use comity_core::approval::{CautionCode, Details};
 use comity_core::list::{Choice, Consequence, ListState};
 use comity_core::reason::Reason;
 
@@ -17,7 +17,7 @@ pub(crate) struct Futility {
     voted_since: Option<Choice>,
     /// They replace what the rules would do with the action.
     pub(super) consequences: Option<Vec<Consequence>>,
-    caution: Option<Attention>,
+    caution: Option<CautionCode>,
 }
 
 impl Futility {
@@ -42,7 +42,7 @@ impl Futility {
             voted_since,
             consequences: Some(if is_only_changed { Vec::new() } else { vec![Consequence::Refused { reason }] }),
             caution: (!is_only_changed && !is_by_rules)
-                .then(|| Attention::CannotBeDone { reason, message: error.to_string() }),
+                .then(|| CautionCode::CannotBeDone { reason, message: error.to_string() }),
         }
     }
 
@@ -53,9 +53,9 @@ impl Futility {
     }
 
     /// It comes first, unless a caution names the ballot that is in the way.
-    pub(super) fn add_to_cautions(&self, cautions: &mut Vec<Attention>) {
-        let is_said = matches!(self.caution, Some(Attention::CannotBeDone { reason: Reason::OtherBallotOpen, .. }))
-            && cautions.iter().any(|caution| matches!(caution, Attention::OtherBallotOpen { .. }));
+    pub(super) fn add_to_cautions(&self, cautions: &mut Vec<CautionCode>) {
+        let is_said = matches!(self.caution, Some(CautionCode::CannotBeDone { reason: Reason::OtherBallotOpen, .. }))
+            && cautions.iter().any(|caution| matches!(caution, CautionCode::OtherBallotOpen { .. }));
         if let Some(caution) = self.caution.clone().filter(|_| !is_said) {
             cautions.insert(0, caution);
         }

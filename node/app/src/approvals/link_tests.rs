@@ -1,7 +1,7 @@
 //! Links to entries, and what an annulment leaves.
 
 use comity_core::action::Action;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::{Choice, EntryId};
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
@@ -105,7 +105,7 @@ async fn entries_that_name_an_annulled_subject_wait_until_they_are_amended_or_re
     assert_eq!(waiting().await, 1);
     let review = node.ballots.ask_review(&author, in_prose).await.unwrap();
     let cautions = node.ballots.cautions(&author, &review.action.commands()[0]).await.unwrap();
-    assert_eq!(cautions, [Attention::NamesAnnulled { entries: vec![orlo] }]);
+    assert_eq!(cautions, [CautionCode::NamesAnnulled { entries: vec![orlo] }]);
     node.approve(review).await;
     assert_eq!(waiting().await, 0);
 }
@@ -129,8 +129,9 @@ async fn an_annulment_names_the_other_entries_of_its_subject() {
         let asked = ask(entry, "mistaken_identity").await;
         node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
     };
-    assert_eq!(cautions(&former).await, [Attention::OtherEntries { entries: vec![relisted.clone()] }]);
-    let both = [Attention::AnnulsMerged { entries: vec![merged] }, Attention::OtherEntries { entries: vec![former] }];
+    assert_eq!(cautions(&former).await, [CautionCode::OtherEntries { entries: vec![relisted.clone()] }]);
+    let both =
+        [CautionCode::AnnulsMerged { entries: vec![merged] }, CautionCode::OtherEntries { entries: vec![former] }];
     assert_eq!(cautions(&relisted).await, both);
 }
 
@@ -205,11 +206,11 @@ async fn permanent_wording_is_checked_for_every_listed_name_and_is_named_at_an_a
         (node.ballots.cautions(&author, &asked.action.commands()[0]).await.unwrap(), asked)
     };
     let (cautions, asked) = delist(&firm, "other", "Anna Orlo has sold it.").await;
-    assert_eq!(cautions, [Attention::NamesOthers { entries: vec![orlo.clone()] }]);
+    assert_eq!(cautions, [CautionCode::NamesOthers { entries: vec![orlo.clone()] }]);
     adopt(&node, asked).await;
 
     let (cautions, asked) = delist(&orlo, "mistaken_identity", "Another Mrs Orlo was meant.").await;
-    assert_eq!(cautions, [Attention::NameInWording { cases: vec![firm.to_string()] }, Attention::NamesSubject]);
+    assert_eq!(cautions, [CautionCode::NameInWording { cases: vec![firm.to_string()] }, CautionCode::NamesSubject]);
     assert_eq!(node.approvals.warnings(&asked.action).await.unwrap().still_named_in, [firm]);
 }
 

@@ -2,7 +2,7 @@
 
 use comity_core::RecordId;
 use comity_core::action::{Action, RecallAction, RecordAction};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 
 use crate::approvals::Approvals;
 use crate::error::AppError;
@@ -10,7 +10,7 @@ use crate::records::shared_by::shared_by;
 
 impl Approvals {
     /// The records of an action whose later versions were lost, and the last copies that it ends.
-    pub(super) async fn cautions_of_lost_versions(&self, action: &Action) -> Result<Vec<Attention>, AppError> {
+    pub(super) async fn cautions_of_lost_versions(&self, action: &Action) -> Result<Vec<CautionCode>, AppError> {
         match action {
             Action::Record(RecordAction::Dossier(selection)) => {
                 let exhibits: Vec<RecordId> = selection.exhibits.iter().map(|it| it.record).collect();

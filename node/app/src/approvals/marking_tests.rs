@@ -1,6 +1,6 @@
 //! Who sees approvals, recalls and links after a record's marking has changed, or the record has gone.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::GrantDecision;
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, SpiffeId};
@@ -155,7 +155,7 @@ async fn a_struck_draft_does_not_name_a_hidden_set() {
     assert_eq!((struck.is_struck, struck.struck_from), (true, None));
     let (again, query) = (ask_set(&node, &ids[..1]).await, ItemQuery { size: 1, ..ItemQuery::default() });
     let items = node.approvals.approval_items(&high, &again, &query).await.unwrap().0;
-    assert_eq!(items[0].attention.last(), Some(&Attention::Struck));
+    assert_eq!(items[0].attention.last(), Some(&CautionCode::Struck));
 }
 
 #[tokio::test]

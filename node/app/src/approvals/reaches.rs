@@ -1,7 +1,7 @@
 //! What the partners get by a share, a grant, an answer, a handover or a correction that waits for approval.
 
 use comity_core::action::{Action, RecordAction};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{Document, GrantDecision};
 use comity_core::reached::Reached;
 use comity_core::release::Share;
@@ -77,7 +77,7 @@ impl Approvals {
         reader: &SpiffeId,
         approval: &Approval,
         action: &Action,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         if let Action::Policy(action) = action {
             return self.policies.cautions_of_policy(reader, action).await;
         }

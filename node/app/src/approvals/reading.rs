@@ -1,7 +1,7 @@
 //! Lists and shows the approvals that a person may see.
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
@@ -11,7 +11,7 @@ use crate::approvals::keys::RequestKey;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
-use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
@@ -79,7 +79,7 @@ impl Approvals {
                 }
                 Action::Recall(RecallAction::Recall { recall, .. }) => {
                     let tabling = self.recalls.tabling_of(recall.about).await?;
-                    tabling.into_iter().map(|approval| Attention::BallotMayOpen { approval }).collect()
+                    tabling.into_iter().map(|approval| CautionCode::BallotMayOpen { approval }).collect()
                 }
                 Action::Recall(RecallAction::TakeBack(chosen)) => {
                     Vec::from_iter(self.recalls.caution_of_take_back(person, chosen).await?)
@@ -287,7 +287,7 @@ impl Approvals {
         &self,
         view: &ApprovalView,
         gaps: &GapsOfEntries,
-    ) -> Result<Option<Attention>, AppError> {
+    ) -> Result<Option<CautionCode>, AppError> {
         let Action::Command(command) = &view.action else { return Ok(None) };
         self.ballots.against_official_lists(command, gaps).await
     }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::Touched;
 use comity_core::action::{Action, SetAction};
-use comity_core::approval::{Attention, ItemState};
+use comity_core::approval::{CautionCode, ItemState};
 use comity_core::document::Document;
 use comity_core::list::{Consequence, Motion};
 use comity_core::tabled_together::BallotClass;
@@ -18,7 +18,7 @@ use crate::approvals::futility::Futility;
 use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
-use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -56,7 +56,7 @@ pub struct ItemView {
     pub supplies: Vec<u8>,
     /// What it shows, for the access log.
     pub touched: Vec<Touched>,
-    pub attention: Vec<Attention>,
+    pub attention: Vec<CautionCode>,
     /// Only in a waiting set about delistings.
     pub consequences: Vec<Consequence>,
     pub to_sign: Option<ToSign>,
@@ -72,7 +72,7 @@ struct Place {
 }
 
 impl Place {
-    fn start(set: &SetAction, attention: &BTreeMap<usize, Vec<Attention>>) -> Self {
+    fn start(set: &SetAction, attention: &BTreeMap<usize, Vec<CautionCode>>) -> Self {
         let byte =
             |index: usize| (0..8).filter(|bit| attention.contains_key(&(index * 8 + bit))).map(|bit| 1_u8 << bit).sum();
         Self { first: (0..=set.items().len() / 8).map(byte).collect(), offset: 0 }
@@ -137,10 +137,10 @@ impl Approvals {
         };
         let mut sets = VisibleSets::new();
         for found in attention.values_mut().flatten() {
-            if let Attention::StruckBefore { approval } = found
+            if let CautionCode::StruckBefore { approval } = found
                 && !self.records.may_see_set(person, approval, &mut sets).await?
             {
-                *found = Attention::Struck;
+                *found = CautionCode::Struck;
             }
         }
         let place = known.unwrap_or_else(|| Place::start(set, &attention));

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::CommandAction;
-use comity_core::approval::{Attention, Details, ItemState, SetCounts};
+use comity_core::approval::{CautionCode, Details, ItemState, SetCounts};
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
@@ -94,7 +94,7 @@ async fn a_changed_draft_fails_alone_and_a_struck_one_is_not_tabled() {
     let etag = node.approvals.approval_details(&approver(), &view().await, 1).await.unwrap().etag;
     edit(&node, ids[2]).await;
     let shown = items(&node, &id).await;
-    assert_eq!((shown[0].number, &shown[0].attention), (3, &vec![Attention::Changed]));
+    assert_eq!((shown[0].number, &shown[0].attention), (3, &vec![CautionCode::Changed]));
     assert_eq!(Details::from_json(&shown[1].details).unwrap().new_text().unwrap().subject.primary_name(), NAMES[0]);
     assert_eq!(node.approvals.approval_etag(&approver(), &view().await).await.unwrap(), etag);
 
@@ -137,7 +137,7 @@ async fn second_listings_and_secret_words_come_first_and_pages_keep_their_order(
     ids.push(create(&node, &leaking).await);
     let id = waiting_tablings(&node, &ids).await;
     let shown = items(&node, &id).await;
-    let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(Attention::code))).collect();
+    let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(CautionCode::code))).collect();
     let same = Some("SAME_SUBJECT");
     assert_eq!(codes, [(2, same), (3, Some("TABLED_ALREADY")), (4, same), (5, Some("SECRET_WORDS")), (1, None)]);
 
@@ -160,7 +160,7 @@ async fn a_struck_draft_is_marked_until_it_is_edited() {
     let mark = async || node.facts_of_draft(&operator(), ids[1]).await.struck_from;
     assert_eq!(mark().await, Some(first.clone()));
     let second = waiting_tablings(&node, &ids[1..]).await;
-    assert_eq!(items(&node, &second).await[0].attention, [Attention::StruckBefore { approval: first }]);
+    assert_eq!(items(&node, &second).await[0].attention, [CautionCode::StruckBefore { approval: first }]);
     edit(&node, ids[1]).await;
     assert_eq!(mark().await, None);
 }
@@ -175,7 +175,7 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
     ids.push(create(&node, &document(NAMES[2]).replace("The case.", "Common grounds: We agree.")).await);
     let set = ask_table(&node, &ids).await.unwrap();
     let shown = items(&node, &store(&node, set).await).await;
-    let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(Attention::code))).collect();
+    let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(CautionCode::code))).collect();
     assert_eq!(codes, [(2, Some("HIGHER_MARKING")), (3, Some("NO_OWN_REASONS")), (1, None)]);
     assert_eq!(shown[0].draft, Some(("A title".to_owned(), higher.marking, operator())));
 
@@ -184,7 +184,7 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
     let (items, all) = node.ballots.compared_items(set, &[].into(), &[].into(), &[1].into()).await.unwrap();
     let attention =
         node.ballots.attention((&operator(), &policy_officer()), &items, &all, &Default::default()).await.unwrap();
-    assert_eq!(attention[&1], [Attention::OtherAuthor { author: operator().to_string() }]);
+    assert_eq!(attention[&1], [CautionCode::OtherAuthor { author: operator().to_string() }]);
 }
 
 #[tokio::test]
@@ -224,7 +224,7 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     assert!(node.approvals.approvals(&author, false, Some(&ballots[3]), "", 10).await.unwrap().0.is_empty());
     node.approve(node.ballots.ask_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap()).await;
     let shown = items(&node, &id).await;
-    assert_eq!(shown[0].attention, [Attention::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
+    assert_eq!(shown[0].attention, [CautionCode::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
     // That the other votes decide is said once.
     assert!(shown[1..].iter().all(|item| item.attention.is_empty()));
     let action = node.approvals.approval(&approver(), &id).await.unwrap().action;
@@ -293,7 +293,7 @@ async fn a_set_stays_pending_while_an_item_that_cannot_be_submitted_again_may_st
     stored.mark_submitted(&id, vec![1]).await.unwrap();
     stored.put_back(&id, Some(Outcome::Submitted)).await.unwrap();
     edit(&node, ids[0]).await;
-    assert_eq!(items(&node, &id).await[0].attention, [Attention::ChangedAndSubmitted]);
+    assert_eq!(items(&node, &id).await[0].attention, [CautionCode::ChangedAndSubmitted]);
 
     let view = node.approve_with(&id, striking(&[2])).await.unwrap();
     assert_eq!(view.approval.state, ApprovalState::Pending);
@@ -321,7 +321,7 @@ async fn an_item_that_is_read_alone_is_compared_with_the_others() {
     let page = node.approvals.approval_items(&approver(), &id, &query).await.unwrap().0;
     assert_eq!(
         (page.len(), &page[0].attention),
-        (1, &vec![Attention::SameSubject { item: 1, name: NAMES[0].to_owned() }])
+        (1, &vec![CautionCode::SameSubject { item: 1, name: NAMES[0].to_owned() }])
     );
 }
 

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
 use comity_core::action::{Action, SetAction};
-use comity_core::approval::{Attention, ItemState, SetCounts};
+use comity_core::approval::{CautionCode, ItemState, SetCounts};
 use comity_core::outcome::Outcome;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
 use crate::approvals::view::{ApprovalView, SetView};
-use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::set_items::SetItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -58,7 +58,7 @@ impl Approvals {
         set: &SetAction,
         asked: &BTreeSet<usize>,
         gaps: &GapsOfEntries,
-    ) -> Result<(Vec<SetItem>, BTreeMap<usize, Vec<Attention>>), AppError> {
+    ) -> Result<(Vec<SetItem>, BTreeMap<usize, Vec<CautionCode>>), AppError> {
         let states = self.item_states(&view.approval.id).await?;
         let (items, comparison) = self.ballots.compared_items(set, &states, &view.basis.newest, asked).await?;
         let attention = self.ballots.attention((person, &view.approval.author), &items, &comparison, gaps).await?;

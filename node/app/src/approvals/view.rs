@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::Touched;
 use comity_core::action::{Act, Action, RecallAction, RecordAction};
-use comity_core::approval::{Attention, SetCounts};
+use comity_core::approval::{CautionCode, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::reason::Reason;
@@ -151,7 +151,7 @@ pub struct ApprovalWarnings {
     /// For an annulment, the entries that name its subject.
     pub still_named_in: Vec<EntryId>,
     /// The cautions of a single command or a share, as far as the reader may know them.
-    pub cautions: Vec<Attention>,
+    pub cautions: Vec<CautionCode>,
     /// The markings of the providers' conditions and of the grants among the cautions, and of the dossiers that the
     /// approval names.
     pub markings: Vec<Marking>,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::action::{Action, CommandAction};
 use comity_core::annulment::annulled_origins;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::attack::KnownAttacks;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::gaps::GapId;
@@ -35,7 +35,11 @@ pub(super) type WithText<'a> = (&'a CommandAction, Option<&'a PublicPart>);
 
 impl Ballots {
     /// The cautions of a command that is requested alone.
-    pub(crate) async fn cautions(&self, reader: &SpiffeId, action: &CommandAction) -> Result<Vec<Attention>, AppError> {
+    pub(crate) async fn cautions(
+        &self,
+        reader: &SpiffeId,
+        action: &CommandAction,
+    ) -> Result<Vec<CautionCode>, AppError> {
         // An earlier attempt has taken effect.
         if self.consensus.read(|list| list.accepted_at(action.command_id()?)).is_some() {
             return Ok(Vec::new());
@@ -66,7 +70,7 @@ impl Ballots {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn cautions_of_ballot(&self, reader: &SpiffeId, view: &BallotView) -> Result<Vec<Attention>, AppError> {
+    pub async fn cautions_of_ballot(&self, reader: &SpiffeId, view: &BallotView) -> Result<Vec<CautionCode>, AppError> {
         let part = PublicPart::from_json(&view.text).ok().filter(|_| view.ballot.is_open());
         let supported = part.as_ref().map(|part| (view.ballot.motion.clone(), part));
         let mut found = self.undone_by(reader, &[supported]).await?.concat();
@@ -77,13 +81,13 @@ impl Ballots {
     }
 
     /// The cautions of a raise of the rules, an admission, an annulment, a merger, or an erasure of texts.
-    async fn cautions_of_motion(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
+    async fn cautions_of_motion(&self, motion: &Motion) -> Result<Vec<CautionCode>, AppError> {
         let mut found = self.agreed_list.cautions_of_erasure(motion).await?;
         if let Motion::EraseTexts { entry, count } = motion
             && *count as usize > self.consensus.read(|list| list.entry_texts(entry).superseded())
         {
             let entries = [self.merged_into(entry), self.entries_that_name(entry).await?].concat();
-            found.extend((!entries.is_empty()).then_some(Attention::NameStays { entries }));
+            found.extend((!entries.is_empty()).then_some(CautionCode::NameStays { entries }));
             found.extend(self.records.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, false).await?);
         }
@@ -91,7 +95,7 @@ impl Ballots {
             && ground.annuls()
         {
             let entries = self.merged_into(entry);
-            found.extend((!entries.is_empty()).then_some(Attention::AnnulsMerged { entries }));
+            found.extend((!entries.is_empty()).then_some(CautionCode::AnnulsMerged { entries }));
             found.extend(self.records.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, true).await?);
         }
@@ -110,7 +114,7 @@ impl Ballots {
         &self,
         reader: &SpiffeId,
         commands: &[WithText<'_>],
-    ) -> Result<Vec<Vec<Attention>>, AppError> {
+    ) -> Result<Vec<Vec<CautionCode>>, AppError> {
         let supported = Vec::from_iter(commands.iter().map(|(action, part)| self.supported_by(action).zip(*part)));
         let mut found = self.undone_by(reader, &supported).await?;
         self.add_other_spellings(&supported, &mut found).await?;
@@ -140,7 +144,7 @@ impl Ballots {
             let CommandAction::AttachMeasure { entry, measure, command_id } = action else { continue };
             let mut others = requested.get(entry).into_iter().flatten().filter(|(.., other)| other != command_id);
             let other = others.find(|(_, other, _)| is_same(measure, other));
-            found.extend(other.map(|(approval, ..)| Attention::MeasureRequested { approval: approval.clone() }));
+            found.extend(other.map(|(approval, ..)| CautionCode::MeasureRequested { approval: approval.clone() }));
             found.extend(self.ended_before(entry, measure));
             // A correction may differ from the measure that it replaces only in a detail.
             if let Some(attached) = self.same_attached(entry, measure)
@@ -156,7 +160,7 @@ impl Ballots {
     async fn add_changed_sources(
         &self,
         commands: &[WithText<'_>],
-        found: &mut [Vec<Attention>],
+        found: &mut [Vec<CautionCode>],
     ) -> Result<(), AppError> {
         let tabled = |(action, part): &WithText<'_>| match action {
             CommandAction::Table { proposal, .. } if !(*part)?.subject.source_records.is_empty() => Some(*proposal),
@@ -173,7 +177,7 @@ impl Ballots {
             let has_changed = |record: &&SourceRecord| changed.get(*record).is_some_and(|at| at > created);
             let records =
                 Vec::from_iter(part.subject.source_records.iter().filter(has_changed).map(ToString::to_string));
-            found.extend((!records.is_empty()).then_some(Attention::SourceChanged { records }));
+            found.extend((!records.is_empty()).then_some(CautionCode::SourceChanged { records }));
         }
         Ok(())
     }
@@ -183,7 +187,7 @@ impl Ballots {
         &self,
         reader: &SpiffeId,
         commands: &[WithText<'_>],
-        found: &mut [Vec<Attention>],
+        found: &mut [Vec<CautionCode>],
     ) -> Result<(), AppError> {
         let is_listing = |action: &CommandAction| matches!(action, CommandAction::Table { amends: None, .. });
         if !commands.iter().any(|(action, _)| is_listing(action)) {
@@ -194,13 +198,17 @@ impl Ballots {
             let records = part.iter().flat_map(|part| &part.subject.source_records);
             let markings = records.filter_map(|it| erased.get(&GapId::of_subject(it).to_string())?.marking.clone());
             let marking = markings.reduce(|all, next| all.combine(&next));
-            found.extend(marking.map(|marking| Attention::ErasedBefore { marking: marking.to_string() }));
+            found.extend(marking.map(|marking| CautionCode::ErasedBefore { marking: marking.to_string() }));
         }
         Ok(())
     }
 
     /// Warns of tabling a proposal whose later version was lost, and of a withdrawal that ends the last copy of one.
-    async fn add_lost_versions(&self, commands: &[WithText<'_>], found: &mut [Vec<Attention>]) -> Result<(), AppError> {
+    async fn add_lost_versions(
+        &self,
+        commands: &[WithText<'_>],
+        found: &mut [Vec<CautionCode>],
+    ) -> Result<(), AppError> {
         let mut tabled = BTreeMap::new();
         let mut withdrawn = BTreeMap::new();
         for ((action, _), found) in commands.iter().zip(found) {
@@ -211,7 +219,7 @@ impl Ballots {
             }
         }
         for caution in self.records.lost_versions(&Vec::from_iter(tabled.keys().copied())).await? {
-            if let Attention::LostVersion { record, .. } = caution
+            if let CautionCode::LostVersion { record, .. } = caution
                 && let Some(found) = tabled.get_mut(&record)
             {
                 found.push(caution);
@@ -229,7 +237,7 @@ impl Ballots {
     async fn add_other_spellings(
         &self,
         motions: &[Option<(Motion, &PublicPart)>],
-        found: &mut [Vec<Attention>],
+        found: &mut [Vec<CautionCode>],
     ) -> Result<(), AppError> {
         let texts = Vec::from_iter(motions.iter().zip(found).filter_map(|(motion, found)| {
             match motion.as_ref().filter(|(_, part)| !part.incidents.is_empty())? {
@@ -267,8 +275,8 @@ impl Ballots {
             .iter()
             .map(|item| self.supported_by(&item.action).filter(is_listing).zip(item.part.as_ref()))
             .collect();
-        let refusal = |cautions: Vec<Attention>| match cautions.first()? {
-            Attention::DelistedBefore { entry, ground } if ground.annuls() => {
+        let refusal = |cautions: Vec<CautionCode>| match cautions.first()? {
+            CautionCode::DelistedBefore { entry, ground } if ground.annuls() => {
                 let problem = format!(
                     "the subject seems to be that of {entry}, which the members have annulled ({ground}). To include \
                      it, name it by its id"
@@ -292,7 +300,7 @@ impl Ballots {
         &self,
         reader: &SpiffeId,
         motions: &[Option<(Motion, &PublicPart)>],
-    ) -> Result<Vec<Vec<Attention>>, AppError> {
+    ) -> Result<Vec<Vec<CautionCode>>, AppError> {
         let mut listed = Vec::new();
         for (at, motion) in motions.iter().enumerate() {
             if let Some((Motion::List { .. }, part)) = motion {
@@ -306,7 +314,7 @@ impl Ballots {
             if let Some((Motion::List { .. }, _)) = motion
                 && let Some(FormerEntry { delisting: Delisting { entry, ground, .. }, .. }) = former.next().flatten()
             {
-                found.push(Attention::DelistedBefore { entry, ground });
+                found.push(CautionCode::DelistedBefore { entry, ground });
             }
             let Some((Motion::Amend { entry, .. }, part)) = motion else { continue };
             if let Some(present) = self.agreed_list.whole_text(entry).await? {
@@ -316,37 +324,41 @@ impl Ballots {
         Ok(found)
     }
 
-    async fn cautions_of_amendment(&self, entry: &EntryId, amendment: &Amendment) -> Result<Vec<Attention>, AppError> {
+    async fn cautions_of_amendment(
+        &self,
+        entry: &EntryId,
+        amendment: &Amendment,
+    ) -> Result<Vec<CautionCode>, AppError> {
         let before = amendment.before();
         let after = amendment.after();
         let network = self.agreed_list.network().await?;
         let restored =
             self.agreed_list.removed_from(entry, before, &network).await?.restored_by(after, before, &network);
         let mut found = Vec::new();
-        found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
+        found.extend((!restored.is_empty()).then(|| CautionCode::Restores { entry: entry.clone(), restored }));
         found.extend(after.outdated_translations(std::slice::from_ref(before.voted())));
         let Parts { texts: removed, fields } = before.lost_in(after, &network);
-        found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed, fields }));
+        found.extend((!removed.is_empty()).then(|| CautionCode::Removes { entry: entry.clone(), removed, fields }));
         found.extend(self.cautions_for_merged(entry, amendment).await?);
         Ok(found)
     }
 
     /// A measure that replaces one in force undoes nothing.
-    fn ended_before(&self, entry: &EntryId, measure: &Measure) -> Option<Attention> {
+    fn ended_before(&self, entry: &EntryId, measure: &Measure) -> Option<CautionCode> {
         self.consensus.read(|list| {
             let entry = list.entry(entry)?;
             let mut own = entry.unended().filter(|it| it.member == self.members.member());
             let has_none = own.all(|it| it.measure.standing(None, list.list_time()).is_over());
             let ended = entry.last_end(self.members.member(), list.list_time())?;
-            (has_none && measure.from.is_earlier(ended)).then_some(Attention::EndedBefore { ended })
+            (has_none && measure.from.is_earlier(ended)).then_some(CautionCode::EndedBefore { ended })
         })
     }
 
-    fn same_attached(&self, entry: &EntryId, measure: &Measure) -> Option<Attention> {
+    fn same_attached(&self, entry: &EntryId, measure: &Measure) -> Option<CautionCode> {
         self.consensus.read(|list| {
             let mut own = list.entry(entry)?.unended().filter(|it| it.member == self.members.member());
             let same = own.find(|it| is_same(&it.measure, measure))?;
-            Some(Attention::MeasureAttached { measure: same.measure.id.to_string() })
+            Some(CautionCode::MeasureAttached { measure: same.measure.id.to_string() })
         })
     }
 }
@@ -360,10 +372,10 @@ fn is_same(a: &Measure, b: &Measure) -> bool {
 }
 
 /// Warns of words that the public part has in common with the assessment or the sources.
-pub(super) fn secret_words(proposal: &Proposal) -> Option<Attention> {
+pub(super) fn secret_words(proposal: &Proposal) -> Option<CautionCode> {
     if proposal.assessment.is_none() && proposal.sources.is_empty() {
         return None;
     }
     let words = in_public(proposal, &common_words(proposal)).into_iter().next()?;
-    Some(Attention::SecretWords { words: words.chars().take(WORDS_MAX_CHARS).collect() })
+    Some(CautionCode::SecretWords { words: words.chars().take(WORDS_MAX_CHARS).collect() })
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::same_subject::{Group, Groups, Profile};
 use comity_core::subject::SourceRecord;
 
@@ -10,20 +10,20 @@ use comity_core::subject::SourceRecord;
 const NAMED_MAX: usize = 3;
 
 /// The duplicates of each item, by its number.
-pub(super) type Duplicates = BTreeMap<usize, Vec<Attention>>;
+pub(super) type Duplicates = BTreeMap<usize, Vec<CautionCode>>;
 
 /// Each profile comes with what is reported if an item seems to be about the same subject. Those of the items have
-/// [`Attention::SameSubject`].
-pub(super) fn duplicates(subjects: Vec<(Profile, Attention)>) -> Duplicates {
-    let reports: HashMap<SourceRecord, Attention> =
+/// [`CautionCode::SameSubject`].
+pub(super) fn duplicates(subjects: Vec<(Profile, CautionCode)>) -> Duplicates {
+    let reports: HashMap<SourceRecord, CautionCode> =
         subjects.iter().map(|(profile, report)| (profile.record().clone(), report.clone())).collect();
     let number_of = |record: &SourceRecord| match reports.get(record) {
-        Some(Attention::SameSubject { item, .. }) => Some(*item),
+        Some(CautionCode::SameSubject { item, .. }) => Some(*item),
         _ => None,
     };
     let profiles: Vec<Profile> = subjects.into_iter().map(|(profile, _)| profile).collect();
     let groups = Groups::new(profiles, &[]);
-    let mut found: BTreeMap<usize, Vec<Attention>> = BTreeMap::new();
+    let mut found: BTreeMap<usize, Vec<CautionCode>> = BTreeMap::new();
     let mut report = |group: &Group, other: &Group| {
         for (own, number) in group.records().filter_map(|record| Some((record, number_of(record)?))) {
             for other in other.records().filter(|other| *other != own).take(NAMED_MAX) {

@@ -1,7 +1,7 @@
 //! What this node remembers of the measures that it has drafted from a list.
 
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{CommandId, EntryId, MeasureId};
 use comity_core::reason::Reason;
@@ -41,19 +41,19 @@ impl Note for Replacement {
 }
 
 impl Ballots {
-    pub(crate) async fn typed_date(&self, action: &CommandAction) -> Result<Option<Attention>, AppError> {
+    pub(crate) async fn typed_date(&self, action: &CommandAction) -> Result<Option<CautionCode>, AppError> {
         let CommandAction::AttachMeasure { measure, command_id, .. } = action else { return Ok(None) };
         let note = self.records.notes::<TypedDate>(&command_id.to_string(), 1).await?.pop();
-        Ok(note.map(|TypedDate { listed }| Attention::TypedDate { from: measure.from, listed }))
+        Ok(note.map(|TypedDate { listed }| CautionCode::TypedDate { from: measure.from, listed }))
     }
 
-    pub(super) async fn replaced_by(&self, action: &CommandAction) -> Result<Option<Attention>, AppError> {
+    pub(super) async fn replaced_by(&self, action: &CommandAction) -> Result<Option<CautionCode>, AppError> {
         let CommandAction::AttachMeasure { entry, measure, .. } = action else { return Ok(None) };
         let (entry, member) = (self.known_entry(entry)?, self.members.member());
         let own: Vec<_> = entry.unended().filter(|it| it.member == member).map(|it| &it.measure).collect();
         for old in own {
             if self.replacements(&old.id).await?.iter().any(|it| it.by == measure.id) {
-                return Ok(Some(Attention::Replaces { legal_act: old.legal_act.clone(), from: old.from }));
+                return Ok(Some(CautionCode::Replaces { legal_act: old.legal_act.clone(), from: old.from }));
             }
         }
         Ok(None)

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{BallotId, EntryId, ListState, Mergers, Motion};
 use comity_core::proposal::PublicPart;
@@ -58,18 +58,22 @@ impl Ballots {
     }
 
     /// What is lost of the entry that goes, and for what of it banks go on screening.
-    pub(super) async fn cautions_of_merger(&self, entry: &EntryId, into: &EntryId) -> Result<Vec<Attention>, AppError> {
+    pub(super) async fn cautions_of_merger(
+        &self,
+        entry: &EntryId,
+        into: &EntryId,
+    ) -> Result<Vec<CautionCode>, AppError> {
         let goes = self.agreed_list.whole_text(entry).await?;
         let Some((goes, stays)) = goes.zip(self.agreed_list.whole_text(into).await?) else { return Ok(Vec::new()) };
         let network = self.agreed_list.network().await?;
         let Parts { texts: lost, fields } = goes.lost_by_merger(&stays, &network);
         let mut found =
-            Vec::from_iter((!lost.is_empty()).then(|| Attention::MergerLoses { into: into.clone(), lost, fields }));
+            Vec::from_iter((!lost.is_empty()).then(|| CautionCode::MergerLoses { into: into.clone(), lost, fields }));
 
         let after = stays.merged_with(entry, &goes);
         let removed_before = self.agreed_list.removed_from(into, &stays, &network).await?;
         let restored = removed_before.restored_by(&after, &stays, &network);
-        found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: into.clone(), restored }));
+        found.extend((!restored.is_empty()).then(|| CautionCode::Restores { entry: into.clone(), restored }));
         found.extend(screening_goes_on(into, &after.only_from_mergers() - &stays.only_from_mergers()));
         // Two members can table at the same moment.
         let clash = self.clash_of_merger(entry, into).await?;
@@ -83,7 +87,7 @@ impl Ballots {
         &self,
         entry: &EntryId,
         amendment: &Amendment,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let mut ended = amendment.ended_copies();
         for (_, goes) in self.consensus.read(OpenBallots::of).leading_to(entry) {
             ended.extend(self.cleared_after_merger(entry, amendment.after().voted(), &goes).await?);
@@ -152,12 +156,12 @@ impl OpenBallots {
     }
 }
 
-fn screening_ends(entry: &EntryId, details: BTreeSet<String>) -> Option<Attention> {
-    (!details.is_empty()).then(|| Attention::ScreeningEnds { entry: entry.clone(), details: named(details) })
+fn screening_ends(entry: &EntryId, details: BTreeSet<String>) -> Option<CautionCode> {
+    (!details.is_empty()).then(|| CautionCode::ScreeningEnds { entry: entry.clone(), details: named(details) })
 }
 
-fn screening_goes_on(entry: &EntryId, details: BTreeSet<String>) -> Option<Attention> {
-    (!details.is_empty()).then(|| Attention::ScreeningGoesOn { entry: entry.clone(), details: named(details) })
+fn screening_goes_on(entry: &EntryId, details: BTreeSet<String>) -> Option<CautionCode> {
+    (!details.is_empty()).then(|| CautionCode::ScreeningGoesOn { entry: entry.clone(), details: named(details) })
 }
 
 fn named(details: BTreeSet<String>) -> Vec<String> {

@@ -1,4 +1,4 @@
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::{Consequence, EntryId};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind};
@@ -36,7 +36,7 @@ async fn ask_merger(node: &TestNode, entry: &EntryId, into: &EntryId) -> Result<
     node.ballots.ask_motion(&operator(), motion.as_bytes(), "One.".into()).await
 }
 
-async fn cautions(node: &TestNode, asked: &Asked) -> Vec<Attention> {
+async fn cautions(node: &TestNode, asked: &Asked) -> Vec<CautionCode> {
     node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
 }
 
@@ -63,7 +63,7 @@ async fn the_last_of_the_ballots_that_would_clear_a_name_together_is_refused_in_
             [Consequence::Refused { reason: Reason::OtherBallotOpen }]
         );
         let shown = view.warnings.cautions;
-        let Some(Attention::CannotBeDone { message, .. }) = shown.first() else { panic!("{shown:?}") };
+        let Some(CautionCode::CannotBeDone { message, .. }) = shown.first() else { panic!("{shown:?}") };
         assert!(message.contains("merged entry: Tarek Olm."), "{message}");
         let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();
         assert_eq!(refusal.reason(), Reason::OtherBallotOpen);
@@ -89,8 +89,8 @@ async fn an_amendment_says_what_banks_will_find_of_a_merged_entry() {
     let entry = listed(&node, &["Ivo Dorn", "Tarek Olm", "Nadim Quar"]).await;
     merge(&node, &listed(&node, &["Tarek Olm", "QUAR, Nadim", "Ivo Dorn"]).await, &entry).await;
     let found = cautions(&node, &ask_amendment(&node, &entry, &["Ivo Dorn"]).await.unwrap()).await;
-    let ends = Attention::ScreeningEnds { entry: entry.clone(), details: vec!["Tarek Olm".into()] };
-    let goes_on = Attention::ScreeningGoesOn { entry: entry.clone(), details: vec!["QUAR, Nadim".into()] };
+    let ends = CautionCode::ScreeningEnds { entry: entry.clone(), details: vec!["Tarek Olm".into()] };
+    let goes_on = CautionCode::ScreeningGoesOn { entry: entry.clone(), details: vec!["QUAR, Nadim".into()] };
     assert_eq!(found[1..], [ends, goes_on]);
 
     table(&node, draft(&node, &["Ivo Dorn"]).await, Some(entry.clone())).await;
@@ -105,9 +105,9 @@ async fn a_merger_says_that_it_brings_a_removed_name_back() {
     let goes = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
     table(&node, draft(&node, &["Ivo Dorn"]).await, Some(entry.clone())).await;
     let found = cautions(&node, &ask_merger(&node, &goes, &entry).await.unwrap()).await;
-    let Attention::Restores { restored, .. } = &found[0] else { panic!("{found:?}") };
+    let CautionCode::Restores { restored, .. } = &found[0] else { panic!("{found:?}") };
     assert!(restored.concat().contains("Tarek Olm"), "{restored:?}");
-    assert_eq!(found[1], Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] });
+    assert_eq!(found[1], CautionCode::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] });
 }
 
 #[tokio::test]
@@ -116,7 +116,7 @@ async fn a_name_that_is_made_weak_becomes_so_in_the_merged_entry_and_its_proof_i
     let entry = listed(&node, &["Ivo Dorn", "Tarek Olm"]).await;
     merge(&node, &listed(&node, &["Tarek Olm"]).await, &entry).await;
     let found = cautions(&node, &ask_amendment(&node, &entry, &["Ivo Dorn", "Tarek Olm?"]).await.unwrap()).await;
-    let ends = Attention::ScreeningEnds { entry: entry.clone(), details: vec!["Tarek Olm".into()] };
+    let ends = CautionCode::ScreeningEnds { entry: entry.clone(), details: vec!["Tarek Olm".into()] };
     assert_eq!(found.last(), Some(&ends));
 
     table(&node, draft(&node, &["Ivo Dorn", "Tarek Olm?"]).await, Some(entry.clone())).await;
@@ -126,7 +126,7 @@ async fn a_name_that_is_made_weak_becomes_so_in_the_merged_entry_and_its_proof_i
 
     // A node of an earlier release tables it, so the voters' nodes warn.
     let found = node.agreed_list.cautions_of_erasure(&serde_json::from_str(&erasure).unwrap()).await.unwrap();
-    assert_eq!(found.last(), Some(&Attention::ErasureRestores { entry }));
+    assert_eq!(found.last(), Some(&CautionCode::ErasureRestores { entry }));
 }
 
 #[tokio::test]
@@ -135,7 +135,7 @@ async fn an_approval_compares_the_whole_texts_and_keeps_the_voted_ones_in_its_js
     let entry = listed(&node, &["Ivo Dorn"]).await;
     merge(&node, &listed(&node, &["Tarek Olm"]).await, &entry).await;
     let view = node.approvals.ask(ask_amendment(&node, &entry, &["Ivo Dorn", "Abu Ivo"]).await.unwrap()).await.unwrap();
-    assert_eq!(view.warnings.cautions, [Attention::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] }]);
+    assert_eq!(view.warnings.cautions, [CautionCode::ScreeningGoesOn { entry, details: vec!["Tarek Olm".into()] }]);
 
     let details = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details;
     let amendment = details.amendment().unwrap();
@@ -155,6 +155,6 @@ async fn a_waiting_measure_or_review_says_that_a_merger_has_overtaken_it() {
     merge(&node, &goes, &listed(&node, &["Ivo Dorn"]).await).await;
     for asked in [attach, review] {
         let found = node.approvals.ask(asked).await.unwrap().warnings.cautions;
-        assert!(matches!(found[0], Attention::CannotBeDone { reason: Reason::EntryOffTheList, .. }), "{found:?}");
+        assert!(matches!(found[0], CautionCode::CannotBeDone { reason: Reason::EntryOffTheList, .. }), "{found:?}");
     }
 }

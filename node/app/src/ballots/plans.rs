@@ -1,7 +1,7 @@
 //! Plans this member's commands, whether they are requested alone or in a set.
 
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Command, EntryId, Refusal};
 use comity_core::reason::Reason;
@@ -149,8 +149,8 @@ impl Ballots {
     }
 
     /// What an entry has gained and lost since a proposal to amend it was drafted.
-    pub(crate) async fn outdated_base(&self, id: RecordId, amends: &EntryId) -> Result<Option<Attention>, AppError> {
-        let is_of_entry = |it: &Attention| matches!(it, Attention::AmendedSince { entry, .. } if entry == amends);
+    pub(crate) async fn outdated_base(&self, id: RecordId, amends: &EntryId) -> Result<Option<CautionCode>, AppError> {
+        let is_of_entry = |it: &CautionCode| matches!(it, CautionCode::AmendedSince { entry, .. } if entry == amends);
         Ok(self.records.amended_since(id).await?.filter(is_of_entry))
     }
 

@@ -1,7 +1,7 @@
 //! What the members' list must say, for this member to send each kind of command.
 
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::{
     AttachedMeasure, Ballot, BallotId, CommandId, Entry, EntryId, EntryStatus, Measure, MeasureId, Motion, Refusal,
     SilenceState,
@@ -52,18 +52,18 @@ impl Ballots {
     }
 
     /// The open ballot that keeps a motion from being tabled.
-    pub(super) fn other_ballot(&self, motion: &Motion) -> Option<Attention> {
+    pub(super) fn other_ballot(&self, motion: &Motion) -> Option<CautionCode> {
         self.consensus.read(|list| {
             let other = list.ballot_in_the_way(motion)?;
             let motion = Box::new(other.motion.clone());
-            Some(Attention::OtherBallotOpen { ballot: other.id, proposer: other.proposer, motion })
+            Some(CautionCode::OtherBallotOpen { ballot: other.id, proposer: other.proposer, motion })
         })
     }
 
     fn ensure_way_is_free(&self, motion: &Motion) -> Result<(), AppError> {
         match self.other_ballot(motion) {
             None => Ok(()),
-            Some(Attention::OtherBallotOpen { ballot, motion: other, .. }) if *other == *motion => {
+            Some(CautionCode::OtherBallotOpen { ballot, motion: other, .. }) if *other == *motion => {
                 Err(Refusal::AlreadyTabled(ballot).into())
             }
             Some(other) => Err(AppError::Precondition { reason: Reason::OtherBallotOpen, problem: other.to_string() }),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use comity_core::action::{CommandAction, SetAction};
-use comity_core::approval::{Attention, ItemState};
+use comity_core::approval::{CautionCode, ItemState};
 use comity_core::canonical::{self, Hex32};
 use comity_core::list::{Ballot, BallotId, EntryId, ListState, Motion};
 use comity_core::proposal::PublicPart;
@@ -94,16 +94,16 @@ impl Ballots {
             let mut subjects = Vec::new();
             for (entry, part) in entries.into_iter().filter_map(|view| Some((view.entry.id, view.whole_text?))) {
                 subjects
-                    .push((Profile::of_entry(&entry, &part), Attention::ListedAlready { entry, name: name(&part) }));
+                    .push((Profile::of_entry(&entry, &part), CautionCode::ListedAlready { entry, name: name(&part) }));
             }
             for (ballot, part) in ballots.into_iter().filter_map(|(ballot, digest)| Some((ballot, part_of(&digest)?))) {
                 let profile = Profile::of_part(record("ballot", ballot.to_string())?, &part);
-                subjects.push((profile, Attention::TabledAlready { ballot, name: name(&part) }));
+                subjects.push((profile, CautionCode::TabledAlready { ballot, name: name(&part) }));
             }
             for (item, part) in own {
                 // Two records of one list count as different subjects, so each item is a list of its own.
                 let profile = Profile::of_part(record(&format!("item-{item}"), item.to_string())?, &part);
-                subjects.push((profile, Attention::SameSubject { item, name: name(&part) }));
+                subjects.push((profile, CautionCode::SameSubject { item, name: name(&part) }));
             }
             Ok::<_, AppError>(duplicates(subjects))
         };

@@ -1,7 +1,7 @@
 //! Sets of reviews and of delistings.
 
 use comity_core::RecordKind;
-use comity_core::approval::{Attention, ItemState, SetCounts};
+use comity_core::approval::{CautionCode, ItemState, SetCounts};
 use comity_core::canonical::Hex32;
 use comity_core::list::{Choice, Consequence, EntryId, Ground, Measure, Motion};
 use comity_core::proposal::{Proposal, PublicPart};
@@ -62,7 +62,7 @@ async fn a_review_fails_alone_if_its_entry_has_changed_or_left() {
     node.approve(node.ballots.ask_end_measure(&operator(), entries[3].clone(), measure, day).await.unwrap()).await;
     let shown = items(&node, &id).await;
     assert_eq!(Vec::from_iter(shown.iter().map(|item| item.number)), [2, 3, 4, 1]);
-    assert_eq!([&shown[0].attention, &shown[2].attention], [&[Attention::Changed], &[Attention::NoMeasureLeft]]);
+    assert_eq!([&shown[0].attention, &shown[2].attention], [&[CautionCode::Changed], &[CautionCode::NoMeasureLeft]]);
 
     node.approve_with(&id, SetDecision { struck: [4].into(), ..SetDecision::default() }).await.unwrap();
     let states = Vec::from_iter(items(&node, &id).await.iter().map(|item| item.state));
@@ -78,7 +78,7 @@ async fn delistings_are_tabled_and_answered_together_and_never_with_listings() {
     let id = store(&node, ask(Ground::Other).await.unwrap()).await;
     delist(&node, &entries[0]).await;
     let own = &items(&node, &id).await[1];
-    assert_eq!((own.number, &own.attention), (4, &vec![Attention::OwnMeasure { legal_act: "Act 7".into() }]));
+    assert_eq!((own.number, &own.attention), (4, &vec![CautionCode::OwnMeasure { legal_act: "Act 7".into() }]));
     assert!(own.consequences.contains(&Consequence::Delisted { entry: entries[3].clone() }), "{own:?}");
     let done = node.approve_with(&id, SetDecision { struck: [2].into(), ..SetDecision::default() }).await.unwrap();
     assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 2, not_done: 1, struck: 1 });

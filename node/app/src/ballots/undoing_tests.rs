@@ -1,6 +1,6 @@
 //! Routine work does not undo what the members have decided.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::gaps::{Gap, GapKind};
 use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
 use comity_core::reason::Reason;
@@ -80,14 +80,14 @@ async fn kinds(node: &TestNode, reader: &SpiffeId) -> Vec<&'static str> {
 }
 
 /// Stores a request, and returns its id with what the approver is told.
-async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> (String, Vec<Attention>) {
+async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> (String, Vec<CautionCode>) {
     let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
     let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
     (id, cautions)
 }
 
 /// The id of the only open ballot, with what its voters are told.
-async fn open_ballot(node: &TestNode) -> (String, Vec<Attention>) {
+async fn open_ballot(node: &TestNode) -> (String, Vec<CautionCode>) {
     let id = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
     let view = node.ballots.ballot_view(&id).await.unwrap();
     (id, node.ballots.cautions_of_ballot(&operator(), &view).await.unwrap())
@@ -128,7 +128,7 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     assert!(gaps(&node, &author).await[0].what.ends_with("(death); designated since: fr:7 on 2099-01-15"));
 
     let (again, former) = (draft(&node, &["VERIK, Tolan"], Some("7")).await, Ground::Death);
-    let flagged = [Attention::DelistedBefore { entry, ground: former }];
+    let flagged = [CautionCode::DelistedBefore { entry, ground: former }];
     let set = vec![ProposalToTable { id: again, expected: None, amends: None }];
     let set = node.approvals.ask(node.ballots.ask_table_all(&author, set).await.unwrap().asked.unwrap()).await.unwrap();
     assert_eq!(node.approvals.attention_count(&approver(), &set, &Default::default()).await.unwrap(), 1);
@@ -206,7 +206,7 @@ pub(super) async fn annulled(node: &TestNode, name: &str) -> EntryId {
 async fn an_annulled_subject_is_noticed_in_a_draft_a_gap_a_ballot_and_the_search_and_no_filter_relists_it() {
     let node = TestNode::with_rules(3).await;
     let entry = annulled(&node, "VERIK, Tolan").await;
-    let warning = Attention::DelistedBefore { entry: entry.clone(), ground: Ground::MistakenIdentity };
+    let warning = CautionCode::DelistedBefore { entry: entry.clone(), ground: Ground::MistakenIdentity };
     import(&node, &[("7", "VERIK, Tolan", "2020-02-03")]).await;
     assert_eq!(kinds(&node, &operator()).await, ["delisted_before"]);
     let found = node.holdings(&operator(), comity_names::NameSearch::new("Tolan Verik").unwrap()).await.unwrap().found;
@@ -260,12 +260,12 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     let refused = ask().await.unwrap_err();
     assert!(refused.reason() == Reason::AmendedSince && refused.to_string().contains("added: DORANEK"), "{refused}");
     let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
-    assert!(matches!(shown[0], Attention::AmendedSince { .. }), "{shown:?}");
+    assert!(matches!(shown[0], CautionCode::AmendedSince { .. }), "{shown:?}");
     let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await;
     assert_eq!(late.unwrap_err().reason(), Reason::AmendedSince);
 
     node.ballots.confirm_base(&author, old, None, None).await.unwrap();
-    let removes = [Attention::Removes { entry, removed: vec!["DORANEK".into()], fields: vec!["names".into()] }];
+    let removes = [CautionCode::Removes { entry, removed: vec!["DORANEK".into()], fields: vec!["names".into()] }];
     let (approval, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, removes);
     node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();
@@ -283,7 +283,7 @@ async fn a_motion_names_the_ballot_in_its_way_at_the_request_and_at_the_approval
     let (ballot, _) = open_ballot(&node).await;
 
     let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
-    assert!(matches!(&shown[..], [Attention::OtherBallotOpen { ballot: id, .. }] if id.to_string() == ballot));
+    assert!(matches!(&shown[..], [CautionCode::OtherBallotOpen { ballot: id, .. }] if id.to_string() == ballot));
     let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();
     for refused in [annul().await.unwrap_err(), late] {
         assert_eq!(refused.reason(), Reason::OtherBallotOpen);
@@ -298,22 +298,22 @@ async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
     let attach = async |id, act| {
         request(&node, node.ballots.ask_attach_measure(&author, entry.clone(), measure(id, act)).await).await
     };
-    assert_eq!(attach("M-1", "Order on Tolan Verik").await.1, [Attention::NamesSubject]);
+    assert_eq!(attach("M-1", "Order on Tolan Verik").await.1, [CautionCode::NamesSubject]);
     let (first, cautions) = attach("M-2", "Act 7").await;
     assert_eq!(cautions, []);
     let (second, cautions) = attach("M-3", "ACT 7.").await;
-    assert_eq!(cautions, [Attention::MeasureRequested { approval: first.clone() }]);
+    assert_eq!(cautions, [CautionCode::MeasureRequested { approval: first.clone() }]);
     node.approvals.decide(&approver(), &first, Decided::Yes(None)).await.unwrap();
     let cautions = node.approvals.approval(&approver(), &second).await.unwrap().warnings.cautions;
-    assert_eq!(cautions, [Attention::MeasureAttached { measure: "M-2".into() }]);
+    assert_eq!(cautions, [CautionCode::MeasureAttached { measure: "M-2".into() }]);
 
     let delisting = json!({"delist": {"entry": entry, "ground": "death"}});
     let (_, cautions) = request(&node, motion(&node, delisting, "Tolan Verik died.").await).await;
-    assert_eq!(cautions, [Attention::OwnMeasure { legal_act: "Act 7".into() }, Attention::NamesSubject]);
+    assert_eq!(cautions, [CautionCode::OwnMeasure { legal_act: "Act 7".into() }, CautionCode::NamesSubject]);
     node.approve(node.ballots.ask_table(&author, node.draft().await.id, None, None).await.unwrap()).await;
     let (ballot, reason) = (open_ballot(&node).await.0, Some("Ada Doe is innocent.".into()));
     let vote = node.ballots.ask_vote(&author, &ballot, Choice::No, reason, false).await;
-    assert_eq!(request(&node, vote).await.1, [Attention::NamesSubject]);
+    assert_eq!(request(&node, vote).await.1, [CautionCode::NamesSubject]);
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement, entry_of_ballot};
 use comity_core::proposal::PublicPart;
@@ -58,7 +58,11 @@ impl Ballots {
     }
 
     /// The entries and ballots whose statements, reasons or measures will keep the name of an entry's subject.
-    pub(super) async fn wording_with_name(&self, entry: &EntryId, annuls: bool) -> Result<Option<Attention>, AppError> {
+    pub(super) async fn wording_with_name(
+        &self,
+        entry: &EntryId,
+        annuls: bool,
+    ) -> Result<Option<CautionCode>, AppError> {
         let mention = self.mention_of(entry).await?;
         let (mut texts, statements) = self.consensus.read(|list| {
             let erased = Vec::from_iter(list.texts_of(entry).into_iter().filter(|_| annuls));
@@ -75,7 +79,7 @@ impl Ballots {
         }
         let cases =
             BTreeSet::from_iter(texts.into_iter().filter(|(_, text)| mention.is_in_wording(text)).map(|it| it.0));
-        Ok((!cases.is_empty()).then(|| Attention::NameInWording { cases: cases.into_iter().collect() }))
+        Ok((!cases.is_empty()).then(|| CautionCode::NameInWording { cases: cases.into_iter().collect() }))
     }
 }
 
@@ -107,7 +111,7 @@ pub(super) fn names_in_wording(
     known: &KnownNames,
     action: &CommandAction,
     part: Option<&PublicPart>,
-) -> Vec<Attention> {
+) -> Vec<CautionCode> {
     let texts: Vec<String> = wording_of_command(action).into_iter().map(|(_, text)| text).collect();
     let subject = part.map(|part| &part.subject);
     let is_named = subject.is_some_and(|subject| {
@@ -115,9 +119,9 @@ pub(super) fn names_in_wording(
     });
     let entries: BTreeSet<_> = texts.iter().flat_map(|text| known.entries.in_text(text, subject)).collect();
     let ballots: BTreeSet<_> = texts.iter().flat_map(|text| known.open_ballots.in_text(text, subject)).collect();
-    let mut found: Vec<Attention> = is_named.then_some(Attention::NamesSubject).into_iter().collect();
-    found.extend((!entries.is_empty()).then(|| Attention::NamesOthers { entries: entries.into_iter().collect() }));
-    found.extend(ballots.into_iter().map(|ballot| Attention::NamesTabled { ballot }));
+    let mut found: Vec<CautionCode> = is_named.then_some(CautionCode::NamesSubject).into_iter().collect();
+    found.extend((!entries.is_empty()).then(|| CautionCode::NamesOthers { entries: entries.into_iter().collect() }));
+    found.extend(ballots.into_iter().map(|ballot| CautionCode::NamesTabled { ballot }));
     found
 }
 

@@ -1,5 +1,5 @@
 use comity_core::access::Outcome;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::DocumentVersion;
 use comity_core::list::Ground;
 use comity_core::obstacle::Obstacle;
@@ -94,7 +94,7 @@ async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_as
     assert_eq!(to_recall().await, [evidence.to_string()]);
 
     let again = node.approvals.ask(share(evidence, vec![member("CA")]).await).await.unwrap();
-    assert_eq!(again.warnings.cautions, [Attention::DelistedBefore { entry, ground: Ground::MistakenIdentity }]);
+    assert_eq!(again.warnings.cautions, [CautionCode::DelistedBefore { entry, ground: Ground::MistakenIdentity }]);
     node.approve_with(&again.approval.id, Default::default()).await.unwrap();
     assert_eq!(first_page(&node, "CA").await, [(1, evidence, vec![ViewName::Discover, ViewName::Read])]);
 }
@@ -116,7 +116,7 @@ async fn an_annulment_also_pauses_an_amendment_that_was_only_drafted() {
     let tasks = node.tasks.list(&operator(), &filter, None, 10).await.unwrap().tasks;
     assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.about)), [draft.to_string()]);
     let again = node.approvals.ask(share("CA").await.unwrap()).await.unwrap();
-    assert!(again.warnings.cautions.contains(&Attention::DelistedBefore { entry, ground: Ground::MistakenIdentity }));
+    assert!(again.warnings.cautions.contains(&CautionCode::DelistedBefore { entry, ground: Ground::MistakenIdentity }));
 }
 
 #[tokio::test]

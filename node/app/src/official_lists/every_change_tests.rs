@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy, draft};
 use comity_core::list::{EntryId, Ground, Measure, Motion};
@@ -411,7 +411,7 @@ async fn what_was_removed_or_ended_returns_only_by_its_id_and_with_a_warning_eve
     let restored = vec!["passport N7104455 (SY), old".to_owned()];
     assert_eq!(
         cautions,
-        [Attention::EndedBefore { ended: "2026-06-02".parse().unwrap() }, Attention::Restores { entry, restored }]
+        [CautionCode::EndedBefore { ended: "2026-06-02".parse().unwrap() }, CautionCode::Restores { entry, restored }]
     );
 
     record.listed_on = "2026-07-01".parse().ok();

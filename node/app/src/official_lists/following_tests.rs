@@ -1,6 +1,6 @@
 //! The agreed list follows the corrections and removals of its sources.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::designation::Unread;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::list::EntryId;
@@ -114,7 +114,7 @@ async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() 
     let Drafted::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
     let asked = node.ballots.ask_table(&operator(), id, None, Some(entry)).await.unwrap();
     let cautions = node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
-    let [Attention::Removes { removed, .. }] = cautions.as_slice() else { panic!("{cautions:?}") };
+    let [CautionCode::Removes { removed, .. }] = cautions.as_slice() else { panic!("{cautions:?}") };
     assert!(removed.len() == 2 && removed.contains(&"1961-03-14".to_owned()), "{removed:?}");
     adopt(&node, asked).await;
     assert_eq!(gaps(&node).await, []);

@@ -12,7 +12,7 @@ use comity_store::approvals::ApprovalState;
 use comity_store::judgements::NoteKind;
 
 use crate::approvals::view::ApprovalView;
-use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;

@@ -1,6 +1,6 @@
 //! A filter drafts changed posts, and only ids draft remarks and reasons.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::designation::Designation;
 use comity_core::gaps::{GapKind, GivenParts, Remedy};
 
@@ -89,7 +89,7 @@ async fn whoever_approves_a_draft_is_told_that_its_record_has_changed_since() {
     let Drafted::Proposal(draft) = drafted(&node, &[], by_filter()).await.drafts[0].what else { panic!() };
     let asked = node.ballots.ask_table(&operator(), draft, None, None).await.unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
-    let changed = Attention::SourceChanged { records: vec![record.record.to_string()] };
+    let changed = CautionCode::SourceChanged { records: vec![record.record.to_string()] };
     let is_told =
         async || node.approvals.approval(&operator(), &id).await.unwrap().warnings.cautions.contains(&changed);
     assert!(!is_told().await);

@@ -189,7 +189,7 @@ async fn the_gap_of_an_erased_draft_is_dismissed_until_somebody_reopens_it() {
 
 #[tokio::test]
 async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared() {
-    use comity_core::approval::Attention;
+    use comity_core::approval::CautionCode;
 
     use crate::test_node::{approver, person, policy_officer};
 
@@ -225,6 +225,6 @@ async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared
     };
     for (reader, is_warned) in [(approver(), true), (trainee, false)] {
         let cautions = node.ballots.cautions(&reader, &tabling).await.unwrap();
-        assert_eq!(cautions.iter().any(|it| matches!(it, Attention::ErasedBefore { .. })), is_warned, "{reader}");
+        assert_eq!(cautions.iter().any(|it| matches!(it, CautionCode::ErasedBefore { .. })), is_warned, "{reader}");
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{Action, CommandAction, RecallAction};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{Document, GrantDecision, Purpose};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId};
 
@@ -19,7 +19,7 @@ impl OnwardReleases {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn grants_of(&self, person: &SpiffeId, record: RecordId) -> Result<Vec<Attention>, AppError> {
+    pub async fn grants_of(&self, person: &SpiffeId, record: RecordId) -> Result<Vec<CautionCode>, AppError> {
         Ok(self.granted(person, &[record].into(), None).await?.0)
     }
 
@@ -28,7 +28,7 @@ impl OnwardReleases {
         &self,
         person: &SpiffeId,
         action: &Action,
-    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+    ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         match action {
             Action::Recall(RecallAction::Recall { recall, .. }) => {
                 self.granted(person, &[recall.about].into(), None).await
@@ -46,7 +46,7 @@ impl OnwardReleases {
         person: &SpiffeId,
         records: &BTreeSet<RecordId>,
         party: Option<MemberId>,
-    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+    ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         let mut found = Vec::new();
         let mut markings = Vec::new();
         let mut below = None;
@@ -61,7 +61,7 @@ impl OnwardReleases {
                     let Purpose { intended_use, text: purpose } = Purpose::from_text(&grant.purpose);
                     let record = grant.about;
                     let until = grant.until;
-                    found.push(Attention::Granted {
+                    found.push(CautionCode::Granted {
                         grant: row.id,
                         record,
                         party: grant.to,

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::{MemberId, RecordId, Timestamp};
 use comity_policy::When;
 
@@ -49,14 +49,14 @@ impl ChangeCautions {
     }
 
     /// One for each last copy, and one for each time.
-    pub fn into_cautions(self) -> Vec<Attention> {
-        let cautions = self.later.into_iter().map(|(at, changes)| Attention::TakesEffectLater {
+    pub fn into_cautions(self) -> Vec<CautionCode> {
+        let cautions = self.later.into_iter().map(|(at, changes)| CautionCode::TakesEffectLater {
             parties: changes.parties.into_iter().collect(),
             at,
             gained: changes.gained.len(),
             lost: changes.lost.len(),
         });
-        let ended = |(record, party)| Attention::LastCopy { record, party, is_ended: true };
+        let ended = |(record, party)| CautionCode::LastCopy { record, party, is_ended: true };
         self.last_copies.into_iter().map(ended).chain(cautions).collect()
     }
 }

@@ -1,6 +1,6 @@
 //! What people are told of a share, on a node with a store, beside what its partner is sent.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::conditions::ConditionChange;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
@@ -47,8 +47,8 @@ async fn ask_embargo(node: &TestNode, approver: &SpiffeId) -> ApprovalView {
     node.approvals.approval(approver, &id).await.unwrap()
 }
 
-fn later(at: Option<Timestamp>, gained: usize, lost: usize) -> Attention {
-    Attention::TakesEffectLater { parties: vec![member("DE")], at, gained, lost }
+fn later(at: Option<Timestamp>, gained: usize, lost: usize) -> CautionCode {
+    CautionCode::TakesEffectLater { parties: vec![member("DE")], at, gained, lost }
 }
 
 #[tokio::test]

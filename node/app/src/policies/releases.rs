@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
@@ -101,7 +101,7 @@ impl Policies {
         parties: &[MemberId],
         records: &[RecordId],
         proposed: Proposed<'_>,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let mut later = ChangeCautions::default();
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
             if party.status == PartyStatus::Active && times_of_change(&party, &[&self.in_force.load()]).len() == 1 {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{PolicyAction, SharedPolicy};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::party_group::{Expansion, GroupName, PartyGroup, PartyOrGroup, UnusableGroup};
 use comity_core::policy_preview::{GainedRecord, GainedRecords, PolicyPreview};
 use comity_core::{FieldProblem, MemberId, SpiffeId, Violations, counted};
@@ -64,7 +64,7 @@ impl Policies {
         officer: &SpiffeId,
         named: &[PartyOrGroup],
         text: String,
-    ) -> Result<(Vec<PolicyPreview>, Vec<Attention>), AppError> {
+    ) -> Result<(Vec<PolicyPreview>, Vec<CautionCode>), AppError> {
         let shared = self.shared_policy(self.expand(named).await?, text).await?;
         let (previews, _) = self.preview_of(officer, &shared).await?;
         Ok((previews, self.cautions_of_policy(officer, &PolicyAction::Policies(shared)).await?))

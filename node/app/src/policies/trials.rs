@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::action::PolicyAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel};
@@ -139,7 +139,7 @@ impl Policies {
         &self,
         reader: &SpiffeId,
         action: &PolicyAction,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let mut cautions = ChangeCautions::default();
         for (party, new) in self.new_policies(action) {
             let has_ends = times_of_change(&party, &[&self.in_force.load(), &new]).len() > 1;

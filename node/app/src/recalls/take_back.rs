@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{RecallAction, TakeBack};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, Violations, counted};
@@ -52,10 +52,10 @@ impl Recalls {
         &self,
         person: &SpiffeId,
         take_back: &TakeBack,
-    ) -> Result<Option<Attention>, AppError> {
+    ) -> Result<Option<CautionCode>, AppError> {
         let party = take_back.party;
         let leaves_some = take_back.is_all && self.records.may_hold_more(person, party).await?;
-        Ok(leaves_some.then_some(Attention::LostRecordsStay { party }))
+        Ok(leaves_some.then_some(CautionCode::LostRecordsStay { party }))
     }
 
     async fn all_with(&self, author: &SpiffeId, party: MemberId) -> Result<BTreeSet<RecordId>, AppError> {

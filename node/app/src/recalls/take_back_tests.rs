@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::access::{AccessRecord, DeclaredLoss};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::holder::HolderState::{self, Acknowledged, Retracting, Sent};
@@ -235,7 +235,7 @@ async fn whoever_takes_a_record_back_is_shown_its_grants() {
     }
     let purposes = async |asked| {
         let cautions = node.approvals.ask(asked).await.unwrap().warnings.cautions;
-        let purpose = |caution| if let Attention::Granted { purpose, .. } = caution { Some(purpose) } else { None };
+        let purpose = |caution| if let CautionCode::Granted { purpose, .. } = caution { Some(purpose) } else { None };
         Vec::from_iter(cautions.into_iter().filter_map(purpose))
     };
     assert_eq!(purposes(ask_take_back(&node, &[id]).await.unwrap()).await, ["a trial in DE"]);
@@ -288,7 +288,7 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
     let with_conditions = async |actions| {
         let id = node.approvals.ask(ask_policy(&node, "DE", actions).await).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
-        Vec::from_iter(cautions.iter().filter_map(Attention::condition_of))
+        Vec::from_iter(cautions.iter().filter_map(CautionCode::condition_of))
     };
     assert_eq!(with_conditions(&["discover", "read", "read_sources"]).await, [ids[0]]);
     assert_eq!(with_conditions(&["discover"]).await, []);
@@ -368,7 +368,7 @@ async fn taking_all_back_names_the_lost_records_that_stay() {
 
     shared(&node, "restricted").await;
     let view = node.approvals.ask(ask().await.unwrap()).await.unwrap();
-    assert_eq!(view.warnings.cautions, [Attention::LostRecordsStay { party }]);
+    assert_eq!(view.warnings.cautions, [CautionCode::LostRecordsStay { party }]);
 }
 
 #[tokio::test]
@@ -400,7 +400,7 @@ async fn the_terms_that_an_edit_has_ended_keep_their_marking() {
         let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
         let view = node.approvals.ask(asked).await.unwrap();
         let has_purpose = Some(true);
-        let terms = Attention::ReplacesTerms {
+        let terms = CautionCode::ReplacesTerms {
             record,
             party,
             purpose: "a trial".into(),

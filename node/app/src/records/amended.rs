@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::proposal::PublicPart;
 use comity_core::proposal::lost::Parts;
@@ -73,7 +73,7 @@ impl Records {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn amended_since(&self, proposal: RecordId) -> Result<Option<Attention>, AppError> {
+    pub async fn amended_since(&self, proposal: RecordId) -> Result<Option<CautionCode>, AppError> {
         let Some(Base { entry, text }) = self.note(proposal).await? else { return Ok(None) };
         let present = self.consensus.read(|list| {
             Some(list.entry(&entry).filter(|it| it.is_listed() && list.ballot_of(proposal).is_none())?.public_part)
@@ -86,7 +86,7 @@ impl Records {
             [Some(base), Some(present)] => (present.lost_in(&base, &network), base.lost_in(&present, &network)),
             _ => (Parts::unknown(), Parts::unknown()),
         };
-        Ok(Some(Attention::AmendedSince {
+        Ok(Some(CautionCode::AmendedSince {
             entry,
             added: added.texts,
             removed: removed.texts,

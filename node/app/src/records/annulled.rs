@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::{RecordId, SpiffeId};
@@ -20,10 +20,10 @@ impl Records {
         &self,
         reader: &SpiffeId,
         records: &[RecordId],
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let found = self.annulled_among(Some(reader), records).await?;
         let entries: BTreeMap<_, _> = found.into_iter().map(|(_, it)| (it.entry, it.ground)).collect();
-        Ok(entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground }).collect())
+        Ok(entries.into_iter().map(|(entry, ground)| CautionCode::DelistedBefore { entry, ground }).collect())
     }
 
     /// The links of a record that a person may see.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical;
 use comity_core::document::{Document, ReadBody};
 use comity_core::proposal::PublicPart;
@@ -26,17 +26,17 @@ impl Records {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn cautions(&self, record: &ShownRecord) -> Result<Vec<Attention>, AppError> {
+    pub async fn cautions(&self, record: &ShownRecord) -> Result<Vec<CautionCode>, AppError> {
         let Some(document) = record.own_document() else { return self.cautions_of_copy(record).await };
         let mut found = self.cautions_of_document(record.id, document).await?;
         found.extend(self.lost_versions(&[record.id]).await?);
         let last_copies = self.policies.last_copies(&[record.id]).await?.into_iter();
-        found.extend(last_copies.map(|(record, party)| Attention::LastCopy { record, party, is_ended: false }));
+        found.extend(last_copies.map(|(record, party)| CautionCode::LastCopy { record, party, is_ended: false }));
         Ok(found)
     }
 
     /// Warns of a partner's proposal that seems to be about an annulled subject.
-    async fn cautions_of_copy(&self, record: &ShownRecord) -> Result<Vec<Attention>, AppError> {
+    async fn cautions_of_copy(&self, record: &ShownRecord) -> Result<Vec<CautionCode>, AppError> {
         let read = record.views().into_iter().find(|(view, _)| *view == ViewName::Read);
         let read = read.and_then(|(_, text)| canonical::from_slice::<ReadView>(text.as_bytes()).ok());
         let Some(ReadBody::Proposal(proposal)) = read.map(|read| read.body) else { return Ok(Vec::new()) };
@@ -50,7 +50,7 @@ impl Records {
         suppressed: &SuppressionList,
         id: RecordId,
         document: &Document,
-    ) -> Result<Option<Attention>, AppError> {
+    ) -> Result<Option<CautionCode>, AppError> {
         let Document::Proposal(proposal) = document else { return Ok(None) };
         let Some(caution) = self.caution_of_annulled_subject(suppressed, id, &proposal.subject) else {
             return Ok(None);
@@ -64,12 +64,12 @@ impl Records {
         &self,
         reader: &SpiffeId,
         action: &RecordAction,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let mut records = shared_by(action).0;
         let annulled = self.cautions_of_annulments(reader, &records).await?.into_iter();
         records.retain(|id| id.kind() == RecordKind::Proposal);
         let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();
-        Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
+        Ok(annulled.chain(of_texts.filter(|it| matches!(it, CautionCode::OutdatedTranslation { .. }))).collect())
     }
 
     /// The cautions about the text that waits in a correction, and about the annulled entries that its record concerns.
@@ -78,7 +78,7 @@ impl Records {
         reader: &SpiffeId,
         approval: &Approval,
         record: RecordId,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let mut found = self.cautions_of_annulments(reader, &[record]).await?;
         if let Some(document) = waiting_document(approval)? {
             found.extend(self.cautions_of_document(record, &document).await?);
@@ -86,7 +86,7 @@ impl Records {
         Ok(found)
     }
 
-    async fn cautions_of_document(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
+    async fn cautions_of_document(&self, id: RecordId, document: &Document) -> Result<Vec<CautionCode>, AppError> {
         let mut found = self.cautions_of_links(id, document).await?;
         found.extend(self.cautions_of_text(id, document).await?);
         found.extend(self.caution_of_relisting(&self.agreed_list.suppression_list().await?, id, document).await?);
@@ -105,7 +105,7 @@ impl Records {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn cautions_of_saved(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
+    pub async fn cautions_of_saved(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<CautionCode>>, AppError> {
         let mut found = self.cautions_of_texts(ids).await?;
         let suppressed = self.agreed_list.suppression_list().await?;
         let compared = if suppressed.key().is_some() { ids } else { &[] };
@@ -116,7 +116,7 @@ impl Records {
             }
         }
         for caution in self.lost_versions(ids).await? {
-            if let Attention::LostVersion { record, .. } = caution {
+            if let CautionCode::LostVersion { record, .. } = caution {
                 found.entry(record).or_default().push(caution);
             }
         }
@@ -127,7 +127,7 @@ impl Records {
     pub(crate) async fn cautions_of_texts(
         &self,
         ids: &[RecordId],
-    ) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
+    ) -> Result<BTreeMap<RecordId, Vec<CautionCode>>, AppError> {
         let mut found = BTreeMap::new();
         for step in ids.chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
@@ -137,7 +137,7 @@ impl Records {
         Ok(found)
     }
 
-    async fn cautions_of_text(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
+    async fn cautions_of_text(&self, id: RecordId, document: &Document) -> Result<Vec<CautionCode>, AppError> {
         let Document::Proposal(proposal) = document else { return Ok(Vec::new()) };
         let part = proposal.public_part();
         let records = self.store.records();
@@ -155,7 +155,7 @@ impl Records {
             }
         }
         let mut found = part.outdated_translations(&earlier);
-        found.extend(self.lacking_rules(&part).map(|needed| Attention::NeedsRules { needed }));
+        found.extend(self.lacking_rules(&part).map(|needed| CautionCode::NeedsRules { needed }));
         Ok(found)
     }
 

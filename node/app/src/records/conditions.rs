@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::{PolicyAction, RecordAction};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
@@ -66,7 +66,7 @@ impl Records {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn conditions(&self, reader: &SpiffeId, id: RecordId) -> Result<Vec<Attention>, AppError> {
+    pub async fn conditions(&self, reader: &SpiffeId, id: RecordId) -> Result<Vec<CautionCode>, AppError> {
         Ok(self.stored_conditions(id).await?.shown(id, |marking| self.may_read_condition(reader, marking)))
     }
 
@@ -75,7 +75,7 @@ impl Records {
         &self,
         reader: &SpiffeId,
         action: &RecordAction,
-    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+    ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         let released: Vec<RecordId> = match action {
             RecordAction::Share { records, .. } => records.iter().map(|it| it.record).collect(),
             RecordAction::Grant { grant, .. } => {
@@ -94,7 +94,7 @@ impl Records {
         &self,
         reader: &SpiffeId,
         action: &PolicyAction,
-    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+    ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         let mut known = Vec::new();
         for record in self.widened_with_conditions(action).await?.into_keys() {
             if self.may_know_existing(reader, record).await? {
@@ -136,7 +136,7 @@ impl Records {
         &self,
         reader: &SpiffeId,
         released: Vec<RecordId>,
-    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+    ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         let (mut all, mut markings) = (Vec::new(), Vec::new());
         let may_read = |marking: &Marking| self.may_read_condition(reader, marking);
         for record in released {
@@ -150,7 +150,7 @@ impl Records {
     /// Whether a provider's condition is in force on a record, whoever may read it.
     pub(crate) async fn has_condition(&self, record: RecordId) -> Result<bool, AppError> {
         let conditions = self.stored_conditions(record).await?.shown(record, |_| true);
-        Ok(conditions.iter().any(|it| matches!(it, Attention::Condition { .. })))
+        Ok(conditions.iter().any(|it| matches!(it, CautionCode::Condition { .. })))
     }
 
     /// Whether a condition is in force on a record whose conditions have changed since then.

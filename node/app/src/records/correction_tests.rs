@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approval::{Attention, Details};
+use comity_core::approval::{CautionCode, Details};
 use comity_core::conditions::ConditionChange;
 use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::erased_record::ErasedRecord;
@@ -96,7 +96,7 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
     assert_eq!(ask_table().await.unwrap_err().reason(), Reason::CorrectionWaits);
     let cautions = node.approvals.approval(&approver(), &tabling).await.unwrap().warnings.cautions;
     assert!(
-        matches!(cautions[..], [Attention::CannotBeDone { reason: Reason::CorrectionWaits, .. }, ..]),
+        matches!(cautions[..], [CautionCode::CannotBeDone { reason: Reason::CorrectionWaits, .. }, ..]),
         "{cautions:?}"
     );
 
@@ -174,7 +174,7 @@ async fn the_approver_sees_both_texts_and_the_conditions_and_afterwards_nothing_
     node.records.change_conditions(&operator(), record, ConditionChange::Add("Ask first.".into())).await.unwrap();
     let id = waiting(&node, record).await;
     let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
-    assert!(matches!(cautions[..], [Attention::Condition { .. }]), "{cautions:?}");
+    assert!(matches!(cautions[..], [CautionCode::Condition { .. }]), "{cautions:?}");
 
     for is_decided in [false, true] {
         if is_decided {

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::calendar::days_after;
 use comity_core::document::{Document, LinkTarget};
 use comity_core::list::{EntryId, ListState};
@@ -103,15 +103,15 @@ impl Records {
         &self,
         id: RecordId,
         document: &Document,
-    ) -> Result<Vec<Attention>, AppError> {
-        let unknown = self.unknown_numbers(document).into_iter().map(|entry| Attention::UnknownEntry { entry });
-        let mut found: Vec<Attention> = unknown.collect();
+    ) -> Result<Vec<CautionCode>, AppError> {
+        let unknown = self.unknown_numbers(document).into_iter().map(|entry| CautionCode::UnknownEntry { entry });
+        let mut found: Vec<CautionCode> = unknown.collect();
         let listed_at = self.listing_times(numbers(document.links()));
         if listed_at.is_empty() {
             return Ok(found);
         }
         for (record, entry) in self.early_among(&[id], &listed_at).await? {
-            found.push(Attention::LinkedBeforeListing { record, entry });
+            found.push(CautionCode::LinkedBeforeListing { record, entry });
         }
         Ok(found)
     }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::annulment::annulled_origins;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::list::{Delisting, EntryId};
 use comity_core::same_subject::{Decision, Group, Groups, Profile, Support, SuppressionList};
@@ -62,14 +62,14 @@ impl Records {
         suppressed: &SuppressionList,
         proposal: RecordId,
         subject: &Subject,
-    ) -> Option<Attention> {
+    ) -> Option<CautionCode> {
         let entry = suppressed.entries_of_subject(subject).pop_last().filter(|_| self.ballot_of(proposal).is_none())?;
         let Delisting { entry, ground, .. } = self.consensus.read(|list| Delisting::of(list, &entry))?;
-        Some(Attention::DelistedBefore { entry, ground })
+        Some(CautionCode::DelistedBefore { entry, ground })
     }
 
     /// Warns of the other entries, listed or delisted, that seem to be about the subject of this one.
-    pub(crate) async fn other_entries(&self, entry: &EntryId) -> Result<Option<Attention>, AppError> {
+    pub(crate) async fn other_entries(&self, entry: &EntryId) -> Result<Option<CautionCode>, AppError> {
         let names = self.agreed_list.names().await?;
         let own_record = SourceRecord::of_entry(entry);
         let all = names.profiles().chain(&names.delisted).cloned();
@@ -80,7 +80,7 @@ impl Records {
         let found = tokio::task::spawn_blocking(move || same_subjects(others, &[vec![subject]], &[])).await;
         let found = found.map_err(|error| InternalError::Stopped(error.to_string()))?;
         let entries = Vec::from_iter(found.into_iter().flatten());
-        Ok((!entries.is_empty()).then_some(Attention::OtherEntries { entries }))
+        Ok((!entries.is_empty()).then_some(CautionCode::OtherEntries { entries }))
     }
 
     /// The newest listed entry that seems to be about the subject of a former one.

@@ -1,6 +1,6 @@
 //! A node whose store has the version that DE holds, and has lost the share.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
 use comity_core::release::ReleaseLevel;
@@ -82,7 +82,7 @@ async fn a_share_that_was_extended_after_the_backup_is_one_task_with_the_later_e
     assert_eq!((facts.shares.get(&de()), facts.lost_shares[&de()].until), (None, later_end));
     assert_eq!(cautions(&node, ask_until(later_end).await.unwrap()).await, []);
     let warned = cautions(&node, ask_until(end).await.unwrap()).await;
-    assert!(matches!(warned[..], [Attention::ReplacesTerms { until, .. }] if until == later_end), "{warned:?}");
+    assert!(matches!(warned[..], [CautionCode::ReplacesTerms { until, .. }] if until == later_end), "{warned:?}");
 
     node.approve(ask_until(later_end).await.unwrap()).await;
     assert!(!germany.fetch().await.contains(&(record, RETRACTION)));

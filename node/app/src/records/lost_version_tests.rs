@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::erasure::Remainder;
 use comity_core::holder::AfterRestore;
@@ -81,7 +81,7 @@ pub(super) async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked
     node.onward.ask_grant(&operator(), new).await
 }
 
-pub(super) async fn cautions(node: &TestNode, asked: Asked) -> Vec<Attention> {
+pub(super) async fn cautions(node: &TestNode, asked: Asked) -> Vec<CautionCode> {
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions
 }
@@ -91,18 +91,18 @@ pub(super) async fn situations(node: &TestNode) -> Vec<BTreeMap<AfterRestore, Ve
     undecided.into_iter().map(|record| record.situations).collect()
 }
 
-fn ends_last_copy(record: RecordId) -> Attention {
-    Attention::LastCopy { record, party: de(), is_ended: true }
+fn ends_last_copy(record: RecordId) -> CautionCode {
+    CautionCode::LastCopy { record, party: de(), is_ended: true }
 }
 
-fn saved_again(record: RecordId) -> Attention {
-    Attention::LostVersion { record, holders: vec![de()], is_saved_again: true }
+fn saved_again(record: RecordId) -> CautionCode {
+    CautionCode::LostVersion { record, holders: vec![de()], is_saved_again: true }
 }
 
-fn as_a_lead(record: RecordId, purpose: &str) -> Attention {
+fn as_a_lead(record: RecordId, purpose: &str) -> CautionCode {
     let intended_use = Some(IntendedUse::Lead);
     let until = END.parse().ok();
-    Attention::ReplacesTerms {
+    CautionCode::ReplacesTerms {
         record,
         party: de(),
         purpose: purpose.to_owned(),

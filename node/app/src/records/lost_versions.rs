@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::{MemberId, RecordId};
 use comity_store::records::{LostVersion, StoredRecord};
 
@@ -18,7 +18,7 @@ impl Records {
     }
 
     /// A caution for each of these records whose later text and marking were lost, until it is shared again.
-    pub(crate) async fn lost_versions(&self, records: &[RecordId]) -> Result<Vec<Attention>, AppError> {
+    pub(crate) async fn lost_versions(&self, records: &[RecordId]) -> Result<Vec<CautionCode>, AppError> {
         let mut found = Vec::new();
         for row in self.store.records().with_lost_versions(records).await.map_err(InternalError::Store)? {
             // No save brings a withdrawn record back, so the advice would be false.
@@ -26,7 +26,7 @@ impl Records {
                 && !self.store.records().was_withdrawn(row.id)
                 && let Some(LostVersion { holders, is_saved_again }) = row.lost_version
             {
-                found.push(Attention::LostVersion { record: row.id, holders, is_saved_again });
+                found.push(CautionCode::LostVersion { record: row.id, holders, is_saved_again });
             }
         }
         Ok(found)
@@ -37,7 +37,7 @@ impl Records {
         &self,
         records: &[RecordId],
         parties: Option<&[MemberId]>,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let mut copies = self.policies.last_copies(records).await?;
         copies.retain(|(_, party)| parties.is_none_or(|parties| parties.contains(party)));
         Ok(copies.into_iter().map(ended).collect())
@@ -60,13 +60,13 @@ impl Records {
     pub async fn last_copies_ended_since(
         &self,
         before: &BTreeSet<(RecordId, MemberId)>,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let records: Vec<RecordId> = before.iter().map(|(record, _)| *record).collect();
         let left = self.policies.last_copies(&records).await?;
         Ok(before.difference(&left).copied().map(ended).collect())
     }
 }
 
-fn ended((record, party): (RecordId, MemberId)) -> Attention {
-    Attention::LastCopy { record, party, is_ended: true }
+fn ended((record, party): (RecordId, MemberId)) -> CautionCode {
+    CautionCode::LastCopy { record, party, is_ended: true }
 }

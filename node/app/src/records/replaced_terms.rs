@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::RecordAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{Document, Purpose};
 use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
@@ -19,7 +19,7 @@ use crate::records::{ROWS_PER_PAGE, Records};
 
 /// Terms on which a party has or last had a record, and which differ from the new ones.
 struct Replaced {
-    caution: Attention,
+    caution: CautionCode,
     /// The marking of the version to which the terms applied. `None` for the terms of the present share.
     marking: Option<Marking>,
     /// Whether that is higher than the marking of the present version.
@@ -32,7 +32,7 @@ impl Records {
         &self,
         reader: &SpiffeId,
         action: &RecordAction,
-    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+    ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         let (records, parties) = shared_by(action);
         let found = self.terms_replaced_by(reader, &records, &parties, &terms_given_by(action)).await?;
         let markings = found.iter().filter_map(|it| it.marking.clone()).collect();
@@ -46,7 +46,7 @@ impl Records {
         records: &[RecordId],
         parties: &[MemberId],
         until: Option<Timestamp>,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<Vec<CautionCode>, AppError> {
         let found = self.terms_replaced_by(reader, records, parties, &ShareTerms::new(None, until)).await?;
         Ok(found.into_iter().filter(|it| !it.is_higher).map(|it| it.caution).collect())
     }
@@ -147,7 +147,7 @@ impl Records {
 }
 
 fn of_share(record: RecordId, party: MemberId, terms: ShareTerms) -> Replaced {
-    let caution = Attention::ReplacesTerms {
+    let caution = CautionCode::ReplacesTerms {
         record,
         party,
         has_purpose: Some(terms.purpose.is_some()),
@@ -167,7 +167,7 @@ fn of_kept(
 ) -> Replaced {
     let EndedTerms { has_purpose, intended_use, until, .. } = kept;
     let purpose = purpose.unwrap_or_default().text;
-    let caution = Attention::ReplacesTerms { record: row.id, party, purpose, has_purpose, intended_use, until };
+    let caution = CautionCode::ReplacesTerms { record: row.id, party, purpose, has_purpose, intended_use, until };
     Replaced { caution, is_higher: !is_within(&marking, row.document.marking()), marking: Some(marking) }
 }
 
@@ -188,7 +188,7 @@ mod tests {
         let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
         node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
-        cautions.iter().find_map(|it| if let Attention::ReplacesTerms { until, .. } = it { *until } else { None })
+        cautions.iter().find_map(|it| if let CautionCode::ReplacesTerms { until, .. } = it { *until } else { None })
     }
 
     #[tokio::test]
@@ -220,7 +220,7 @@ mod tests {
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
         node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
         cautions.into_iter().find_map(|it| match it {
-            Attention::ReplacesTerms { purpose, .. } => Some(purpose),
+            CautionCode::ReplacesTerms { purpose, .. } => Some(purpose),
             _ => None,
         })
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{RecordAction, SharedVersion};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{Document, IntendedUse};
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
@@ -30,7 +30,7 @@ pub struct SharePreview {
     /// What each party would get of each record.
     pub reached: Vec<Reached>,
     /// The terms and the lost versions that it would replace.
-    pub cautions: Vec<Attention>,
+    pub cautions: Vec<CautionCode>,
 }
 
 impl Records {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use comity_consensus::RosterStanding;
 use comity_core::Timestamp;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::warning::Warning;
 
 /// Administrators are not warned of what ends sooner, such as an election or the catching up after a restart.
@@ -33,16 +33,16 @@ pub(super) fn stays_behind(standing: RosterStanding) -> bool {
 }
 
 /// For whoever requests or approves a release.
-pub(super) fn caution(standing: RosterStanding, now: Timestamp) -> Option<Attention> {
+pub(super) fn caution(standing: RosterStanding, now: Timestamp) -> Option<CautionCode> {
     match standing {
         RosterStanding::Confirmed => None,
         RosterStanding::Unconfirmed { lasts, is_since_start } if standing.allows_releases() => {
-            Some(Attention::RosterUnconfirmed { since: before(now, lasts), or_earlier: is_since_start })
+            Some(CautionCode::RosterUnconfirmed { since: before(now, lasts), or_earlier: is_since_start })
         }
         RosterStanding::Unconfirmed { .. }
         | RosterStanding::Starting
         | RosterStanding::Behind { .. }
-        | RosterStanding::Stopped => Some(Attention::ReleasesWait),
+        | RosterStanding::Stopped => Some(CautionCode::ReleasesWait),
     }
 }
 
@@ -62,12 +62,12 @@ mod tests {
         let since = "2027-01-01T12:00:00Z".parse().unwrap();
         let unconfirmed =
             |seconds| RosterStanding::Unconfirmed { lasts: Duration::from_secs(seconds), is_since_start: false };
-        assert_eq!(caution(unconfirmed(30), now), Some(Attention::RosterUnconfirmed { since, or_earlier: false }));
+        assert_eq!(caution(unconfirmed(30), now), Some(CautionCode::RosterUnconfirmed { since, or_earlier: false }));
         assert_eq!(warning(unconfirmed(30), now), Some(Warning::RosterUnconfirmed { since, or_earlier: false }));
         assert!(caution(unconfirmed(6), now).is_some() && warning(unconfirmed(6), now).is_none());
 
         let behind = |seconds| RosterStanding::Behind { lasts: Duration::from_secs(seconds) };
-        assert_eq!(caution(behind(1), now), Some(Attention::ReleasesWait));
+        assert_eq!(caution(behind(1), now), Some(CautionCode::ReleasesWait));
         assert_eq!((warning(behind(1), now), stays_behind(behind(1))), (None, false));
         assert_eq!((warning(behind(30), now), stays_behind(behind(30))), (Some(Warning::ListBehind { since }), true));
     }

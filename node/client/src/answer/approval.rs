@@ -4,7 +4,7 @@ mod calls;
 mod counts;
 
 use comity_core::action::{Act, ActKind, Action, RecallAction, TakeBack};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details, LateEffect};
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
@@ -125,7 +125,7 @@ pub struct Approval {
     pub warnings: Vec<ApprovalWarning>,
     /// What its command would undo, repeat or publish. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub cautions: Vec<Coded<Attention>>,
+    pub cautions: Vec<Coded<CautionCode>>,
     /// What the rules would do now with its answer or motion. Only while it is pending, and only after [`Self::get`].
     #[serde(skip_serializing_if = "Consequences::is_empty")]
     pub consequences: Consequences,
@@ -359,7 +359,7 @@ fn read_act(act: v1::ApprovalAct) -> Option<Act> {
     })
 }
 
-pub(super) fn read_cautions(wire: impl IntoIterator<Item = v1::Caution>) -> Vec<Coded<Attention>> {
+pub(super) fn read_cautions(wire: impl IntoIterator<Item = v1::Caution>) -> Vec<Coded<CautionCode>> {
     wire.into_iter().map(|it| Coded::read(it.code, it.message)).collect()
 }
 

@@ -6,7 +6,7 @@ mod next_field;
 #[cfg(test)]
 mod tests;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId, Ground};
 use comity_core::tabled_together::{BallotClass, Tabling};
 use comity_core::{MemberId, RecordId, canonical};
@@ -95,7 +95,7 @@ pub struct Ballot {
     pub answers: Vec<(BallotAnswer, Consequences)>,
     /// What a voter should know. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub cautions: Vec<Coded<Attention>>,
+    pub cautions: Vec<Coded<CautionCode>>,
     /// Whether its entry was annulled since.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub annulled: bool,

@@ -1,6 +1,6 @@
 //! A subject on the agreed list.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
 use comity_core::network::{End, EndStatus, Period, Relation, Tie};
 use comity_core::proposal::PublicPart;
@@ -183,10 +183,10 @@ impl Entry {
 
     /// Why a filter does not take it into a set of reviews: its review would end a task of every member. It needs an
     /// entry from [`Self::get`] or [`Self::several`].
-    pub fn needs_own_review(&self) -> Option<Attention> {
+    pub fn needs_own_review(&self) -> Option<CautionCode> {
         let is_bare = !self.measures.is_empty() && self.measures.iter().all(|it| it.status.is_over());
         let names = (!self.names_annulled.is_empty()).then(|| self.names_annulled.clone());
-        is_bare.then_some(Attention::NoMeasureLeft).or(names.map(|entries| Attention::NamesAnnulled { entries }))
+        is_bare.then_some(CautionCode::NoMeasureLeft).or(names.map(|entries| CautionCode::NamesAnnulled { entries }))
     }
 
     pub fn is_listed(&self) -> bool {

@@ -1,7 +1,7 @@
 //! Groups of partners, and one policy for several partners.
 
 use comity_core::MemberId;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::party_group::{GroupName, PartyGroup, PartyOrGroup};
 use comity_core::policy_preview::PolicyPreview;
@@ -78,7 +78,7 @@ pub struct PoliciesRequest {
 
 impl PoliciesRequest {
     /// What it would replace and change, and what of that does not come at once. Nothing is applied.
-    pub async fn preview(&self, node: &Node) -> Result<(Vec<PolicyPreview>, Vec<Coded<Attention>>), CallError> {
+    pub async fn preview(&self, node: &Node) -> Result<(Vec<PolicyPreview>, Vec<Coded<CautionCode>>), CallError> {
         let request = v1::PreviewPoliciesRequest { parties: texts(&self.parties), text: self.text.clone() };
         let answer = node.policies().preview_policies(request).await?.into_inner();
         let previews = answer.previews.iter().map(read_preview).collect::<Result<_, _>>()?;

@@ -1,6 +1,6 @@
 //! Trials of policies: test cases, explanations, and what a change would do.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
@@ -171,7 +171,7 @@ pub struct Simulation {
     pub unnamed: u64,
     pub changes: Vec<SimulatedChange>,
     /// What does not change at once, and the last copies that it ends.
-    pub cautions: Vec<Coded<Attention>>,
+    pub cautions: Vec<Coded<CautionCode>>,
     /// Why the policy is not valid. If there are any, nothing was simulated.
     #[serde(skip)]
     pub problems: Vec<String>,

@@ -1,6 +1,6 @@
 //! Sharing records, and what each partner would see of them.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
@@ -34,7 +34,10 @@ impl ShareRequest {
     }
 
     /// The same, with the terms and the lost versions that the share would replace.
-    pub async fn preview_with_cautions(&self, node: &Node) -> Result<(Vec<Reached>, Vec<Coded<Attention>>), CallError> {
+    pub async fn preview_with_cautions(
+        &self,
+        node: &Node,
+    ) -> Result<(Vec<Reached>, Vec<Coded<CautionCode>>), CallError> {
         let answer = node.records().preview_share(self.to_wire(String::new())).await?.into_inner();
         let reached = answer.reached.into_iter().map(Reached::read).collect::<Result<_, _>>()?;
         Ok((reached, read_cautions(answer.cautions)))

@@ -1,6 +1,6 @@
 //! Recalls by this member and by partners.
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::dossier::Addressee;
 use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use comity_proto::v1;
@@ -35,7 +35,7 @@ pub struct Recall {
     pub banner: String,
     /// The consents and onward grants of the record. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub grants: Vec<Coded<Attention>>,
+    pub grants: Vec<Coded<CautionCode>>,
 }
 
 impl Recall {

@@ -8,7 +8,7 @@ pub(super) mod filtered;
 use std::collections::BTreeSet;
 
 use comity_core::approval::ApprovalId;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Title};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::no_access::NoAccess;
@@ -80,7 +80,7 @@ pub struct Record {
     pub was_released: bool,
     /// Its consents and onward grants. Only from [`Self::get_with_grants`].
     #[serde(skip)]
-    pub grants: Vec<Coded<Attention>>,
+    pub grants: Vec<Coded<CautionCode>>,
     /// Shares that have special terms, or whose party gets nothing now.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shares: Vec<Share>,
@@ -104,7 +104,7 @@ pub struct Record {
     pub amends: Option<EntryId>,
     /// The provider's conditions on own evidence, and how the entry of an amendment has changed. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub cautions: Vec<Coded<Attention>>,
+    pub cautions: Vec<Coded<CautionCode>>,
     /// Whether an approver struck this version of a proposal from a set.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_struck: bool,
@@ -154,21 +154,22 @@ impl Record {
     }
 
     /// The record's cautions about a version which the node's store has lost.
-    pub fn cautions_of_lost_version(&self) -> Vec<Coded<Attention>> {
-        let is_of_lost = |caution: &&Coded<Attention>| caution.code.as_ref().is_some_and(Attention::is_of_lost_version);
+    pub fn cautions_of_lost_version(&self) -> Vec<Coded<CautionCode>> {
+        let is_of_lost =
+            |caution: &&Coded<CautionCode>| caution.code.as_ref().is_some_and(CautionCode::is_of_lost_version);
         self.cautions.iter().filter(is_of_lost).cloned().collect()
     }
 
     /// Whether a later version was lost, so that it must be saved again even if nothing is changed. False in lists.
     pub fn must_be_saved_again(&self) -> bool {
         let mut cautions = self.cautions.iter();
-        cautions.any(|caution| matches!(caution.code, Some(Attention::LostVersion { is_saved_again: false, .. })))
+        cautions.any(|caution| matches!(caution.code, Some(CautionCode::LostVersion { is_saved_again: false, .. })))
     }
 
     /// The cautions for whoever is about to withdraw or recall it: the last copies which that ends. Not in lists.
-    pub fn last_copies_ended(&self) -> Vec<Coded<Attention>> {
+    pub fn last_copies_ended(&self) -> Vec<Coded<CautionCode>> {
         let copies = self.cautions.iter().filter_map(|caution| caution.code.as_ref()?.last_copy());
-        let ended = copies.map(|(record, party)| Attention::LastCopy { record, party, is_ended: true });
+        let ended = copies.map(|(record, party)| CautionCode::LastCopy { record, party, is_ended: true });
         ended.map(|caution| Coded { english: caution.to_string(), code: Some(caution) }).collect()
     }
 

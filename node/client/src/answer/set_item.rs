@@ -1,7 +1,7 @@
 //! One item of a set: its text, its command to sign, and its result.
 
 use comity_core::action::SetAction;
-use comity_core::approval::{ApprovalId, Attention, Details};
+use comity_core::approval::{ApprovalId, CautionCode, Details};
 use comity_core::canonical::Hex32;
 use comity_core::outcome::Outcome;
 use comity_core::sha256;
@@ -49,7 +49,7 @@ pub struct SetItem {
     #[serde(serialize_with = "english_or_empty")]
     pub outcome: Option<Coded<Outcome>>,
     /// Only while the set waits.
-    pub attention: Vec<Coded<Attention>>,
+    pub attention: Vec<Coded<CautionCode>>,
     /// What the rules would do with it now. Only with texts, in a waiting set about delistings.
     #[serde(skip_serializing_if = "Consequences::is_empty")]
     pub consequences: Consequences,
@@ -106,7 +106,7 @@ impl SetItem {
 
     /// Whether it fails even if it is approved, as things are now.
     pub fn is_prevented(&self) -> bool {
-        self.attention.iter().any(|attention| attention.code.as_ref().is_some_and(Attention::prevents))
+        self.attention.iter().any(|attention| attention.code.as_ref().is_some_and(CautionCode::prevents))
     }
 
     /// Whether the node sent details that this client cannot read. An approver must then be shown all of `details_json`.

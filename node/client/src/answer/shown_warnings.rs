@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use serde::{Deserialize, Serialize};
 
@@ -25,7 +25,7 @@ impl ShownWarnings {
     }
 }
 
-fn keys(number: usize, found: &[Coded<Attention>]) -> impl Iterator<Item = (usize, Hex32)> {
+fn keys(number: usize, found: &[Coded<CautionCode>]) -> impl Iterator<Item = (usize, Hex32)> {
     let warnings = found.iter().filter_map(|it| it.code.as_ref()).filter(|it| it.must_be_shown());
     warnings.map(move |it| (number, Hex32(comity_core::sha256(it.to_string().as_bytes()))))
 }

@@ -1,7 +1,7 @@
 //! Requests that need the approval of a second person.
 
 mod about;
-pub(crate) mod attention;
+pub(crate) mod cautions;
 mod consequence;
 mod content;
 mod decide;

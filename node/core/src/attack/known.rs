@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::approval::Attention;
+use crate::approval::CautionCode;
 use crate::attack::key::{hyphenated, key};
 use crate::edtf::DateRange;
 use crate::list::EntryId;
@@ -43,7 +43,7 @@ impl KnownAttacks {
 
     /// A warning for each attack of a text that no other entry names, if it may be a known one. `amends` is the entry
     /// whose text it replaces.
-    pub fn other_spellings(&self, mentions: &[IncidentMention], amends: Option<&EntryId>) -> Vec<Attention> {
+    pub fn other_spellings(&self, mentions: &[IncidentMention], amends: Option<&EntryId>) -> Vec<CautionCode> {
         let own: BTreeMap<String, &IncidentMention> = mentions.iter().map(|it| (key(it), it)).collect();
         let stays = |attack: &Attack| attack.entries.iter().any(|entry| Some(entry) != amends);
         let new = own.iter().filter(|(key, _)| !self.0.get(*key).is_some_and(stays));
@@ -55,7 +55,7 @@ impl KnownAttacks {
             let twins = twins.map(|(_, other)| other.bare());
             let known = Vec::from_iter(twins.chain(similar.map(|(_, attack)| attack.mention.clone())).take(NAMED_MAX));
             let written = mention.bare();
-            (!known.is_empty()).then(|| Attention::OtherSpelling { written: Box::new(written), known })
+            (!known.is_empty()).then(|| CautionCode::OtherSpelling { written: Box::new(written), known })
         };
         new.filter_map(warning).collect()
     }

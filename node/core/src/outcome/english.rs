@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::approval::Attention;
+use crate::approval::CautionCode;
 use crate::count::counted;
 use crate::list::BallotId;
 use crate::member::MemberId;
@@ -110,7 +110,7 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             Self::Recalled { record, parties, recall, tabling } => {
                 write!(f, "{record} is recalled from {} by {recall}", counted(parties, "party"))?;
                 match tabling.clone() {
-                    Some(approval) => write!(f, "; {}", Attention::BallotMayOpen { approval }),
+                    Some(approval) => write!(f, "; {}", CautionCode::BallotMayOpen { approval }),
                     None => Ok(()),
                 }
             }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::approval::Attention;
+use crate::approval::CautionCode;
 use crate::common_words::{common_words, in_public};
 use crate::document::Document;
 use crate::network::{LinkedText, Network, Standing, are_numbered};
@@ -72,7 +72,7 @@ fn a_translation_is_outdated_from_a_change_of_the_statement_until_its_own() {
         }));
         texts[0].outdated_translations(&texts[1..])
     };
-    let french = [Attention::OutdatedTranslation { language: "fr".into() }];
+    let french = [CautionCode::OutdatedTranslation { language: "fr".into() }];
     assert_eq!(outdated(&[("two", "un"), ("two", "un"), ("one", "un")]), french);
     assert_eq!(outdated(&[("two", "deux"), ("two", "un"), ("one", "un")]), []);
     assert_eq!(outdated(&[("one\n", "un"), ("two", "un"), ("one", "un")]), []);

@@ -1,7 +1,7 @@
 //! What FR's people do and read, as calls of `app`.
 
 use comity_app::{AppError, ApprovalView, Asked, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::conditions::ConditionChange;
@@ -32,7 +32,7 @@ pub(super) struct Desk {
 pub(super) struct Approved {
     pub(super) is_shown_as_futile: bool,
     pub(super) reaches: Vec<Reached>,
-    pub(super) cautions: Vec<Attention>,
+    pub(super) cautions: Vec<CautionCode>,
     pub(super) outcome: Result<Option<Outcome>, String>,
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::document::Document;
 use comity_core::holder::HolderState;
 use comity_core::reason::Reason;
@@ -272,7 +272,7 @@ impl Run {
                 let sees = reached.unwrap().sees;
                 assert_eq!(sees, self.model.views_ahead(pair)[0], "the preview of {request:?}");
                 let gains_later = self.model.views_ahead(pair).iter().any(|view| *view > sees);
-                let is_later = |it: &Attention| matches!(it, Attention::TakesEffectLater { at: Some(_), .. });
+                let is_later = |it: &CautionCode| matches!(it, CautionCode::TakesEffectLater { at: Some(_), .. });
                 assert_eq!(approved.cautions.iter().any(is_later), gains_later, "what {request:?} gives later");
                 self.promises.push((pair, vec![sees]));
             }
@@ -291,11 +291,11 @@ impl Run {
     }
 
     /// `cautions` are those of the author and of the approver of a share on new terms. Neither has identical terms.
-    fn note_shown_terms(&mut self, pair: Pair, new: Terms, cautions: [&Vec<Attention>; 2]) {
-        let is_shown_in = |cautions: &Vec<Attention>, terms: Terms| {
+    fn note_shown_terms(&mut self, pair: Pair, new: Terms, cautions: [&Vec<CautionCode>; 2]) {
+        let is_shown_in = |cautions: &Vec<CautionCode>, terms: Terms| {
             let expected = (terms.until.map(|hour| self.desk.time(hour)), Some(terms.grant.is_some()));
             cautions.iter().any(|caution| {
-                matches!(caution, Attention::ReplacesTerms { until, has_purpose, .. } if (*until, *has_purpose) == expected)
+                matches!(caution, CautionCode::ReplacesTerms { until, has_purpose, .. } if (*until, *has_purpose) == expected)
             })
         };
         // Each grant has a purpose of its own.

@@ -1,6 +1,6 @@
 //! A tabling beside edits, withdrawals, recalls, erasures, lost quorums and restarts.
 
-use comity_core::approval::{Attention, LateEffect};
+use comity_core::approval::{CautionCode, LateEffect};
 use comity_core::code::Code as _;
 use comity_core::list::{Ballot, Submission};
 use comity_core::outcome::Outcome;
@@ -234,7 +234,7 @@ async fn while_a_tabling_may_commit_its_proposal_is_locked_and_only_a_recall_wor
         }
 
         let recall = case.node.approvals.ask(case.ask_recall().await.unwrap()).await.unwrap();
-        assert!(recall.warnings.cautions.contains(&Attention::BallotMayOpen { approval: case.approval.clone() }));
+        assert!(recall.warnings.cautions.contains(&CautionCode::BallotMayOpen { approval: case.approval.clone() }));
         let recalled = case.node.approve_with(&recall.approval.id, SetDecision::default()).await.unwrap();
         let outcome = Outcome::from_raw(&recalled.approval.outcome.unwrap().code.unwrap());
         assert!(matches!(outcome, Some(Outcome::Recalled { tabling: Some(_), .. })), "{outcome:?}");

@@ -4,7 +4,7 @@
 use comity_core::SpiffeId;
 use comity_core::action::Action;
 use comity_core::action_name::ActionName;
-use comity_core::approval::{Attention, Details};
+use comity_core::approval::{CautionCode, Details};
 use comity_core::code::Code as _;
 use comity_core::list::Consequence;
 use comity_core::outcome::Outcome;
@@ -47,7 +47,7 @@ impl Page {
         if matches!(view.action, Action::Set(_)) {
             let query = ItemQuery { size: 10, ..ItemQuery::default() };
             let (items, _) = node.approvals.approval_items(&approver(), id, &query).await.unwrap();
-            is_futile |= items.iter().all(|item| item.attention.iter().any(Attention::prevents));
+            is_futile |= items.iter().all(|item| item.attention.iter().any(CautionCode::prevents));
         }
         let is_task = has_task(node, &approver(), "approve", id).await;
         let is_task_of_author = has_task(node, &view.approval.author, "withdraw_request", id).await;

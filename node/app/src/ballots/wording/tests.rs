@@ -8,7 +8,7 @@ use crate::ballots::undoing_tests::{annulled, draft, measure, motion};
 use crate::test_node::{TestNode, operator};
 
 /// The warnings of the stored request, or the text of its refusal.
-async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> Result<Vec<Attention>, String> {
+async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> Result<Vec<CautionCode>, String> {
     let stored = node.approvals.ask_by(&operator().into(), asked.unwrap()).await;
     stored.map(|view| view.warnings.cautions).map_err(|error| error.to_string())
 }
@@ -34,7 +34,7 @@ async fn a_lasting_text_with_a_whole_name_is_refused_with_another_wording() {
         let refusal = request(&node, annul(text).await).await.unwrap_err();
         assert!(refusal.contains(&offered), "{refusal}");
     }
-    assert!(request(&node, annul("Mr Verik is a baker.").await).await.unwrap().contains(&Attention::NamesSubject));
+    assert!(request(&node, annul("Mr Verik is a baker.").await).await.unwrap().contains(&CautionCode::NamesSubject));
 
     let vote = node.ballots.ask_vote(&operator(), &ballot, Choice::No, Some("Not Mira Orsell.".into()), false).await;
     assert!(request(&node, vote).await.unwrap_err().contains("Not the subject."));

@@ -56,7 +56,7 @@ async fn a_stored_early_link_blocks_no_edit_and_counts_only_once_it_is_added_ane
     assert_eq!(about(&node, &number).await, []);
     assert_eq!(exhibits_and_omissions(&node, &number, &[]).await, (Vec::new(), Vec::new()));
     let cautions = node.records.cautions_of_links(id, &node.stored(id).await.document).await.unwrap();
-    assert_eq!(cautions, [Attention::LinkedBeforeListing { record: id, entry: number.clone() }]);
+    assert_eq!(cautions, [CautionCode::LinkedBeforeListing { record: id, entry: number.clone() }]);
 
     node.edit(id, &tape("The payslip", &[])).await;
     node.edit(id, &tape("The payslip", &[&number])).await;

@@ -6,7 +6,7 @@ use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_client::{Coded, TabledText};
 use comity_core::action::{ActKind, Action, CommandAction, PinsAction};
-use comity_core::approval::{Attention, Details, RecordDetails};
+use comity_core::approval::{CautionCode, Details, RecordDetails};
 use comity_core::code::Code as _;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::document::Document;
@@ -96,7 +96,7 @@ pub(super) struct Source<'a> {
     /// The record that it is about.
     pub(super) record: Option<RecordId>,
     pub(super) is_pending: bool,
-    pub(super) cautions: &'a [Coded<Attention>],
+    pub(super) cautions: &'a [Coded<CautionCode>],
 }
 
 impl Content {

@@ -9,7 +9,7 @@ use comity_core::approval::{ApprovalId, Details};
 use comity_core::list::EntryId;
 
 use super::content::{Content, Source};
-use super::{attention, item_words};
+use super::{cautions, item_words};
 use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
@@ -183,7 +183,7 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
         } else {
             fill(Words::of(language).draft, &[&item.title, &visit.colleague(&item.author)])
         },
-        attention: attention::cautions(language, &item.attention),
+        attention: cautions::cautions(language, &item.attention),
         result: (!is_waiting).then(|| item_words::result(language, item, has_ended(approval))),
         effect: if item.consequences.is_empty() {
             String::new()

@@ -4,7 +4,7 @@ use comity_client::answer::SetItem;
 use comity_core::approval::ApprovalId;
 
 use super::measures::MeasureColumns;
-use super::{attention, item_words, items};
+use super::{cautions, item_words, items};
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::texts;
 use crate::visit::Visit;
@@ -36,7 +36,7 @@ pub(super) fn table(
             row.extend([Cell::marking(&item.banner), visit.colleague(&item.author).into()]);
         }
         row.extend(measures.cells(item.number));
-        let mut kinds: Vec<&str> = item.attention.iter().map(|it| attention::kind(language, it)).collect();
+        let mut kinds: Vec<&str> = item.attention.iter().map(|it| cautions::kind(language, it)).collect();
         kinds.dedup();
         row.push(
             kinds

@@ -10,7 +10,7 @@ use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::items::{self, can_strike, has_ended};
 use super::measures::MeasureColumns;
-use super::{attention, item_words, names};
+use super::{cautions, item_words, names};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -143,7 +143,7 @@ fn attention_summary(language: Language, items: &[&SetItem]) -> Fact {
     let mut numbers: BTreeMap<&str, BTreeSet<usize>> = BTreeMap::new();
     for item in items {
         for attention in &item.attention {
-            numbers.entry(attention::kind(language, attention)).or_default().insert(item.number);
+            numbers.entry(cautions::kind(language, attention)).or_default().insert(item.number);
         }
     }
     let counts = numbers.iter().map(|(kind, numbers)| format!("{kind} ({})", numbers.len()));

@@ -1,7 +1,7 @@
 //! Says beside each part of a record who does not get it, so that the approver of a share need not work that out.
 
 use comity_client::Coded;
-use comity_core::approval::{Attention, RecordDetails};
+use comity_core::approval::{CautionCode, RecordDetails};
 use comity_core::reached::Reached;
 use comity_core::{MemberId, RecordId, release};
 
@@ -27,7 +27,7 @@ const LOCATOR: &str = "locator";
 pub(super) struct Sent<'a> {
     pub(super) reaches: &'a [Reached],
     /// The approval's cautions, which say who gets more when a rule ends.
-    pub(super) cautions: &'a [Coded<Attention>],
+    pub(super) cautions: &'a [Coded<CautionCode>],
 }
 
 impl Sent<'_> {
@@ -49,7 +49,7 @@ impl Sent<'_> {
 
     fn gets_more_later(self, party: MemberId) -> bool {
         self.cautions.iter().any(|caution| {
-            matches!(&caution.code, Some(Attention::TakesEffectLater { parties, at: Some(_), gained: 1.., .. })
+            matches!(&caution.code, Some(CautionCode::TakesEffectLater { parties, at: Some(_), gained: 1.., .. })
                 if parties.contains(&party))
         })
     }

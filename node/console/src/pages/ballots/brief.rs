@@ -19,7 +19,7 @@ use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::pages::approvals::attention::cautions;
+use crate::pages::approvals::cautions::cautions;
 use crate::parts::{Cell, Choice, Fact};
 use crate::problem::Problem;
 use crate::text_change::{self, TextChange};

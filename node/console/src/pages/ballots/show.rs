@@ -15,7 +15,7 @@ use crate::consequences;
 use crate::language::Language;
 use crate::links::name_links;
 use crate::page::PageContent;
-use crate::pages::approvals::attention::cautions;
+use crate::pages::approvals::cautions::cautions;
 use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
 use crate::side_by_side::SideBySide;

@@ -1,7 +1,7 @@
 //! Adds or removes a condition of the provider of own evidence.
 
 use comity_client::answer::Record;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::conditions::ConditionChange;
 
 use crate::language::Language;
@@ -44,7 +44,7 @@ pub(super) fn title(language: Language) -> &'static str {
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words, (record, _)) = (visit.language, Words::of(visit.language), own_evidence(visit).await?);
     let in_force = Vec::from_iter(record.cautions.iter().filter_map(|caution| match &caution.code {
-        Some(Attention::Condition { number, text, .. }) => Some((number.to_string(), text)),
+        Some(CautionCode::Condition { number, text, .. }) => Some((number.to_string(), text)),
         _ => None,
     }));
     let form = |field, sentence, button| {

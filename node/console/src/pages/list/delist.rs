@@ -7,7 +7,7 @@ use comity_core::list::{EntryId, Ground, Motion, Statement};
 use super::entry::{breadcrumbs, entry_of, name};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention::ballot_in_the_way;
+use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::signatures;

@@ -10,7 +10,7 @@ use super::entry::{breadcrumbs, entry_of, name};
 use crate::entry_search;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention::ballot_in_the_way;
+use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::pages::list_work::pair_address;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;

@@ -9,7 +9,7 @@ use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention;
+use crate::pages::approvals::cautions;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
@@ -93,7 +93,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     warnings.extend(
         Some(blocked.remaining(language, &simulated.changes)).filter(|it| !it.is_empty() && simulated.unnamed == 0),
     );
-    warnings.extend(attention::in_full(language, &simulated.cautions));
+    warnings.extend(cautions::in_full(language, &simulated.cautions));
     let (gained, lost): (Vec<_>, Vec<_>) =
         simulated.changes.into_iter().partition(|change| change.after > change.before);
     let listing = |(key, caption, changes): (&'static str, &'static str, Vec<SimulatedChange>)| {

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Entry, Record};
 use comity_core::Role;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::EntryId;
 use comity_core::marking::{Marking, Tier};
@@ -151,7 +151,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     // The editor shows those of a lost version itself.
     let mut cautions = record.cautions.clone();
-    cautions.retain(|caution| !caution.code.as_ref().is_some_and(Attention::is_of_lost_version));
+    cautions.retain(|caution| !caution.code.as_ref().is_some_and(CautionCode::is_of_lost_version));
     content.warning_of(visit.language, &cautions).with_undecided(visit, &record.id).await
 }
 

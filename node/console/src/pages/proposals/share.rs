@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use askama::Template;
 use comity_client::Coded;
 use comity_client::answer::{PartyGroups, Record, ShareRequest};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::{Marking, MemberId};
 use jiff::Timestamp;
@@ -105,17 +105,17 @@ pub(in crate::pages) async fn offer(
 }
 
 /// The form has one end for all partners, so it offers the one that lengthens nobody's access.
-fn earliest_end(cautions: &[Coded<Attention>]) -> Option<Timestamp> {
-    let end = |caution: &Coded<Attention>| match caution.code {
-        Some(Attention::ReplacesTerms { until, .. }) => until.map(|until| until.to_jiff()),
+fn earliest_end(cautions: &[Coded<CautionCode>]) -> Option<Timestamp> {
+    let end = |caution: &Coded<CautionCode>| match caution.code {
+        Some(CautionCode::ReplacesTerms { until, .. }) => until.map(|until| until.to_jiff()),
         _ => None,
     };
     cautions.iter().filter_map(end).filter(|end| *end > Timestamp::now()).min()
 }
 
 /// Whether a caution is only about an earlier end, which the form offers again anyway.
-fn is_only_the_end(caution: &Coded<Attention>, end: Option<Timestamp>) -> bool {
-    matches!(caution.code, Some(Attention::ReplacesTerms { has_purpose: Some(false), until, .. })
+fn is_only_the_end(caution: &Coded<CautionCode>, end: Option<Timestamp>) -> bool {
+    matches!(caution.code, Some(CautionCode::ReplacesTerms { has_purpose: Some(false), until, .. })
         if until.map(|until| until.to_jiff()) == end)
 }
 

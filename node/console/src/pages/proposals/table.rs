@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{EntryId, Motion};
 use comity_core::whole_text::Amendment;
@@ -14,7 +14,7 @@ use crate::entry_search;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention::{ballot_in_the_way, cautions};
+use crate::pages::approvals::cautions::{ballot_in_the_way, cautions};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
 use crate::signatures;
@@ -111,7 +111,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     // A draft of an amendment is never a new entry.
     let aims = record.amends.is_none().then_some(new).into_iter().chain(amend).collect();
     let mut items = vec![visit.choices("amends", words.aim, aims).into()];
-    if record.cautions.iter().any(|caution| matches!(caution.code, Some(Attention::AmendedSince { .. }))) {
+    if record.cautions.iter().any(|caution| matches!(caution.code, Some(CautionCode::AmendedSince { .. }))) {
         items.push(visit.choices(CONFIRM_BASE, words.base, vec![Choice::new("yes", words.compared)]).many().into());
     }
     let offered = entries.iter().filter(|_| closed.is_empty());

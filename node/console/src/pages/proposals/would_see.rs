@@ -3,10 +3,10 @@
 use comity_client::Coded;
 use comity_client::answer::{AccessLevel, Reached};
 use comity_core::RecordKind;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 
 use crate::language::Language;
-use crate::pages::approvals::attention;
+use crate::pages::approvals::cautions;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
@@ -48,13 +48,13 @@ pub(super) fn would_see(language: Language, reached: &Reached, has_assessment: b
 }
 
 /// A sentence for the terms and for the last copy that a share would replace, of one record and one partner.
-pub(super) fn would_replace(language: Language, reached: &Reached, cautions: &[Coded<Attention>]) -> Vec<String> {
-    let is_about = |caution: &&Coded<Attention>| match caution.code {
-        Some(Attention::ReplacesTerms { record, party, .. } | Attention::LastCopy { record, party, .. }) => {
+pub(super) fn would_replace(language: Language, reached: &Reached, cautions: &[Coded<CautionCode>]) -> Vec<String> {
+    let is_about = |caution: &&Coded<CautionCode>| match caution.code {
+        Some(CautionCode::ReplacesTerms { record, party, .. } | CautionCode::LastCopy { record, party, .. }) => {
             record == reached.record && party == reached.party
         }
         _ => false,
     };
     let found: Vec<_> = cautions.iter().filter(is_about).cloned().collect();
-    attention::in_full(language, &found)
+    cautions::in_full(language, &found)
 }

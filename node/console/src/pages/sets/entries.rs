@@ -13,7 +13,7 @@ use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention;
+use crate::pages::approvals::cautions;
 use crate::pages::editor::marking;
 use crate::pages::gaps::found as gaps;
 use crate::pages::review_reasons;
@@ -141,7 +141,7 @@ pub(super) async fn check(visit: &Visit, purpose: Purpose, selection: &Selection
         match entry.needs_own_review().filter(|_| purpose == Purpose::Review && selection.is_filter) {
             None => taken.push(row(language, entry, selection.tick(name(entry), &id), measures(visit, entry))),
             code => {
-                let why = Cell::tag(attention::kind(language, &Coded { code, english: String::new() }), Tone::Alarm);
+                let why = Cell::tag(cautions::kind(language, &Coded { code, english: String::new() }), Tone::Alarm);
                 rows.push(row(language, entry, name(entry).tick(IDS, id, false), why.note(words.tick_it)));
             }
         }

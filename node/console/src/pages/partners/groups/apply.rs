@@ -9,7 +9,7 @@ use super::group;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::approvals::attention;
+use crate::pages::approvals::cautions;
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::pages::partners::{form, preview};
 use crate::parts::{Cell, Fact, Table};
@@ -83,7 +83,7 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
         words: shared,
         both: vec![Fact::new(shared.then, then.in_words(language, None))],
         both_id: visit.field(preview::VERSION, shared.now).id,
-        warnings: by_hand.into_iter().chain(attention::in_full(language, &cautions)).collect(),
+        warnings: by_hand.into_iter().chain(cautions::in_full(language, &cautions)).collect(),
         hand_written: None,
         changes: vec![visit.listing(table)],
         more: words.uncounted.to_owned(),

@@ -13,7 +13,7 @@ const OTHER_ENTRY: &str = "CW-2026-0031";
 const TIME: &str = "2026-11-24T09:00:00Z";
 
 /// A code takes the arguments that it knows. `other` replaces some.
-fn example(code: &str, other: &Value) -> Attention {
+fn example(code: &str, other: &Value) -> CautionCode {
     let of_texts = json!({
         "entry": ENTRY, "into": ENTRY, "entries": [OTHER_ENTRY], "cases": [OTHER_ENTRY], "name": "VERIK, Tolan",
         "removed": ["Tellban, 2017-04-04", "SY"], "lost": ["Tellban, 2017-04-04", "SY"],
@@ -38,11 +38,11 @@ fn example(code: &str, other: &Value) -> Attention {
     });
     let all = [&of_texts, &of_ballots, &of_records, other].into_iter().flat_map(|group| group.as_object().unwrap());
     let raw = all.fold(RawCode::new(code), |raw, (name, value)| raw.with(name, value));
-    Attention::from_raw(&raw).unwrap_or_else(|| panic!("the examples lack an argument of {code}"))
+    CautionCode::from_raw(&raw).unwrap_or_else(|| panic!("the examples lack an argument of {code}"))
 }
 
 /// One example for each wording that a code can have.
-fn examples(code: &str) -> Vec<Attention> {
+fn examples(code: &str) -> Vec<CautionCode> {
     let others = match code {
         "CANNOT_BE_DONE" => json!([{ "reason": "RECORD_WITHDRAWN", "message": "" }]),
         "TAKES_EFFECT_LATER" => json!([{ "lost": 3 }, { "lost": 0, "gained": 2, "at": TIME }]),
@@ -71,7 +71,7 @@ fn of_approvals() -> impl Iterator<Item = (&'static str, ApprovalWarning)> {
 /// The rows of a table of all warnings, under their headings.
 fn all_warnings(language: Language) -> String {
     let writer = Writer::new(language);
-    let coded = Attention::CODES.iter().flat_map(|code| examples(code));
+    let coded = CautionCode::CODES.iter().flat_map(|code| examples(code));
     let coded = coded.map(|attention| (attention.code(), writer.attention(&attention)));
     let others = of_approvals().map(|(field, warning)| (field, writer.of_approval(&warning)));
     let mut sections = Vec::<(String, String)>::new();
@@ -103,7 +103,7 @@ fn each_warning_has_its_french_wording() {
     });
 }
 
-fn english(found: &[Attention]) -> Vec<String> {
+fn english(found: &[CautionCode]) -> Vec<String> {
     let coded: Vec<_> = found.iter().map(|code| Coded { code: Some(code.clone()), english: String::new() }).collect();
     in_full(Language::English, &coded)
 }

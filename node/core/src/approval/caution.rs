@@ -14,7 +14,7 @@ crate::code::codes! {
     /// `Display` writes the English text that is sent beside the code, for programs. What people read
     /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::proposal::lost::Parts`].
     #[derive(thiserror::Error)]
-    pub enum Attention {
+    pub enum CautionCode {
         #[error("the subject seems to be listed already, as {entry} ({name})")]
         ListedAlready = "LISTED_ALREADY" { entry: EntryId, name: String },
         #[error("the subject seems to be tabled already, in ballot {:.10} ({name})", .ballot.to_string())]
@@ -299,7 +299,7 @@ fn attacks(mentions: &[IncidentMention]) -> String {
     Vec::from_iter(mentions.iter().map(attack)).join(" or ")
 }
 
-impl Attention {
+impl CautionCode {
     /// The evidence that it is about, if it is a provider's condition.
     pub const fn condition_of(&self) -> Option<RecordId> {
         match self {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
 use comity_core::tabled_together::BallotClass;
@@ -44,7 +44,7 @@ impl Ballots {
         &self,
         reader: &SpiffeId,
         actions: &[&CommandAction],
-        found: &mut [Vec<Attention>],
+        found: &mut [Vec<CautionCode>],
     ) -> Result<(), AppError> {
         let mut reviews = Vec::new();
         for (action, found) in actions.iter().zip(found) {
@@ -65,10 +65,11 @@ impl Ballots {
             let is_bare = self
                 .consensus
                 .read(|list| list.entry(entry).is_some_and(|it| it.has_no_measure_left(list.list_time())));
-            found.extend(requested.contains(entry).then_some(Attention::DelistingRequested));
-            found.extend(is_bare.then_some(Attention::NoMeasureLeft));
-            found
-                .extend(naming.get(entry).map(|it| Attention::NamesAnnulled { entries: it.iter().cloned().collect() }));
+            found.extend(requested.contains(entry).then_some(CautionCode::DelistingRequested));
+            found.extend(is_bare.then_some(CautionCode::NoMeasureLeft));
+            found.extend(
+                naming.get(entry).map(|it| CautionCode::NamesAnnulled { entries: it.iter().cloned().collect() }),
+            );
         }
         Ok(())
     }
@@ -79,11 +80,11 @@ impl Ballots {
         &self,
         action: &CommandAction,
         gaps: &GapsOfEntries,
-    ) -> Result<Option<Attention>, AppError> {
+    ) -> Result<Option<CautionCode>, AppError> {
         let is_contradicted = match action {
             CommandAction::Review { entry, .. } => {
                 let kinds = gaps.for_reviews.get(entry).map(|kinds| kinds.iter().copied().collect());
-                return Ok(kinds.map(|kinds| Attention::OpenGaps { entry: entry.clone(), kinds }));
+                return Ok(kinds.map(|kinds| CautionCode::OpenGaps { entry: entry.clone(), kinds }));
             }
             CommandAction::Motion { motion: Motion::Delist { .. }, .. }
             | CommandAction::Vote { choice: Choice::Yes, .. } => {
@@ -99,11 +100,11 @@ impl Ballots {
             }
             _ => false,
         };
-        Ok(is_contradicted.then_some(Attention::OnOwnList))
+        Ok(is_contradicted.then_some(CautionCode::OnOwnList))
     }
 
     /// What speaks against the delisting that a command tables or votes for.
-    fn against_delisting(&self, action: &CommandAction) -> Vec<Attention> {
+    fn against_delisting(&self, action: &CommandAction) -> Vec<CautionCode> {
         if let CommandAction::Vote { ballot, choice: Choice::Yes, .. } = action {
             return Vec::from_iter(self.measures_since(ballot));
         }
@@ -114,32 +115,32 @@ impl Ballots {
             let members = BTreeSet::from_iter(standing.map(|it| it.member).filter(|it| *it != self.members.member()));
             // A measure says nothing against a death or a mistaken identity.
             let is_contested = !members.is_empty() && !matches!(ground, Ground::Death | Ground::MistakenIdentity);
-            let others = is_contested.then(|| Attention::MeasuresOfOthers { members: Vec::from_iter(members) });
+            let others = is_contested.then(|| CautionCode::MeasuresOfOthers { members: Vec::from_iter(members) });
             let mut delistings =
                 list.ballots().filter(|it| it.motion.ground().is_some() && it.motion.entry() == Some(entry));
             let kept = delistings.rfind(|it| it.state.outcome().is_some_and(|it| it.is_refusal()));
-            others.into_iter().chain(kept.map(|it| Attention::KeptBefore { ballot: it.id })).collect()
+            others.into_iter().chain(kept.map(|it| CautionCode::KeptBefore { ballot: it.id })).collect()
         })
     }
 
     /// The other members that have attached a measure since a delisting was tabled.
-    fn measures_since(&self, ballot: &BallotId) -> Option<Attention> {
+    fn measures_since(&self, ballot: &BallotId) -> Option<CautionCode> {
         self.consensus.read(|list| {
             let ballot = list.ballot(ballot).filter(|it| it.motion.ground().is_some())?;
             let new = list.entry(ballot.motion.entry()?)?.unended().filter(|it| it.attached_at >= ballot.tabled_at);
             let standing = new.filter(|it| !it.measure.standing(None, list.list_time()).is_over());
             let members = BTreeSet::from_iter(standing.map(|it| it.member).filter(|it| *it != self.members.member()));
-            (!members.is_empty()).then(|| Attention::MeasuresOfOthers { members: Vec::from_iter(members) })
+            (!members.is_empty()).then(|| CautionCode::MeasuresOfOthers { members: Vec::from_iter(members) })
         })
     }
 
     /// This member's measure on the entry whose delisting a command tables or answers.
-    fn own_measure_left(&self, action: &CommandAction) -> Option<Attention> {
+    fn own_measure_left(&self, action: &CommandAction) -> Option<CautionCode> {
         self.class_of(action).filter(|class| *class == BallotClass::Delistings)?;
         self.consensus.read(|list| {
             let mut own = entry_of(list, action)?.unended().filter(|it| it.member == self.members.member());
             let left = own.find(|it| !it.measure.standing(None, list.list_time()).is_over())?;
-            Some(Attention::OwnMeasure { legal_act: left.measure.legal_act.clone() })
+            Some(CautionCode::OwnMeasure { legal_act: left.measure.legal_act.clone() })
         })
     }
 }

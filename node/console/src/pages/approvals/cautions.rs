@@ -6,7 +6,7 @@ mod words;
 
 use comity_client::Coded;
 use comity_client::answer::{Approval, ApprovalState, Ballot, CaseOutline, ListStatus, ListedAlready};
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::list::{CaseId, EntryId, Ground, Motion};
 
 use self::sentences::{Sentences, Writer};
@@ -26,7 +26,7 @@ pub struct Warnings {
 
 impl Warnings {
     /// Those of a ballot, a record, or an item of a batch.
-    pub fn of(language: Language, found: &[Coded<Attention>]) -> Self {
+    pub fn of(language: Language, found: &[Coded<CautionCode>]) -> Self {
         let mut warnings = Self { language, by_heading: Vec::new() };
         found.iter().for_each(|attention| warnings.add(Writer::new(language).coded(attention)));
         warnings
@@ -39,8 +39,8 @@ impl Warnings {
         approval.warnings.iter().for_each(|warning| warnings.add(writer.of_approval(warning)));
         for already in approval.listed_already.iter().filter(|_| approval.state == ApprovalState::Pending) {
             warnings.add(writer.attention(&match already.clone() {
-                ListedAlready::Entry { id, name } => Attention::ListedAlready { entry: id, name },
-                ListedAlready::Ballot { id, name } => Attention::TabledAlready { ballot: id, name },
+                ListedAlready::Entry { id, name } => CautionCode::ListedAlready { entry: id, name },
+                ListedAlready::Ballot { id, name } => CautionCode::TabledAlready { ballot: id, name },
             }));
         }
         warnings
@@ -77,16 +77,16 @@ impl Warnings {
 }
 
 /// The heading of a warning, which is the same for all items of a batch.
-pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -> &'static str {
+pub(in crate::pages) fn kind(language: Language, attention: &Coded<CautionCode>) -> &'static str {
     Writer::new(language).coded(attention).heading
 }
 
-pub(crate) fn cautions(language: Language, found: &[Coded<Attention>]) -> Vec<Caution> {
+pub(crate) fn cautions(language: Language, found: &[Coded<CautionCode>]) -> Vec<Caution> {
     Warnings::of(language, found).boxes()
 }
 
 /// For a running text.
-pub(crate) fn in_full(language: Language, found: &[Coded<Attention>]) -> Vec<String> {
+pub(crate) fn in_full(language: Language, found: &[Coded<CautionCode>]) -> Vec<String> {
     Warnings::of(language, found).paragraphs()
 }
 
@@ -95,16 +95,18 @@ pub(crate) fn of_approval_in_full(language: Language, approval: &Approval) -> Ve
 }
 
 /// The marking of the conditions among cautions, which can be higher than that of their records.
-pub(crate) fn marking(found: &[Coded<Attention>]) -> HighestMarking {
+pub(crate) fn marking(found: &[Coded<CautionCode>]) -> HighestMarking {
     HighestMarking::of(found.iter().filter_map(|caution| match &caution.code {
-        Some(Attention::Condition { banner, .. } | Attention::ConditionRemoved { banner, .. }) => Some(banner.as_str()),
+        Some(CautionCode::Condition { banner, .. } | CautionCode::ConditionRemoved { banner, .. }) => {
+            Some(banner.as_str())
+        }
         _ => None,
     }))
 }
 
 impl PageContent {
     /// Puts cautions above the content, and raises the page's marking to theirs.
-    pub(in crate::pages) fn warning_of(self, language: Language, found: &[Coded<Attention>]) -> Self {
+    pub(in crate::pages) fn warning_of(self, language: Language, found: &[Coded<CautionCode>]) -> Self {
         Self { marking: self.marking.and(&marking(found)), ..self }.cautions(cautions(language, found))
     }
 
@@ -129,7 +131,7 @@ pub(in crate::pages) async fn ballot_in_the_way(
             ground: if annuls { Ground::CourtAnnulment } else { Ground::Other },
         };
         if motion.is_in_way_of(ballot.rules_version, &new, ListStatus::get(visit.node()).await?.rules_version) {
-            let code = Some(Attention::OtherBallotOpen { ballot: open.id, proposer: open.proposer, motion });
+            let code = Some(CautionCode::OtherBallotOpen { ballot: open.id, proposer: open.proposer, motion });
             return Ok(cautions(visit.language, &[Coded { code, english: String::new() }]).pop());
         }
     }

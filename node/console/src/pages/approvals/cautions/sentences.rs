@@ -1,7 +1,7 @@
 //! Words one warning: what is the matter, whom it concerns, and what follows.
 
 use comity_client::Coded;
-use comity_core::approval::{ApprovalWarning, Attention};
+use comity_core::approval::{ApprovalWarning, CautionCode};
 use comity_core::document::IntendedUse;
 use comity_core::list::{BallotId, EntryId};
 use comity_core::proposal::IncidentMention;
@@ -79,7 +79,7 @@ impl Writer {
         Self { language, words: Words::of(language) }
     }
 
-    pub(super) fn coded(self, attention: &Coded<Attention>) -> Sentences {
+    pub(super) fn coded(self, attention: &Coded<CautionCode>) -> Sentences {
         match &attention.code {
             Some(code) => self.attention(code),
             None => say(self.words.unknown, "{}.", &[&self.language.in_english(&attention.english)]),
@@ -104,8 +104,8 @@ impl Writer {
         }
     }
 
-    pub(super) fn attention(self, attention: &Attention) -> Sentences {
-        use Attention as A;
+    pub(super) fn attention(self, attention: &CautionCode) -> Sentences {
+        use CautionCode as A;
         let Self { language, words } = self;
         match attention {
             // Drafts.

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
-use comity_core::approval::Attention;
+use comity_core::approval::CautionCode;
 use comity_core::gaps::has_only_common_grounds;
 use comity_core::reason::Reason;
 use comity_core::usual_marking::UsualMarking;
 
 use crate::ballots::Ballots;
 use crate::ballots::cautions::secret_words;
-use crate::ballots::entry_attention::GapsOfEntries;
+use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::last_comparison::Comparison;
 use crate::ballots::plans::CommandPlan;
 use crate::ballots::set_comparison::is_listing;
@@ -34,18 +34,18 @@ impl Ballots {
         items: &[SetItem],
         Comparison { duplicates, usual }: &Comparison,
         gaps: &GapsOfEntries,
-    ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
+    ) -> Result<BTreeMap<usize, Vec<CautionCode>>, AppError> {
         let mut on_drafts = self.draft_notes(items).await?;
         let submitted = items.iter().filter(|item| item.prepared().is_some());
         let submitted = Vec::from_iter(submitted.map(|item| (&item.action, item.part.as_ref())));
         let (mut found, mut cautions) = (BTreeMap::new(), self.cautions_of_all(reader, &submitted).await?.into_iter());
         for item in items {
-            let attention: Vec<Attention> = match &item.next {
+            let attention: Vec<CautionCode> = match &item.next {
                 Next::Fail(obstacle) => vec![self.why_it_fails(item, &obstacle.error)],
                 Next::Planned(CommandPlan::Submit(_)) => {
                     let secret = item.proposal.as_ref().and_then(secret_words);
                     let duplicates = duplicates.get(&item.number).into_iter().flatten().cloned();
-                    let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
+                    let changed = item.has_changed.then_some(CautionCode::ChangedAndSubmitted);
                     let by_mistake = taken_along(item, requester, usual);
                     let notes = self.notes_on(item, &mut on_drafts).await?;
                     let of_lists = self.against_official_lists(&item.action, gaps).await?;
@@ -58,7 +58,7 @@ impl Ballots {
                         .chain(notes);
                     cautions.next().into_iter().flatten().chain(found).chain(no_own_reasons(item)).collect()
                 }
-                Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],
+                Next::Unconfirmed => vec![CautionCode::ChangedAndSubmitted],
                 Next::Planned(CommandPlan::Accepted(_)) | Next::Nothing => Vec::new(),
             };
             if !attention.is_empty() {
@@ -70,14 +70,14 @@ impl Ballots {
         Ok(found)
     }
 
-    fn why_it_fails(&self, item: &SetItem, error: &AppError) -> Attention {
+    fn why_it_fails(&self, item: &SetItem, error: &AppError) -> CautionCode {
         let (reason, ballot) = (error.reason(), item.ballot.as_ref());
         let outcome = ballot.and_then(|ballot| ballot.state.outcome());
         match (reason, outcome, ballot.and_then(|ballot| ballot.votes.get(&self.members.member()))) {
-            (Reason::VersionChanged, ..) => Attention::Changed,
-            (Reason::BallotClosed, Some(outcome), _) => Attention::BallotClosed { outcome },
-            (Reason::AlreadyVoted, _, Some(vote)) => Attention::VotedSince { choice: vote.choice },
-            _ => Attention::CannotBeDone { reason, message: error.to_string() },
+            (Reason::VersionChanged, ..) => CautionCode::Changed,
+            (Reason::BallotClosed, Some(outcome), _) => CautionCode::BallotClosed { outcome },
+            (Reason::AlreadyVoted, _, Some(vote)) => CautionCode::VotedSince { choice: vote.choice },
+            _ => CautionCode::CannotBeDone { reason, message: error.to_string() },
         }
     }
 
@@ -92,7 +92,7 @@ impl Ballots {
     }
 
     /// What this node remembers of the draft that an item tables, or of the measure that it attaches.
-    async fn notes_on(&self, item: &SetItem, notes: &mut DraftNotes) -> Result<Vec<Attention>, AppError> {
+    async fn notes_on(&self, item: &SetItem, notes: &mut DraftNotes) -> Result<Vec<CautionCode>, AppError> {
         let (CommandAction::Table { proposal, version, .. }, Some(part)) = (&item.action, &item.part) else {
             return Ok(self
                 .typed_date(&item.action)
@@ -106,15 +106,15 @@ impl Ballots {
         let joined = notes.joined.remove(&key).into_iter().flat_map(|note| note.pairs);
         let has = |record| part.subject.source_records.contains(&record);
         let joined = joined.filter_map(|(a, b)| {
-            let attention = Attention::JoinedByName { a: a.to_string(), b: b.to_string() };
+            let attention = CautionCode::JoinedByName { a: a.to_string(), b: b.to_string() };
             (has(a) && has(b)).then_some(attention)
         });
         let left_out = notes.left_out.get(&key).zip(item.proposal.as_ref());
         let was_left_out = left_out.is_some_and(|(note, draft)| note.holds_for(&draft.marking));
         Ok(struck
-            .map(|Struck { approval, .. }| Attention::StruckBefore { approval })
+            .map(|Struck { approval, .. }| CautionCode::StruckBefore { approval })
             .into_iter()
-            .chain(was_left_out.then_some(Attention::LeftOutBefore))
+            .chain(was_left_out.then_some(CautionCode::LeftOutBefore))
             .chain(joined)
             .collect())
     }
@@ -126,14 +126,14 @@ fn tabled_draft(action: &CommandAction) -> Option<String> {
 }
 
 /// The signs that a filter has taken a draft along.
-fn taken_along(item: &SetItem, requester: &SpiffeId, usual: &UsualMarking) -> Vec<Attention> {
+fn taken_along(item: &SetItem, requester: &SpiffeId, usual: &UsualMarking) -> Vec<CautionCode> {
     let marking = item.proposal.as_ref().map(|proposal| &proposal.marking).filter(|it| usual.is_exceeded_by(it));
     let author = item.author.as_ref().filter(|author| *author != requester);
-    let higher = marking.map(|marking| Attention::HigherMarking { marking: marking.to_string() });
-    higher.into_iter().chain(author.map(|author| Attention::OtherAuthor { author: author.to_string() })).collect()
+    let higher = marking.map(|marking| CautionCode::HigherMarking { marking: marking.to_string() });
+    higher.into_iter().chain(author.map(|author| CautionCode::OtherAuthor { author: author.to_string() })).collect()
 }
 
-fn no_own_reasons(item: &SetItem) -> Option<Attention> {
+fn no_own_reasons(item: &SetItem) -> Option<CautionCode> {
     let part = item.part.as_ref().filter(|part| is_listing(item) && part.incidents.is_empty())?;
-    has_only_common_grounds(&part.statement_of_case).then_some(Attention::NoOwnReasons)
+    has_only_common_grounds(&part.statement_of_case).then_some(CautionCode::NoOwnReasons)
 }
