@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use comity_app::{AnsweredBefore, AppError, ApprovalView, Asked, AskedSet, Author, CallStart, Node};
+use comity_app::{AnsweredBefore, AppError, ApprovalRequest, ApprovalView, AskedSet, Author, CallStart, Node};
 use comity_core::approval::LeftOut;
 use comity_core::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId};
@@ -56,7 +56,7 @@ impl Repeatable {
     /// Creates an approval, or returns the one that the same request created.
     pub(crate) async fn ask_once(
         self,
-        ask: impl Future<Output = Result<Asked, AppError>> + Send,
+        ask: impl Future<Output = Result<ApprovalRequest, AppError>> + Send,
     ) -> Result<ApprovalView, AppError> {
         self.scope.note_request_id_used();
         self.node.approvals.once(&self.author, self.request_id, ask).await

@@ -43,7 +43,7 @@ pub trait RevocationTest: Send + Sync {
 
 /// A requested action. [`crate::Approvals::ask_by`] stores it until a second person decides.
 #[derive(Debug, Clone)]
-pub struct Asked {
+pub struct ApprovalRequest {
     pub author: SpiffeId,
     pub action: Action,
     /// A description for the approver.
@@ -54,7 +54,7 @@ pub struct Asked {
     pub(crate) reasons: Option<Box<ReviewReasons>>,
 }
 
-impl Asked {
+impl ApprovalRequest {
     pub(crate) fn new(
         author: &SpiffeId,
         action: impl Into<Action>,

@@ -18,7 +18,7 @@ use comity_store::judgements::{Judgement, NoteKind};
 use comity_store::records::NewRecord;
 use jiff::civil::Date;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
@@ -58,7 +58,7 @@ pub enum DelistingOutcome {
     /// It goes to the other member once another person has approved.
     Waits {
         /// What is to be approved.
-        asked: Box<Asked>,
+        asked: Box<ApprovalRequest>,
         /// To whom it goes.
         to: MemberId,
     },

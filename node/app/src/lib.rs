@@ -51,7 +51,7 @@ pub use access_log::export::AccessExport;
 pub use access_log::reading::{LogCheck, ReadLeaf};
 pub use access_log::unwritten::Unrecorded;
 pub use access_log::watch::{AccessBatch, AccessWatch, LOG_RESOURCE, LogReader, WATCH_ENDED, WatchRange};
-pub use action::{Asked, Author, RevocationTest};
+pub use action::{ApprovalRequest, Author, RevocationTest};
 pub use agreed_list::publications::PublicationView;
 pub use agreed_list::watch::{ListWatch, WatchedPublication};
 pub use agreed_list::{AgreedList, EntryView, ListView};

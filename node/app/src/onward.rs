@@ -19,7 +19,7 @@ use comity_core::{
 };
 use comity_store::NationalStore;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
@@ -137,7 +137,7 @@ impl OnwardReleases {
         to: MemberId,
         purpose: Purpose,
         mut until: Option<Timestamp>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let RecordView::Received(copy) = self.records.visible(author, record).await? else {
             return Err(Violations::one(
                 "record",
@@ -163,7 +163,7 @@ impl OnwardReleases {
     /// # Errors
     /// There is no such request or record, or the release would be denied. The error then gives the reasons.
     #[boxed]
-    pub async fn ask_grant(&self, author: &SpiffeId, new: NewGrant) -> Result<Asked, AppError> {
+    pub async fn ask_grant(&self, author: &SpiffeId, new: NewGrant) -> Result<ApprovalRequest, AppError> {
         let request = match new.about.kind() {
             RecordKind::Request => Some(self.request(author, new.about).await?),
             _ => None,
@@ -202,7 +202,7 @@ impl OnwardReleases {
             self.ensure_releasable_onward(author, record, to, until).await?;
         }
         let action = RecordAction::Grant { grant: Box::new(grant), id, version: row.version, grant_version, salts };
-        Ok(Asked::new(author, action, summary, Some(row.version)))
+        Ok(ApprovalRequest::new(author, action, summary, Some(row.version)))
     }
 
     /// A request that reached this node and is about a record of this member.

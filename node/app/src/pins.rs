@@ -23,7 +23,7 @@ use tokio::sync::{Mutex, watch};
 
 use self::file::PinsFile;
 use crate::access_log::AccessLog;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
@@ -138,7 +138,7 @@ impl PinnedKeys {
         key: Hex32,
         document: &[u8],
         replaces: Option<u64>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let after = Pins::from_json(document).map_err(|violations| AppError::from(violations).within("document"))?;
         ensure_not_locked_out(&after, author, key)?;
         let (version, before) = self.version_and_pins();
@@ -150,7 +150,7 @@ impl PinnedKeys {
             counted(after.pins().count(), "pinned key"),
             if after.enforced { "on" } else { "off" }
         );
-        Ok(Asked::new(author, PinsAction::Pins { replaces: version, before, after }, summary, None))
+        Ok(ApprovalRequest::new(author, PinsAction::Pins { replaces: version, before, after }, summary, None))
     }
 
     /// INVARIANT: while pinning is on, nobody approves a request that may have come from a key that is not pinned.

@@ -36,7 +36,7 @@ use comity_store::NationalStore;
 use comity_store::policies::{NewPolicy, PolicyVersion};
 use tokio::sync::{OwnedMutexGuard, watch};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
@@ -162,12 +162,12 @@ impl Policies {
         party: MemberId,
         text: String,
         replaces: Option<u64>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
         let summary = format!("apply the policy for {party}: {}", counted(policy.ids().len(), "policy"));
         let action = PolicyAction::Policy { party, text, replaces: Some(self.or_in_force(replaces, party).await?) };
         self.plan(Occasion::Request(author), &action).await?;
-        Ok(Asked::new(author, action, summary, None))
+        Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
     /// The version that the author has named, or else the one in force.
@@ -298,7 +298,7 @@ impl Policies {
         author: &SpiffeId,
         document: &[u8],
         replaces: Option<u64>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let people = People::from_json(document).map_err(|violations| AppError::from(violations).within("document"))?;
         let ceiling = self.members.roster_row().ceiling;
         let mut violations = comity_core::Violations::default();
@@ -321,7 +321,7 @@ impl Policies {
         let replaces = Some(self.or_in_force(replaces, self.members.member()).await?);
         let action = PolicyAction::People { document, replaces };
         self.plan(Occasion::Request(author), &action).await?;
-        Ok(Asked::new(author, action, summary, None))
+        Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
     async fn apply_people(

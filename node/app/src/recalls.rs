@@ -28,7 +28,7 @@ use comity_store::records::{NewRecord, RecordError};
 use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::dossiers::given::Addressees;
@@ -121,7 +121,12 @@ impl Recalls {
     /// # Errors
     /// There is none, it is withdrawn or recalled already, or nobody ever received it.
     #[boxed]
-    pub async fn ask_recall(&self, author: &SpiffeId, record: RecordId, reason: String) -> Result<Asked, AppError> {
+    pub async fn ask_recall(
+        &self,
+        author: &SpiffeId,
+        record: RecordId,
+        reason: String,
+    ) -> Result<ApprovalRequest, AppError> {
         let row = match self.records.current(author, record, None).await {
             // It may be a lost record that partners hold. A person who is not cleared gets the same error as for no
             // record.
@@ -148,7 +153,7 @@ impl Recalls {
             salts: [fresh::salt()?, fresh::salt()?],
         };
         self.plan(Occasion::Request(author), &action).await?;
-        Ok(Asked::new(author, action, summary, Some(row.version)))
+        Ok(ApprovalRequest::new(author, action, summary, Some(row.version)))
     }
 
     pub(crate) async fn recall(

@@ -56,7 +56,7 @@ use comity_store::copies::StoredCopy;
 use comity_store::records::{NewRecord, RecordError, RecordState, StoredRecord};
 use comity_store::titles::Search;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
 use crate::cursor::Tokens;
@@ -91,7 +91,7 @@ pub struct Fields {
 pub enum Withdrawal {
     Done,
     /// It is tabled, so another person must approve.
-    Waits(Box<Asked>),
+    Waits(Box<ApprovalRequest>),
 }
 
 impl Records {
@@ -246,7 +246,7 @@ impl Records {
             Some((ballot, BallotState::Open)) => {
                 let summary = format!("withdraw the tabled proposal {id}, ballot {}", short(&ballot.to_string()));
                 let action = CommandAction::Withdraw { proposal: Some(id), ballot, command_id: fresh::command_id()? };
-                Ok(Withdrawal::Waits(Box::new(Asked::new(author, action, summary, Some(row.version)))))
+                Ok(Withdrawal::Waits(Box::new(ApprovalRequest::new(author, action, summary, Some(row.version)))))
             }
             Some((_, state)) => Err(AppError::Precondition {
                 reason: Reason::BallotClosed,

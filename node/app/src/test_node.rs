@@ -25,7 +25,7 @@ use comity_store::records::StoredRecord;
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 use tempfile::TempDir;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::{ApprovalView, Decided, SetDecision};
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -159,7 +159,7 @@ impl TestNode {
 
     /// Stores a request, and lets [`approver`] approve it.
     #[boxed]
-    pub(crate) async fn approve(&self, asked: Asked) {
+    pub(crate) async fn approve(&self, asked: ApprovalRequest) {
         let id = self.approvals.ask(asked).await.unwrap().approval.id;
         self.approve_with(&id, SetDecision::default()).await.unwrap();
     }

@@ -5,7 +5,7 @@ mod feed;
 
 use std::sync::Arc;
 
-use comity_app::{Asked, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
+use comity_app::{ApprovalRequest, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
 use comity_core::access::Touched;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
@@ -77,7 +77,11 @@ impl Records {
 }
 
 /// Names the approval that waits from now on. Its id is empty if the change needed none.
-async fn store_request(node: &Node, author: &Author, asked: Option<Asked>) -> Result<v1::GetApprovalRequest, Status> {
+async fn store_request(
+    node: &Node,
+    author: &Author,
+    asked: Option<ApprovalRequest>,
+) -> Result<v1::GetApprovalRequest, Status> {
     let id = match asked {
         Some(asked) => node.approvals.ask_by(author, asked).await.map_err(status::of)?.approval.id,
         None => String::new(),

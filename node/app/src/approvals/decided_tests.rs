@@ -6,14 +6,14 @@ use comity_core::testing::{member, proposal_id};
 use serde_json::json;
 
 use super::*;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::details::ApprovalDetails;
 use crate::approvals::link_tests::table;
 use crate::approvals::marking_tests::ask;
 use crate::approvals::view::SetDecision;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
-async fn approved(node: &TestNode, asked: Result<Asked, AppError>) -> String {
+async fn approved(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> String {
     node.approve_with(&ask(node, asked).await, SetDecision::default()).await.unwrap().approval.id
 }
 
@@ -112,7 +112,7 @@ async fn the_declaration_of_a_loss_shows_its_two_people_what_returns() {
     let (node, admin, text) = (TestNode::new().await, person("admin", "ops-1"), policy("DE", &["discover"]));
     approved(&node, node.policies.ask_policy(&policy_officer(), member("DE"), text.clone(), None).await).await;
     let action = LogAction::DeclareLoss { lost: Vec::new(), reason: "The disk failed.".into() };
-    let id = ask(&node, Ok(Asked::new(&admin, action, String::new(), None))).await;
+    let id = ask(&node, Ok(ApprovalRequest::new(&admin, action, String::new(), None))).await;
     let policies = json!([{"partners": ["DE"], "text": text}]);
     let returning = json!({"clearances": {"default": {"tier": "restricted"}}, "policies": policies, "records": 0});
     for (reader, expected) in [(admin, Some(&returning)), (approver(), Some(&returning)), (operator(), None)] {

@@ -6,7 +6,7 @@ use comity_core::list::{Choice, EntryId};
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::proposals::proposal_of;
 use crate::ballots::set_requests::ProposalToTable;
 use crate::test_node::{TestNode, operator, proposal};
@@ -24,7 +24,7 @@ fn to_orlo() -> Value {
 }
 
 /// Approves a tabling, and votes for its ballot.
-pub(crate) async fn adopt(node: &TestNode, asked: Asked) {
+pub(crate) async fn adopt(node: &TestNode, asked: ApprovalRequest) {
     node.approve(asked).await;
     let open = node.agreed_list.consensus().read(|list| list.open_ballots().next().map(|it| it.id.to_string()));
     if let Some(ballot) = open {

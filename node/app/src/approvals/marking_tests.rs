@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::*;
 use crate::NewGrant;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::set_items::ItemQuery;
 use crate::approvals::view::{Decided, SetDecision};
 use crate::ballots::set_requests::ProposalToTable;
@@ -36,7 +36,7 @@ pub(super) async fn node() -> TestNode {
     node
 }
 
-pub(super) async fn ask(node: &TestNode, asked: Result<Asked, AppError>) -> String {
+pub(super) async fn ask(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> String {
     node.approvals.ask(asked.unwrap()).await.unwrap().approval.id
 }
 

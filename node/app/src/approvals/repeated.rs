@@ -6,7 +6,7 @@ use std::future::Future;
 use comity_core::approval::{ApprovalId, LeftOut};
 use comity_store::request_id::{RequestId, RequestKind};
 
-use crate::action::{Asked, Author};
+use crate::action::{ApprovalRequest, Author};
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
 use crate::ballots::set_requests::AskedSet;
@@ -22,7 +22,7 @@ impl Approvals {
     /// Those of `ask`, or the id was used for a different request.
     pub async fn once<F>(&self, author: &Author, request: Option<RequestId>, ask: F) -> Result<ApprovalView, AppError>
     where
-        F: Future<Output = Result<Asked, AppError>> + Send,
+        F: Future<Output = Result<ApprovalRequest, AppError>> + Send,
     {
         let create = |request| async move { self.ask_as(author, ask.await?, request).await };
         match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {

@@ -8,7 +8,7 @@ use comity_core::{SpiffeId, Timestamp};
 use comity_store::approvals::{Approval, ApprovalState, NewApproval};
 use comity_store::request_id::RequestId;
 
-use crate::action::{Asked, Author};
+use crate::action::{ApprovalRequest, Author};
 use crate::approvals::keys::RequestKey;
 use crate::approvals::view::{ApprovalView, Depth};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
@@ -27,14 +27,14 @@ impl Approvals {
     /// # Errors
     /// The command is malformed, a request with the same key waits, or too many approvals are pending.
     #[boxed]
-    pub async fn ask_by(&self, author: &Author, asked: Asked) -> Result<ApprovalView, AppError> {
+    pub async fn ask_by(&self, author: &Author, asked: ApprovalRequest) -> Result<ApprovalView, AppError> {
         self.ask_as(author, asked, None).await
     }
 
     /// Like [`Self::ask_by`], without a certificate and without its checks, as releases up to 0.8.0 stored a request.
     #[cfg(test)]
     #[boxed]
-    pub(crate) async fn ask(&self, asked: Asked) -> Result<ApprovalView, AppError> {
+    pub(crate) async fn ask(&self, asked: ApprovalRequest) -> Result<ApprovalView, AppError> {
         let approval = self.store_request(asked, "", None).await?;
         self.view_of_request(approval).await
     }
@@ -43,7 +43,7 @@ impl Approvals {
     pub(super) async fn ask_as(
         &self,
         author: &Author,
-        asked: Asked,
+        asked: ApprovalRequest,
         request: Option<RequestId>,
     ) -> Result<ApprovalView, AppError> {
         if let Some(refusal) =
@@ -157,8 +157,13 @@ impl Approvals {
         Ok(items.iter().filter_map(|item| RequestKey::of_command(&item.action)).collect())
     }
 
-    async fn store_request(&self, asked: Asked, chain: &str, request: Option<RequestId>) -> Result<Approval, AppError> {
-        let Asked { author, action, summary, version, reasons } = asked;
+    async fn store_request(
+        &self,
+        asked: ApprovalRequest,
+        chain: &str,
+        request: Option<RequestId>,
+    ) -> Result<Approval, AppError> {
+        let ApprovalRequest { author, action, summary, version, reasons } = asked;
         if let Action::Command(command) = &action {
             self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
         }

@@ -18,7 +18,7 @@ use comity_store::approvals::Approval;
 use comity_store::judgements::{Judgement, NoteKind};
 use serde::{Deserialize, Serialize};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::Approvals;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -79,7 +79,11 @@ impl Approvals {
     /// # Errors
     /// The text is empty or too long, or the tier is below that of the evidence or above the author's clearance.
     #[boxed]
-    pub async fn with_reasons(&self, asked: Asked, given: Option<NewReviewReasons>) -> Result<Asked, AppError> {
+    pub async fn with_reasons(
+        &self,
+        asked: ApprovalRequest,
+        given: Option<NewReviewReasons>,
+    ) -> Result<ApprovalRequest, AppError> {
         let Some(NewReviewReasons { text, tier, compartments }) = given else { return Ok(asked) };
         let mut violations = Violations::default();
         if text.trim().is_empty() || text.chars().count() > TEXT_MAX_CHARS {
@@ -97,7 +101,7 @@ impl Approvals {
         marking.check("marking", &mut violations);
         self.records.check_marking(&asked.author, &marking, &mut violations);
         violations.into_result()?;
-        Ok(Asked { reasons: Some(Box::new(ReviewReasons { marking, text, entries })), ..asked })
+        Ok(ApprovalRequest { reasons: Some(Box::new(ReviewReasons { marking, text, entries })), ..asked })
     }
 
     /// The text and the evidence of each entry, and a marking that covers all that evidence.
@@ -229,7 +233,12 @@ impl Approvals {
     /// The approval has no reasons that the author may read, or the reason for the erasure is missing or names a
     /// subject.
     #[boxed]
-    pub async fn ask_erase_reasons(&self, author: &SpiffeId, review: &str, reason: String) -> Result<Asked, AppError> {
+    pub async fn ask_erase_reasons(
+        &self,
+        author: &SpiffeId,
+        review: &str,
+        reason: String,
+    ) -> Result<ApprovalRequest, AppError> {
         let found = self.reasons_of_review(author, review).await?.ok_or(AppError::NotFound("review with reasons"))?;
         ensure_has_reason(&reason)?;
         for entry in found.reasons.entries.keys() {
@@ -239,7 +248,7 @@ impl Approvals {
         }
         let summary = format!("erase the reasons of the review {review} for good");
         let action = RecallAction::EraseReasons { review: found.approval, marking: found.reasons.marking, reason };
-        Ok(Asked::new(author, Action::Recall(action), summary, None))
+        Ok(ApprovalRequest::new(author, Action::Recall(action), summary, None))
     }
 }
 

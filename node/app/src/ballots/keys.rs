@@ -6,7 +6,7 @@ use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::{Command, Submission, check_submission};
 use comity_core::{FieldProblem, KeyId, MemberId, SpiffeId, Violations};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;
 use crate::ballots::commands::key_command;
 use crate::boxed::boxed;
@@ -24,7 +24,7 @@ impl Ballots {
         payload_type: String,
         payload: Vec<u8>,
         signatures: Vec<EnvelopeSignature>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let payload = String::from_utf8(payload)
             .map_err(|_| Violations::one("command.payload", FieldProblem::invalid("is no JSON")))?;
         let signatures: Vec<KeySignature> = signatures
@@ -57,7 +57,7 @@ impl Ballots {
                 return Err(Violations::one("signatures", FieldProblem::InvalidSignature.explained(problem)).into());
             }
         }
-        Ok(Asked::new(author, CommandAction::Keys { payload_type, payload, signatures }, summary, None))
+        Ok(ApprovalRequest::new(author, CommandAction::Keys { payload_type, payload, signatures }, summary, None))
     }
 
     /// Submits a command signed by a recovery key, and returns its leaf. It revokes this member's keys, or replaces the

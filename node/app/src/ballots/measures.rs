@@ -5,7 +5,7 @@ use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::{EntryId, ListState, Measure, MeasureId};
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -22,10 +22,10 @@ impl Ballots {
         author: &SpiffeId,
         entry: EntryId,
         measure: Measure,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let summary =
             format!("attach measure {} ({}) to {entry}{}", measure.id, measure.legal_act, unless_in_force(&measure));
-        Ok(Asked::new(author, self.check_measure(&entry, measure)?, summary, None))
+        Ok(ApprovalRequest::new(author, self.check_measure(&entry, measure)?, summary, None))
     }
 
     /// The action that attaches a measure, alone or in a set.
@@ -49,7 +49,7 @@ impl Ballots {
         entry: EntryId,
         measure: MeasureId,
         ended: PartialDate,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let measure = self.check_end(&entry, &measure, ended)?;
         let summary = format!("end measure {measure} on {entry}, as of {ended}");
         let action = CommandAction::EndMeasure { entry, measure, ended, command_id: fresh::command_id()? };
@@ -85,7 +85,7 @@ impl Ballots {
     /// # Errors
     /// There is no such entry, or it is off the list.
     #[boxed]
-    pub async fn ask_review(&self, author: &SpiffeId, entry: EntryId) -> Result<Asked, AppError> {
+    pub async fn ask_review(&self, author: &SpiffeId, entry: EntryId) -> Result<ApprovalRequest, AppError> {
         let listed = self.known_entry(&entry)?;
         let summary = format!("record that {entry} was reviewed and is kept; it was due {}", listed.review_due);
         let action = CommandAction::Review { entry, command_id: fresh::command_id()? };

@@ -5,7 +5,7 @@ use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
 
 use crate::Decided;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{merge, table};
 use crate::ballots::set_requests::ProposalToTable;
 use crate::error::AppError;
@@ -27,16 +27,16 @@ async fn listed(node: &TestNode, names: &[&str]) -> EntryId {
     table(node, draft(node, names).await, None).await
 }
 
-async fn ask_amendment(node: &TestNode, entry: &EntryId, names: &[&str]) -> Result<Asked, AppError> {
+async fn ask_amendment(node: &TestNode, entry: &EntryId, names: &[&str]) -> Result<ApprovalRequest, AppError> {
     node.ballots.ask_table(&operator(), draft(node, names).await, None, Some(entry.clone())).await
 }
 
-async fn ask_merger(node: &TestNode, entry: &EntryId, into: &EntryId) -> Result<Asked, AppError> {
+async fn ask_merger(node: &TestNode, entry: &EntryId, into: &EntryId) -> Result<ApprovalRequest, AppError> {
     let motion = json!({ "merge": { "entry": entry, "into": into } }).to_string();
     node.ballots.ask_motion(&operator(), motion.as_bytes(), "One.".into()).await
 }
 
-async fn cautions(node: &TestNode, asked: &Asked) -> Vec<CautionCode> {
+async fn cautions(node: &TestNode, asked: &ApprovalRequest) -> Vec<CautionCode> {
     node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
 }
 

@@ -4,7 +4,7 @@ use comity_core::action::CommandAction;
 use comity_core::list::{Ballot, Command, Motion, Statement};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;
 use crate::ballots::commands::commitments_to;
 use crate::boxed::boxed;
@@ -17,7 +17,12 @@ impl Ballots {
     /// # Errors
     /// The motion is invalid, needs a proposal, or cannot be carried out in the current state.
     #[boxed]
-    pub async fn ask_motion(&self, author: &SpiffeId, motion: &[u8], statement: String) -> Result<Asked, AppError> {
+    pub async fn ask_motion(
+        &self,
+        author: &SpiffeId,
+        motion: &[u8],
+        statement: String,
+    ) -> Result<ApprovalRequest, AppError> {
         let motion: Motion = comity_core::canonical::from_slice(motion)
             .map_err(|e| Violations::one(format!("motion_json.{}", e.path), FieldProblem::invalid(e.problem)))?;
         if motion.has_subject() {
@@ -52,7 +57,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, it is decided, or another member tabled it.
     #[boxed]
-    pub async fn ask_withdraw(&self, author: &SpiffeId, ballot: &str) -> Result<Asked, AppError> {
+    pub async fn ask_withdraw(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("withdraw: {}", self.about(&ballot).await?);
         self.asked(author, self.withdrawal_of(&ballot).await?, summary).await

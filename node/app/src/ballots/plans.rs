@@ -9,7 +9,7 @@ use comity_core::view::Views;
 use comity_core::{Envelope, RecordId, SpiffeId, VersionId, sha256};
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
 use crate::ballots::proposals::proposal_of;
@@ -45,9 +45,9 @@ impl Ballots {
         author: &SpiffeId,
         action: CommandAction,
         summary: String,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         self.plan(Occasion::Request(author), &action).await?;
-        Ok(Asked::new(author, action, summary, None))
+        Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
     pub(crate) async fn plan(&self, occasion: Occasion<'_>, action: &CommandAction) -> Planned<CommandPlan> {

@@ -11,7 +11,7 @@ use comity_core::view::Views;
 use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::proposals::{proposal_of, tabled_by};
 use crate::ballots::set_items::{ROWS_PER_STEP, SetItem, entry_of};
@@ -26,7 +26,7 @@ use crate::policies::annulled::Amends;
 #[derive(Debug, Clone)]
 pub struct AskedSet {
     /// `None` if everything is left out.
-    pub asked: Option<Asked>,
+    pub asked: Option<ApprovalRequest>,
     pub left_out: Vec<LeftOut>,
 }
 
@@ -50,7 +50,7 @@ impl Ballots {
     ///
     /// # Errors
     /// They are none, too many, too large, or not of one kind.
-    pub(crate) fn ask_set(&self, author: &SpiffeId, items: Vec<CommandAction>) -> Result<Asked, AppError> {
+    pub(crate) fn ask_set(&self, author: &SpiffeId, items: Vec<CommandAction>) -> Result<ApprovalRequest, AppError> {
         let entry_texts: BTreeMap<_, _> = self.consensus.read(|list| {
             let entries = items.iter().filter_map(|item| entry_of(list, item));
             entries.map(|entry| (entry.id.clone(), entry.public_part)).collect()
@@ -74,7 +74,7 @@ impl Ballots {
             SetKind::Withdraw => format!("withdraw {ballots}"),
             SetKind::EndMeasure => format!("end {}", counted(count, "measure")),
         };
-        Ok(Asked::new(author, set, summary, None))
+        Ok(ApprovalRequest::new(author, set, summary, None))
     }
 
     /// The class of the ballot that a command tables or answers.
@@ -95,7 +95,7 @@ impl Ballots {
 
     /// Moves each item of a set that has a refusal to those that are left out. `refusals` are in the order of the items.
     pub(crate) async fn leave_out(&self, set: &mut AskedSet, refusals: Vec<Option<AppError>>) -> Result<(), AppError> {
-        let Some(Asked { author, action: Action::Set(action), .. }) = &set.asked else { return Ok(()) };
+        let Some(ApprovalRequest { author, action: Action::Set(action), .. }) = &set.asked else { return Ok(()) };
         if refusals.iter().all(Option::is_none) {
             return Ok(());
         }

@@ -6,7 +6,7 @@ use comity_core::list::{Acknowledge, Ballot, Command, CommandId, Refusal};
 use comity_core::reason::Reason;
 use comity_core::{MemberId, SpiffeId};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::commands::Prepared;
 use crate::ballots::preconditions::silence;
 use crate::ballots::{BallotView, Ballots};
@@ -87,7 +87,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, it is not decided by silence, or this member has already used its hold.
     #[boxed]
-    pub async fn ask_hold(&self, author: &SpiffeId, ballot: &str, reason: String) -> Result<Asked, AppError> {
+    pub async fn ask_hold(&self, author: &SpiffeId, ballot: &str, reason: String) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("place a hold: {}", self.about(&ballot).await?);
         let action = CommandAction::Hold { ballot: ballot.id, reason, command_id: fresh::command_id()? };
@@ -99,7 +99,12 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot or hold, or this member cannot extend it.
     #[boxed]
-    pub async fn ask_extend_hold(&self, author: &SpiffeId, ballot: &str, holder: MemberId) -> Result<Asked, AppError> {
+    pub async fn ask_extend_hold(
+        &self,
+        author: &SpiffeId,
+        ballot: &str,
+        holder: MemberId,
+    ) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("consent to extending the hold of {holder}: {}", self.about(&ballot).await?);
         let action = CommandAction::ExtendHold { ballot: ballot.id, holder, command_id: fresh::command_id()? };
@@ -111,7 +116,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, or this member has no active hold.
     #[boxed]
-    pub async fn ask_lift_hold(&self, author: &SpiffeId, ballot: &str) -> Result<Asked, AppError> {
+    pub async fn ask_lift_hold(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("lift the hold: {}", self.about(&ballot).await?);
         let action = CommandAction::LiftHold { ballot: ballot.id, command_id: fresh::command_id()? };
@@ -123,7 +128,12 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, or it is not decided by silence.
     #[boxed]
-    pub async fn ask_object(&self, author: &SpiffeId, ballot: &str, reason: String) -> Result<Asked, AppError> {
+    pub async fn ask_object(
+        &self,
+        author: &SpiffeId,
+        ballot: &str,
+        reason: String,
+    ) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("object, which ends it: {}", self.about(&ballot).await?);
         let action = CommandAction::Object { ballot: ballot.id, reason, command_id: fresh::command_id()? };

@@ -5,7 +5,7 @@ use comity_core::list::EntryId;
 use comity_core::{RecordId, SpiffeId, VersionId};
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;
 use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
@@ -30,7 +30,7 @@ impl Ballots {
         id: RecordId,
         expected: Option<VersionId>,
         amends: Option<EntryId>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let row = self.records.current(author, id, expected).await?;
         let amends = self.entry_to_amend(id, amends).await?;
         let row = self.ready_to_table(author, row, amends.clone()).await?;
@@ -49,7 +49,7 @@ impl Ballots {
         }
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         let action = CommandAction::Table { proposal: id, version: row.version, amends, command_id, salt };
-        Ok(Asked::new(author, action, summary, Some(row.version)))
+        Ok(ApprovalRequest::new(author, action, summary, Some(row.version)))
     }
 
     /// Records that a person has compared an amendment with the present text of its entry.

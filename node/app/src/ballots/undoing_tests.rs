@@ -9,7 +9,7 @@ use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};
 use comity_store::judgements::NoteKind;
 use serde_json::{Value, json};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::view::Decided;
 use crate::ballots::set_requests::ProposalToTable;
@@ -41,7 +41,7 @@ async fn listed(node: &TestNode, names: &[&str], record: Option<&str>) -> EntryI
     table(node, draft(node, names, record).await, None).await
 }
 
-pub(super) async fn motion(node: &TestNode, motion: Value, statement: &str) -> Result<Asked, AppError> {
+pub(super) async fn motion(node: &TestNode, motion: Value, statement: &str) -> Result<ApprovalRequest, AppError> {
     node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), statement.into()).await
 }
 
@@ -80,7 +80,7 @@ async fn kinds(node: &TestNode, reader: &SpiffeId) -> Vec<&'static str> {
 }
 
 /// Stores a request, and returns its id with what the approver is told.
-async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> (String, Vec<CautionCode>) {
+async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> (String, Vec<CautionCode>) {
     let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
     let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
     (id, cautions)

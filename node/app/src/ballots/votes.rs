@@ -5,7 +5,7 @@ use comity_core::action::CommandAction;
 use comity_core::list::{Ballot, Choice, CommandId};
 use comity_core::reason::Reason;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -24,7 +24,7 @@ impl Ballots {
         choice: Choice,
         reason: Option<String>,
         correct: bool,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let ballot = self.open_ballot(ballot)?;
         let replaces = self.vote_to_replace(&ballot, correct)?;
         // An abstention also counts as acknowledgement, so it can lead to adoption by silence.

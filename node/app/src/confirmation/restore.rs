@@ -12,7 +12,7 @@ use comity_core::{FieldProblem, MemberId, SpiffeId, Timestamp, Violations};
 use comity_store::access_log::Head;
 use comity_store::{LostWrites, NationalStore};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::confirmation::serving_state::ServingState;
 use crate::confirmation::{Confirmation, check_reason, consensus_restored};
@@ -82,7 +82,7 @@ impl Confirmation {
     /// # Errors
     /// Nothing is known to be lost.
     #[boxed]
-    pub async fn ask_declare_loss(&self, author: &SpiffeId, reason: String) -> Result<Asked, AppError> {
+    pub async fn ask_declare_loss(&self, author: &SpiffeId, reason: String) -> Result<ApprovalRequest, AppError> {
         check_reason(&reason)?;
         if matches!(self.serving_state(), ServingState::Behind { .. }) {
             // A node that is behind by its own account may not have compared the last answers yet.
@@ -103,7 +103,7 @@ impl Confirmation {
             ranges.push(LAST_WRITES.to_owned());
         }
         let summary = format!("declare as lost, as seen by {}: {}", names.join(", "), ranges.join("; "));
-        Ok(Asked::new(author, LogAction::DeclareLoss { lost, reason }, summary, None))
+        Ok(ApprovalRequest::new(author, LogAction::DeclareLoss { lost, reason }, summary, None))
     }
 
     /// A declaration ends all other approvals that wait, so one that is newer than an open approval is its own.

@@ -12,7 +12,7 @@ use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, counted};
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
@@ -95,7 +95,7 @@ impl Dossiers {
     /// # Errors
     /// The entry is unknown, annulled or merged, a text is invalid, or a named record does not belong to the dossier.
     #[boxed]
-    pub async fn ask_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<Asked, AppError> {
+    pub async fn ask_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<ApprovalRequest, AppError> {
         self.ensure_dossier_is_possible(&new.entry)?;
         let mut related = self.records.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
         let mut rows = self.candidates(author, &new, &related).await?;
@@ -133,7 +133,7 @@ impl Dossiers {
         let selection = Selection { entry, to, intended_use, clearance, exhibits, left_out };
         new.check(&selection, &rows)?;
         self.exhibit_rows(author, &selection).await?;
-        Ok(Asked::new(author, RecordAction::Dossier(Box::new(selection)), summary, None))
+        Ok(ApprovalRequest::new(author, RecordAction::Dossier(Box::new(selection)), summary, None))
     }
 
     /// The own evidence, the oldest first, then the own incidents that are named or linked from an exhibit. Any other incident would show

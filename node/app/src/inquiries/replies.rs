@@ -9,7 +9,7 @@ use comity_core::release::Share;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
 use comity_store::records::{NewRecord, NewShare, StoredRecord, StoredShare};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -33,7 +33,7 @@ impl Inquiries {
         author: &SpiffeId,
         (about, expected): (RecordId, Option<VersionId>),
         records: Vec<(RecordId, Option<VersionId>)>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let (copy, inquiry) = self.inquiry(author, about).await?;
         let asker = about.originator();
         if asker == self.members.member() {
@@ -72,7 +72,7 @@ impl Inquiries {
             0 => format!("decline the request for assistance {about}"),
             count => format!("answer the request for assistance {about} with {}", counted(count, "record")),
         };
-        Ok(Asked::new(author, RecordAction::Reply(Box::new(planned)), summary, None))
+        Ok(ApprovalRequest::new(author, RecordAction::Reply(Box::new(planned)), summary, None))
     }
 
     /// A reply is stored, and shared together with its records.

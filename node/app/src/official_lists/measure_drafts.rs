@@ -6,7 +6,7 @@ use comity_core::action::{Action, CommandAction, SetAction};
 use comity_core::gaps::{Gap, GivenParts, ListedMeasure};
 use comity_core::list::{CommandId, EntryId, Measure, MeasureId};
 
-use crate::action::{Asked, Author};
+use crate::action::{ApprovalRequest, Author};
 use crate::approvals::view::ApprovalView;
 use crate::ballots::measure_notes::TypedDate;
 use crate::error::AppError;
@@ -88,7 +88,7 @@ impl OfficialLists {
     ) -> Result<ApprovalView, AppError> {
         let asked = self.ballots.ask_attach_measure(author, entry.clone(), measure.clone()).await?;
         // A note is kept under the id of this command.
-        self.approvals.ask_by(author, Asked { action: Action::Command(item.clone()), ..asked }).await
+        self.approvals.ask_by(author, ApprovalRequest { action: Action::Command(item.clone()), ..asked }).await
     }
 }
 

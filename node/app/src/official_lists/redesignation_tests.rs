@@ -13,7 +13,7 @@ use super::every_change_tests::{
     table_text, whole_record,
 };
 use super::following_tests::{drafted, gaps};
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::merge;
 use crate::approvals::set_items::ItemQuery;
 use crate::official_lists::gap_drafts::Drafting;
@@ -125,7 +125,7 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
 }
 
 /// The codes of the warnings of a command, which must be the same alone and in a set.
-async fn warnings_both_ways(node: &TestNode, asked: Asked) -> Vec<&'static str> {
+async fn warnings_both_ways(node: &TestNode, asked: ApprovalRequest) -> Vec<&'static str> {
     let in_set = node.ballots.ask_set(&operator(), asked.action.commands().to_vec()).unwrap();
     let alone = node.approvals.ask(asked).await.unwrap();
     let gaps = node.official_lists.gaps_under_review(&operator(), &alone).await.unwrap();

@@ -10,7 +10,7 @@ use comity_core::{FieldProblem, MemberId, SpiffeId, Violations, counted};
 use comity_policy::{Fault, PartnerPolicy};
 use comity_store::policies::PolicyVersion;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
@@ -30,7 +30,7 @@ impl Policies {
         author: &SpiffeId,
         named: &[PartyOrGroup],
         text: String,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         Ok(asked(author, self.shared_policy(self.expand(named).await?, text).await?))
     }
 
@@ -44,7 +44,7 @@ impl Policies {
         author: &SpiffeId,
         name: GroupName,
         named: &[MemberId],
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let (group, mut parties) = self.group_with_undecided(&name, named).await?;
         parties.retain(|party| named.is_empty() || named.contains(party));
         let digest = group.policy_sha256.ok_or(AppError::NotFound("policy"))?;
@@ -159,8 +159,8 @@ impl Policies {
     }
 }
 
-fn asked(author: &SpiffeId, shared: SharedPolicy) -> Asked {
+fn asked(author: &SpiffeId, shared: SharedPolicy) -> ApprovalRequest {
     let codes: Vec<&str> = shared.replaces.keys().map(MemberId::as_str).collect();
     let summary = format!("apply one policy for {}: {}", counted(codes.len(), "partner"), codes.join(", "));
-    Asked::new(author, PolicyAction::Policies(shared), summary, None)
+    ApprovalRequest::new(author, PolicyAction::Policies(shared), summary, None)
 }

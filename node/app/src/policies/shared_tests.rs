@@ -6,7 +6,7 @@ use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::warning::Warning;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::Decided;
 use crate::error::AppError;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer};
@@ -18,7 +18,7 @@ fn eu() -> GroupName {
     "eu".parse().unwrap()
 }
 
-async fn ask(node: &TestNode, parties: &str, text: &str) -> Result<Asked, AppError> {
+async fn ask(node: &TestNode, parties: &str, text: &str) -> Result<ApprovalRequest, AppError> {
     let named: Vec<PartyOrGroup> = parties.split(',').map(|word| word.parse().unwrap()).collect();
     node.policies.ask_policies(&policy_officer(), &named, text.to_owned()).await
 }

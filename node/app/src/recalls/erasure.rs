@@ -15,7 +15,7 @@ use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeI
 use comity_store::recalls::PartyAnswer;
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::holdings::reading::Candidates;
@@ -115,7 +115,7 @@ impl Recalls {
         record: RecordId,
         reason: String,
         mut overruled: BTreeSet<MemberId>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let row = self.records.own_row(author, record).await?;
         ensure_fit_reason(&reason, &row)?;
         let parties = self.parties_of(record).await?;
@@ -127,7 +127,7 @@ impl Recalls {
         }
         let erasure = Erasure { record, version: row.version, reason, overruled };
         self.plan_erasure(Occasion::Request(author), &erasure).await?;
-        Ok(Asked::new(author, RecallAction::Erase(erasure), summary, Some(row.version)))
+        Ok(ApprovalRequest::new(author, RecallAction::Erase(erasure), summary, Some(row.version)))
     }
 
     /// A person is told only of the uses that they may know, and the decision is made with all.

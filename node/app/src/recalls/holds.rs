@@ -9,7 +9,7 @@ use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 use comity_store::markings::MarkedVersion;
 use comity_store::recalls::{CopyHold, RetainedCopy};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::plan::Occasion;
@@ -27,7 +27,7 @@ impl Recalls {
         author: &SpiffeId,
         record: RecordId,
         because: Option<String>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let summary = match &because {
             Some(because) => {
                 ensure_reason(because)?;
@@ -48,7 +48,7 @@ impl Recalls {
         };
         let action = RecallAction::HoldCopy { record, because };
         self.plan(Occasion::Request(author), &action).await?;
-        Ok(Asked::new(author, action, summary, None))
+        Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
     pub(super) async fn ensure_has_copy(&self, record: RecordId) -> Result<(), AppError> {
@@ -136,7 +136,7 @@ impl Recalls {
         author: &SpiffeId,
         recall: RecordId,
         because: String,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         ensure_reason(&because)?;
         let found = self.store.received_recalls().list(Some(recall), 1).await.map_err(InternalError::Store)?;
         let found = found.first().ok_or(AppError::NotFound("recall"))?;
@@ -145,7 +145,7 @@ impl Recalls {
         }
         let version = self.records.newest_version_for(author, found.record).await?;
         let summary = format!("answer the recall of {} by {}: cannot comply", found.record, found.origin);
-        Ok(Asked::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, version))
+        Ok(ApprovalRequest::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, version))
     }
 
     pub(crate) async fn cannot_comply(&self, recall: RecordId, because: String) -> Result<Outcome, AppError> {

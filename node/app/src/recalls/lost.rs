@@ -14,7 +14,7 @@ use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId
 use comity_store::lost::LostRecord;
 use comity_store::records::NewRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -135,7 +135,7 @@ impl Recalls {
         author: &SpiffeId,
         record: Option<RecordId>,
         reason: String,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let lost = self.store.lost_records();
         let until = comity_system::now();
         let summary = match record {
@@ -164,7 +164,7 @@ impl Recalls {
         Document::Recall(Recall { marking, about, reason: reason.clone() }).check()?;
         let action = RecallAction::RecallLost { record, until, reason, seed: fresh::salt()? };
         self.plan(Occasion::Request(author), &action).await?;
-        Ok(Asked::new(author, action, summary, None))
+        Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
     /// Checks that a party holds the record, unless its recall is made already.

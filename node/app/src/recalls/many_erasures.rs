@@ -10,7 +10,7 @@ use comity_core::recall::Answer;
 use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, counted};
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -53,14 +53,14 @@ impl Recalls {
         author: &SpiffeId,
         records: &BTreeSet<RecordId>,
         reason: String,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let rows = self.chosen_rows(author, records).await?;
         rows.iter().try_for_each(|row| ensure_fit_reason(&reason, row))?;
         let erasures = Erasures { records: versions(&rows), reason, seed: fresh::salt()? };
         self.plan_erasures(Occasion::Request(author), &erasures).await?;
         let summary =
             format!("erase {} for good, and first recall those that have left", counted(rows.len(), "record"));
-        Ok(Asked::new(author, RecallAction::EraseMany(erasures), summary, None))
+        Ok(ApprovalRequest::new(author, RecallAction::EraseMany(erasures), summary, None))
     }
 
     /// Refuses the request if any record has an obstacle. After the request, an obstacle stops only the erasure of its

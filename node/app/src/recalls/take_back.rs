@@ -8,7 +8,7 @@ use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, Violations, counted};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
@@ -29,7 +29,12 @@ impl Recalls {
     /// # Errors
     /// The party is not in the roster, a chosen record is missing or is not with the party, or there is none at all.
     #[boxed]
-    pub async fn ask_take_back(&self, author: &SpiffeId, party: MemberId, chosen: Chosen) -> Result<Asked, AppError> {
+    pub async fn ask_take_back(
+        &self,
+        author: &SpiffeId,
+        party: MemberId,
+        chosen: Chosen,
+    ) -> Result<ApprovalRequest, AppError> {
         self.members.ensure_in_roster(party, "party")?;
         let take_back = match chosen {
             Chosen::All => TakeBack { party, records: self.all_with(author, party).await?, is_all: true },
@@ -44,7 +49,12 @@ impl Recalls {
             Some(only) if take_back.records.len() == 1 => only.to_string(),
             _ => counted(take_back.records.len(), "record"),
         };
-        Ok(Asked::new(author, RecallAction::TakeBack(take_back), format!("take back from {party}: {what}"), None))
+        Ok(ApprovalRequest::new(
+            author,
+            RecallAction::TakeBack(take_back),
+            format!("take back from {party}: {what}"),
+            None,
+        ))
     }
 
     /// Whether "all" leaves something with the party.

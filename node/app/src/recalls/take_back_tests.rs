@@ -18,7 +18,7 @@ use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
 use crate::Decided;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::adopt;
 use crate::error::AppError;
 use crate::onward::NewGrant;
@@ -41,7 +41,7 @@ pub(crate) async fn node() -> TestNode {
     node
 }
 
-pub(crate) async fn ask_policy(node: &TestNode, party: &str, actions: &[&str]) -> Asked {
+pub(crate) async fn ask_policy(node: &TestNode, party: &str, actions: &[&str]) -> ApprovalRequest {
     node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap()
 }
 
@@ -105,7 +105,7 @@ pub(crate) async fn decide_on_germany(node: &TestNode, verb: &str) {
     adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
 }
 
-pub(crate) async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<Asked, AppError> {
+pub(crate) async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<ApprovalRequest, AppError> {
     node.recalls.ask_take_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect())).await
 }
 

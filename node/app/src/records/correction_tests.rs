@@ -14,14 +14,14 @@ use comity_store::outbox::{PartyPosition, Restored};
 use serde_json::{Value, json};
 
 use crate::Decided;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_take_back, node, share, shared};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 /// Asks for a correction that replaces some words of the document.
-async fn correct(node: &TestNode, record: RecordId, old: &str, new: &str) -> Result<Option<Asked>, AppError> {
+async fn correct(node: &TestNode, record: RecordId, old: &str, new: &str) -> Result<Option<ApprovalRequest>, AppError> {
     let row = node.stored(record).await;
     let document = String::from_utf8(row.document.to_json()).unwrap().replace(old, new);
     node.records.correct_record(&operator(), record, row.version, document.as_bytes()).await

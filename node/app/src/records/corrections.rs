@@ -9,7 +9,7 @@ use comity_core::reason::Reason;
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{RecordState, Revision, StoredRecord};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -31,7 +31,7 @@ impl Records {
         id: RecordId,
         expected: VersionId,
         document: &[u8],
-    ) -> Result<Option<Asked>, AppError> {
+    ) -> Result<Option<ApprovalRequest>, AppError> {
         let row = self.current(author, id, Some(expected)).await?;
         if !id.kind().can_be_corrected() {
             let problem = Cause::RecordKind.explained("expected a proposal, an incident or an evidence reference");
@@ -67,7 +67,12 @@ impl Records {
         }
         // INVARIANT: a party gets only versions on which two people decided.
         let summary = format!("correct {id}, {}, and keep its shares", document.marking());
-        Ok(Some(Asked::new(author, RecordAction::Correction(Box::new(correction)), summary, Some(row.version))))
+        Ok(Some(ApprovalRequest::new(
+            author,
+            RecordAction::Correction(Box::new(correction)),
+            summary,
+            Some(row.version),
+        )))
     }
 
     pub(crate) async fn plan_correction(&self, occasion: Occasion<'_>, correction: &Correction) -> Planned<RecordPlan> {

@@ -7,7 +7,7 @@ use comity_core::outcome::Outcome;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{Revision, StoredRecord};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -28,7 +28,7 @@ impl Records {
         author: &SpiffeId,
         id: RecordId,
         event: &[u8],
-    ) -> Result<Option<Asked>, AppError> {
+    ) -> Result<Option<ApprovalRequest>, AppError> {
         let row = self.own_row(author, id).await?;
         let event: CustodyEvent = canonical::from_slice(event)
             .map_err(|error| Violations::one("event", FieldProblem::invalid(error.to_string())))?;
@@ -44,7 +44,7 @@ impl Records {
         let marking = row.document.marking();
         let summary = format!("add a handover to {id}, {marking}, which stays shared with {}", joined(&parties));
         let action = RecordAction::Custody { record: id, event: Box::new(event), parties, version, salts };
-        Ok(Some(Asked::new(author, action, summary, None)))
+        Ok(Some(ApprovalRequest::new(author, action, summary, None)))
     }
 
     /// The event is added to the present version, so that several handovers can wait at once.

@@ -15,7 +15,7 @@ use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition
 use serde_json::json;
 
 use crate::Decided;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_policy, ask_take_back, node, share, shared};
@@ -68,11 +68,11 @@ async fn restore(node: &TestNode, record: RecordId) -> Partner<'_> {
     germany
 }
 
-pub(super) async fn ask_share(node: &TestNode, record: RecordId, party: &str) -> Result<Asked, AppError> {
+pub(super) async fn ask_share(node: &TestNode, record: RecordId, party: &str) -> Result<ApprovalRequest, AppError> {
     node.records.ask_share(&operator(), vec![(record, None)], vec![member(party)], None).await
 }
 
-pub(super) async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked, AppError> {
+pub(super) async fn ask_grant(node: &TestNode, record: RecordId) -> Result<ApprovalRequest, AppError> {
     let purpose = Some("an inquiry".to_owned());
     let intended_use = Some(IntendedUse::Lead);
     let until = END.parse().ok();
@@ -81,7 +81,7 @@ pub(super) async fn ask_grant(node: &TestNode, record: RecordId) -> Result<Asked
     node.onward.ask_grant(&operator(), new).await
 }
 
-pub(super) async fn cautions(node: &TestNode, asked: Asked) -> Vec<CautionCode> {
+pub(super) async fn cautions(node: &TestNode, asked: ApprovalRequest) -> Vec<CautionCode> {
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions
 }

@@ -3,7 +3,7 @@
 use comity_core::document::{Document, Opinion, Stance, answer_marking};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::records::Records;
@@ -22,7 +22,7 @@ impl Records {
         about: RecordId,
         stance: Stance,
         text: Option<String>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let RecordView::Received(copy) = self.visible(author, about).await? else {
             return Err(Violations::one(
                 "about",

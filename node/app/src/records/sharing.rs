@@ -14,7 +14,7 @@ use comity_core::release::Share;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
 use comity_store::records::StoredRecord;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::plan::Occasion;
@@ -45,7 +45,7 @@ impl Records {
         records: Vec<(RecordId, Option<VersionId>)>,
         parties: Vec<MemberId>,
         until: Option<Timestamp>,
-    ) -> Result<Asked, AppError> {
+    ) -> Result<ApprovalRequest, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
         let end = until.map_or_else(|| ", without an end".to_owned(), |until| format!(", until {until}"));
@@ -58,11 +58,15 @@ impl Records {
         };
         let records: Vec<_> = seen.iter().map(|row| SharedVersion { record: row.id, version: row.version }).collect();
         self.plan_share(Occasion::Request(author), &records, &parties, until).await?;
-        Ok(Asked::new(author, RecordAction::Share { records, parties, until }, summary, version))
+        Ok(ApprovalRequest::new(author, RecordAction::Share { records, parties, until }, summary, version))
     }
 
     /// Stores a response to a partner's record, and asks to share it with that partner.
-    pub(crate) async fn create_and_ask_share(&self, author: &SpiffeId, document: Document) -> Result<Asked, AppError> {
+    pub(crate) async fn create_and_ask_share(
+        &self,
+        author: &SpiffeId,
+        document: Document,
+    ) -> Result<ApprovalRequest, AppError> {
         let about = document.about().ok_or(AppError::NotFound("record"))?;
         let row = self.store.records().create(self.new_record(author, document)?).await?;
         self.ask_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await

@@ -3,7 +3,7 @@ use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Timestamp};
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::{Decided, SetDecision};
 use crate::error::AppError;
 use crate::onward::NewGrant;
@@ -69,17 +69,21 @@ async fn evidence(node: &TestNode, handling: &str) -> RecordId {
     node.records.create_record(&operator(), RecordKind::Evidence, text.as_bytes(), None).await.unwrap().id
 }
 
-async fn share_with_de(node: &TestNode, id: RecordId, until: Option<Timestamp>) -> Asked {
+async fn share_with_de(node: &TestNode, id: RecordId, until: Option<Timestamp>) -> ApprovalRequest {
     node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], until).await.unwrap()
 }
 
-async fn grant_to_ca(node: &TestNode, id: RecordId, intended_use: Option<IntendedUse>) -> Result<Asked, AppError> {
+async fn grant_to_ca(
+    node: &TestNode,
+    id: RecordId,
+    intended_use: Option<IntendedUse>,
+) -> Result<ApprovalRequest, AppError> {
     let (to, purpose) = (Some(member("CA")), Some("a trial".to_owned()));
     let new = NewGrant { about: id, to, purpose, intended_use, until: None, decision: GrantDecision::Granted };
     node.onward.ask_grant(&operator(), new).await
 }
 
-async fn hand_over(node: &TestNode, id: RecordId, to: &str) -> Option<Asked> {
+async fn hand_over(node: &TestNode, id: RecordId, to: &str) -> Option<ApprovalRequest> {
     let event = format!(r#"{{"from":"Somebody","to":"{to}","at":"2020-01-01T00:00:00Z","hash_checked":false}}"#);
     node.records.add_custody_event(&operator(), id, event.as_bytes()).await.unwrap()
 }

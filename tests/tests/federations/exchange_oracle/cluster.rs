@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use comity_app::{AppError, Asked, Decided, Node, Page};
+use comity_app::{AppError, ApprovalRequest, Decided, Node, Page};
 use comity_core::access::{self, AccessRecord, Outcome, Touched};
 use comity_core::genesis::{Genesis, GenesisDocument};
 use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
@@ -155,7 +155,7 @@ impl TestNode {
     }
 
     /// Submits an action for approval, and approves it as another person.
-    pub async fn approve(&self, asked: &Asked) {
+    pub async fn approve(&self, asked: &ApprovalRequest) {
         let waiting = self.node().approvals.ask_by(&asked.author.clone().into(), asked.clone()).await.unwrap();
         self.node()
             .approvals

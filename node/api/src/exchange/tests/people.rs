@@ -1,6 +1,6 @@
 //! What FR's people do and read, as calls of `app`.
 
-use comity_app::{AppError, ApprovalView, Asked, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
+use comity_app::{AppError, ApprovalRequest, ApprovalView, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
 use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
@@ -211,12 +211,12 @@ pub(super) async fn declare_loss(node: &Node) {
     node.policies.confirm_all().await.unwrap();
 }
 
-async fn adopt(node: &Node, asked: Result<Asked, AppError>) {
+async fn adopt(node: &Node, asked: Result<ApprovalRequest, AppError>) {
     let Some(Outcome::Tabled { ballot }) = decide(node, asked).await else { panic!("nothing was tabled") };
     decide(node, node.ballots.ask_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await).await;
 }
 
-async fn decide(node: &Node, asked: Result<Asked, AppError>) -> Option<Outcome> {
+async fn decide(node: &Node, asked: Result<ApprovalRequest, AppError>) -> Option<Outcome> {
     let asked = asked.unwrap();
     let id = node.approvals.ask_by(&asked.author.clone().into(), asked).await.unwrap().approval.id;
     approve(node, &id, false).await.outcome.unwrap()

@@ -8,7 +8,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use super::events::Event;
 use super::table;
-use crate::action::{Asked, Author, RevocationTest};
+use crate::action::{ApprovalRequest, Author, RevocationTest};
 use crate::approvals::view::{ApprovalView, SetDecision};
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer};
 
@@ -88,7 +88,7 @@ async fn a_request_lapses_when_its_author_is_no_longer_cleared_for_it() {
     assert_lapsed(&node, &request.approval.id, Reason::AuthorNotCleared).await;
 }
 
-async fn ask_policy_without_version(node: &TestNode, actions: &[&str]) -> Asked {
+async fn ask_policy_without_version(node: &TestNode, actions: &[&str]) -> ApprovalRequest {
     node.policies.ask_policy(&policy_officer(), member("DE"), policy("DE", actions), None).await.unwrap()
 }
 

@@ -13,7 +13,7 @@ use comity_store::records::RecordState;
 use proptest::prelude::*;
 
 use super::table;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::{ApprovalView, Decided, SetDecision};
 use crate::ballots::set_requests::ProposalToTable;
 use crate::error::AppError;
@@ -84,12 +84,12 @@ impl Case {
         self.node.records.withdraw_record(&operator(), self.record, None).await.map(drop)
     }
 
-    async fn by_two_people(&self, asked: Result<Asked, AppError>) -> Result<ApprovalView, AppError> {
+    async fn by_two_people(&self, asked: Result<ApprovalRequest, AppError>) -> Result<ApprovalView, AppError> {
         let id = self.node.approvals.ask(asked?).await?.approval.id;
         self.node.approve_with(&id, SetDecision::default()).await
     }
 
-    async fn ask_recall(&self) -> Result<Asked, AppError> {
+    async fn ask_recall(&self) -> Result<ApprovalRequest, AppError> {
         self.node.recalls.ask_recall(&operator(), self.record, "A mistake.".into()).await
     }
 

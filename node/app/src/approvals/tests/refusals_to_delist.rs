@@ -11,7 +11,7 @@ use serde_json::json;
 use super::authors::assert_lapsed;
 use super::rows::{self, adopt, approved, ask_motion};
 use super::table;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::SetDecision;
 use crate::delistings::{DelistingOutcome, DelistingState, DelistingView};
 use crate::fresh;
@@ -32,7 +32,7 @@ impl Case {
         Self { node, entry, request }
     }
 
-    async fn refusal(&self, reason: &str) -> Asked {
+    async fn refusal(&self, reason: &str) -> ApprovalRequest {
         match self.node.delistings.refuse_delisting(&operator(), self.request, reason.to_owned()).await.unwrap() {
             DelistingOutcome::Waits { asked, .. } => *asked,
             DelistingOutcome::Done(_) => panic!("it needs no approval"),

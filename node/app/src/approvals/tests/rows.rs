@@ -14,7 +14,7 @@ use comity_core::{RecordId, RecordKind, Tier};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::SetDecision;
 use crate::ballots::set_requests::ProposalToTable;
 use crate::error::AppError;
@@ -203,7 +203,7 @@ fn partners_document(row: Row, record: Option<RecordId>) -> Option<(RecordKind, 
 }
 
 /// Requests the action of a row, as its usual author.
-pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Asked, AppError> {
+pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<ApprovalRequest, AppError> {
     let author = &operator();
     let de = member("DE");
     let record = || scene.record.unwrap();
@@ -276,7 +276,9 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Aske
             let proposals = vec![ProposalToTable { id: record(), expected: None, amends: None }];
             node.ballots.ask_table_all(author, proposals).await?.asked.ok_or(AppError::NotFound("item"))
         }
-        Row::Stale(name) => Ok(Asked::new(author, stale(name, scene.ballot.unwrap())?, "stale".to_owned(), None)),
+        Row::Stale(name) => {
+            Ok(ApprovalRequest::new(author, stale(name, scene.ballot.unwrap())?, "stale".to_owned(), None))
+        }
     }
 }
 
@@ -293,20 +295,23 @@ fn stale(name: ActionName, ballot: BallotId) -> Result<Action, AppError> {
 }
 
 /// Stores a request, and lets the approver approve it.
-pub(super) async fn approved(node: &TestNode, asked: Result<Asked, AppError>) -> Result<Option<Outcome>, AppError> {
+pub(super) async fn approved(
+    node: &TestNode,
+    asked: Result<ApprovalRequest, AppError>,
+) -> Result<Option<Outcome>, AppError> {
     let id = node.approvals.ask(asked?).await?.approval.id;
     let done = node.approve_with(&id, SetDecision::default()).await?;
     Ok(done.approval.outcome.and_then(|outcome| Outcome::from_raw(&outcome.code?)))
 }
 
 /// Tables a proposal or a motion, and adopts it.
-pub(super) async fn adopt(node: &TestNode, asked: Result<Asked, AppError>) -> Result<(), AppError> {
+pub(super) async fn adopt(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<(), AppError> {
     let Some(Outcome::Tabled { ballot }) = approved(node, asked).await? else { panic!("it tables nothing") };
     let vote = node.ballots.ask_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await;
     approved(node, vote).await.map(drop)
 }
 
-pub(super) async fn ask_motion(node: &TestNode, motion: serde_json::Value) -> Result<Asked, AppError> {
+pub(super) async fn ask_motion(node: &TestNode, motion: serde_json::Value) -> Result<ApprovalRequest, AppError> {
     node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await
 }
 
@@ -314,13 +319,13 @@ pub(super) async fn answer_request(
     node: &TestNode,
     about: RecordId,
     decision: GrantDecision,
-) -> Result<Asked, AppError> {
+) -> Result<ApprovalRequest, AppError> {
     let purpose = (decision == GrantDecision::Refused).then(|| "A reason.".to_owned());
     let new = NewGrant { about, to: None, purpose, intended_use: None, until: None, decision };
     node.onward.ask_grant(&operator(), new).await
 }
 
-pub(super) async fn hand_over(node: &TestNode, record: RecordId) -> Result<Option<Asked>, AppError> {
+pub(super) async fn hand_over(node: &TestNode, record: RecordId) -> Result<Option<ApprovalRequest>, AppError> {
     let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A clerk", "to": "The archive", "hash_checked": false});
     node.records.add_custody_event(&operator(), record, event.to_string().as_bytes()).await
 }

@@ -8,14 +8,14 @@ use serde_json::json;
 
 use super::rows::{self, Row, Scene};
 use super::table;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::view::SetDecision;
 use crate::ballots::set_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::fresh;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
-async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> Result<String, AppError> {
+async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<String, AppError> {
     let asked = asked?;
     Ok(node.approvals.ask_by(&asked.author.clone().into(), asked).await?.approval.id)
 }
@@ -62,7 +62,7 @@ async fn a_waiting_vote_blocks_no_hold_and_no_objection() {
     let hold = CommandAction::Hold { ballot, reason: "Why.".into(), command_id: fresh::command_id().unwrap() };
     let objection = CommandAction::Object { ballot, reason: "Why.".into(), command_id: fresh::command_id().unwrap() };
     for command in [hold, objection] {
-        request(&node, Ok(Asked::new(&operator(), command, String::new(), None))).await.unwrap();
+        request(&node, Ok(ApprovalRequest::new(&operator(), command, String::new(), None))).await.unwrap();
     }
 }
 

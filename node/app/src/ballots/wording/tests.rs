@@ -2,13 +2,13 @@ use comity_core::list::Choice;
 use serde_json::json;
 
 use super::*;
-use crate::action::Asked;
+use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::table;
 use crate::ballots::undoing_tests::{annulled, draft, measure, motion};
 use crate::test_node::{TestNode, operator};
 
 /// The warnings of the stored request, or the text of its refusal.
-async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> Result<Vec<CautionCode>, String> {
+async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<Vec<CautionCode>, String> {
     let stored = node.approvals.ask_by(&operator().into(), asked.unwrap()).await;
     stored.map(|view| view.warnings.cautions).map_err(|error| error.to_string())
 }
