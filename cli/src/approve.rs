@@ -39,7 +39,7 @@ use self::set_page::Pages;
 pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
 use crate::client_errors::Explained as _;
 use crate::links;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{tabled_page, typed};
 
@@ -173,7 +173,7 @@ async fn full_id(node: &Node, typed: String) -> Result<ApprovalId, Failure> {
     if typed::approval_id(&typed).is_some() || !is_prefix {
         return whole_id(&typed);
     }
-    let asked = Asked::about(format!("approval {typed}"), "comity approve list --all");
+    let asked = CallContext::about(format!("approval {typed}"), "comity approve list --all");
     let (approvals, _) =
         Approval::list_without_names(node, &ApprovalFilter { decided: true, about: None }, WAITING_MAX)
             .await

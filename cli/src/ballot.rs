@@ -19,7 +19,7 @@ use comity_offline::failure::Failure;
 
 use self::chosen::{ManyBallots, Named};
 use crate::client_errors::{Explain as _, Explained as _};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, consequences, typed, wire};
 
@@ -266,14 +266,14 @@ fn short_id(ballot: &Ballot) -> String {
     wire::digits(&ballot.id.to_string())
 }
 
-fn asked(ballot: &Ballot) -> Asked {
+fn asked(ballot: &Ballot) -> CallContext {
     let digits = short_id(ballot);
-    Asked::about(format!("ballot {digits}"), format!("comity ballot show {digits}"))
+    CallContext::about(format!("ballot {digits}"), format!("comity ballot show {digits}"))
 }
 
 async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
     Ballot::find(node, digits).await.map_err(|error| match error {
-        BallotError::Call(error) => Asked::about(format!("ballot {digits}"), "comity ballot list").refused(error),
+        BallotError::Call(error) => CallContext::about(format!("ballot {digits}"), "comity ballot list").refused(error),
         BallotError::Wrong(error) => error.explain(),
     })
 }

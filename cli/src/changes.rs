@@ -13,7 +13,7 @@ use comity_offline::output::json_line;
 use comity_offline::page::clean;
 
 use crate::following::{ConnectionState, Ended, Feed, follow, retry_or_fail, retry_or_refuse, save_cursor};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Stands in the file while lines are printed. With the older cursor, a printed record might never be said to be gone.
@@ -116,7 +116,7 @@ impl Changes {
         error: CallError,
     ) -> Result<Ended, Failure> {
         if error.reason() != Some(Reason::StartAgain) || self.cursor.is_empty() {
-            return retry_or_refuse(&Asked::about("changes", "comity node status"), error);
+            return retry_or_refuse(&CallContext::about("changes", "comity node status"), error);
         }
         self.start_again(session, &clean(&error.to_string()))?;
         Box::pin(self.read(session, connection)).await

@@ -15,7 +15,7 @@ use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 
 use crate::client_errors::{Explain as _, Explained as _};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
@@ -178,7 +178,7 @@ fn show(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), 
 
 async fn check(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), Failure> {
     let node = session.connect(context).await?;
-    let asked = Asked::about(format!("context {name}"), "comity context show");
+    let asked = CallContext::about(format!("context {name}"), "comity context show");
     let status = NodeStatus::get(&node).await.map_err(|error| asked.refused(error))?;
     let federation = node.genesis().federation();
     if status.federation != federation {

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::approve;
 use crate::records::warn_if_hidden_from;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Selection;
 use crate::session::Session;
 
@@ -101,13 +101,13 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
     let DelistingAnswer { id, pending } = match command {
         DelistingCommand::List { status, selection } => return list(session, status, &selection).await,
         DelistingCommand::Register { entry, received, due, from, note } => {
-            let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
+            let asked = CallContext::about(format!("entry {entry}"), format!("comity list show {entry}"));
             let (received, due) = (whole_day("received", received)?, whole_day("due", due)?);
             let new = NewDelistingRequest { entry, received, due, from, note };
             DelistingRequest::register(&node, new).await.map_err(|error| asked.refused(error))?
         }
         DelistingCommand::Refuse { request, reason } => {
-            let asked = Asked::about(format!("request {request}"), "comity delisting list");
+            let asked = CallContext::about(format!("request {request}"), "comity delisting list");
             DelistingRequest::refuse(&node, request, reason).await.map_err(|error| asked.refused(error))?
         }
     };
@@ -131,7 +131,7 @@ fn whole_day(field: &str, date: PartialDate) -> Result<Date, Failure> {
 
 async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("requests for delisting", "comity node status");
+    let asked = CallContext::about("requests for delisting", "comity node status");
     let mut requests = DelistingRequest::all(&node).await.map_err(|error| asked.refused(error))?;
     requests.retain(|it| {
         status.is_none_or(|status| status.matches(it.state))

@@ -14,7 +14,7 @@ use comity_core::dossier::Addressee;
 use comity_core::list::EntryId;
 use comity_offline::failure::Failure;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, typed};
 
@@ -86,11 +86,13 @@ pub(crate) async fn run(command: DossierCommand, session: &mut Session<'_>) -> R
     match command {
         DossierCommand::Make { entry, authority, case, intended_use, with_sources, add, leave_out } => {
             let (node, to) = (session.node().await?, Addressee { authority, case });
-            let asked = Asked::about(format!("dossier on {entry}"), format!("comity evidence list --about {entry}"));
+            let asked =
+                CallContext::about(format!("dossier on {entry}"), format!("comity evidence list --about {entry}"));
             let choices = Choices { with_sources, add, leave_out };
             let approval = comity_client::dossier::request(&node, &entry, to, intended_use, choices).await;
             let approval = approval.map_err(|error| asked.refused(error))?.with_omissions(&node).await;
-            let approval = approval.map_err(|error| Asked::about("dossier", "comity approve list").refused(error))?;
+            let approval =
+                approval.map_err(|error| CallContext::about("dossier", "comity approve list").refused(error))?;
             approve::dossier::warn_of_omissions(session, &approval.omissions);
             // It makes no command for the list, so there is nothing to sign.
             approve::deferred(session, &node, approval, |_| false).await

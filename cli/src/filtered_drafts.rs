@@ -5,7 +5,7 @@ use comity_client::answer::{Draft, Filtered, NeedsItsId};
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// `drafts` are all that fit the filter. The node remembers one that is left out if `is_at_stake` holds: the command
@@ -38,5 +38,5 @@ pub(crate) async fn leave_out(
         false
     });
     let remembered = Filtered::remember(node, &higher).await;
-    remembered.map_err(|error| Asked::about("the drafts", "comity proposal list").refused(error))
+    remembered.map_err(|error| CallContext::about("the drafts", "comity proposal list").refused(error))
 }

@@ -9,7 +9,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 use comity_system::file::write_whole;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// The first wait before connecting again.
@@ -88,7 +88,7 @@ pub(crate) fn retry_or_fail(failure: Failure) -> Result<Ended, Failure> {
 }
 
 /// Decides whether to reconnect. A denied call or a missing resource is final.
-pub(crate) fn retry_or_refuse(asked: &Asked, error: CallError) -> Result<Ended, Failure> {
+pub(crate) fn retry_or_refuse(asked: &CallContext, error: CallError) -> Result<Ended, Failure> {
     let is_final = matches!(
         error.code(),
         Some(

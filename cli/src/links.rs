@@ -11,7 +11,7 @@ pub(crate) use comity_offline::subject_page::{end, relation, tie};
 use serde::{Deserialize as _, Serialize};
 use serde_json::Value;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Says below a page who the entries are that its texts link to. The texts themselves are shown as they are stored and signed.
@@ -26,7 +26,7 @@ pub(crate) async fn show_ends(
     let numbers = numbers_in(&serde_json::to_value(shown).unwrap_or_default());
     let ends = Entry::ends(node, numbers)
         .await
-        .map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
+        .map_err(|error| CallContext::about("entries", "comity list status").refused(error))?;
     if ends.is_empty() {
         return Ok(());
     }

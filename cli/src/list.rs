@@ -30,7 +30,7 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::Page;
 
 pub(crate) use self::entries::get as entry;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{motions, when};
 
@@ -249,7 +249,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
 
 async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("list", "comity node status");
+    let asked = CallContext::about("list", "comity node status");
     let view = ListStatus::get(&node).await.map_err(|s| asked.refused(s))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);

@@ -20,7 +20,7 @@ use self::candidates::{CandidateOptions, candidates, decided, refused};
 use self::different::{mixed_in_words, mixed_texts};
 use self::set::SetOptions;
 use self::transfer::ImportOptions;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Limit;
 use crate::session::Session;
 use crate::{when, wire};
@@ -128,7 +128,7 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
 
 async fn find(name: String, limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node_for_lists().await?;
-    let asked = Asked::about(format!("subjects called `{name}`"), "comity import lists");
+    let asked = CallContext::about(format!("subjects called `{name}`"), "comity import lists");
     let mut found = MatchedSubject::find(&node, &name).await.map_err(|error| asked.refused(error))?;
     let left_out = limit.cut(&mut found, session.output.format());
     let view = SubjectsView { subjects: found };
@@ -148,7 +148,7 @@ pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool,
     match MatchedSubject::get(node, record).await {
         Ok(_) => Ok(true),
         Err(error) if error.code() == Some(StatusCode::NotFound) => Ok(false),
-        Err(error) => Err(Asked::about(record.to_string(), "comity import lists").refused(error)),
+        Err(error) => Err(CallContext::about(record.to_string(), "comity import lists").refused(error)),
     }
 }
 
@@ -225,7 +225,7 @@ async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
 
 async fn show(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node_for_lists().await?;
-    let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
+    let asked = CallContext::about(record.to_string(), format!("comity import lists --of {}", record.list));
     let view = MatchedSubject::get(&node, record).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::approve;
 use crate::list::entry;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::typed;
 
@@ -129,8 +129,8 @@ pub(crate) async fn run(command: MeasureCommand, session: &mut Session<'_>) -> R
     }
 }
 
-fn asked(entry: &EntryId) -> Asked {
-    Asked::about(format!("entry {entry}"), format!("comity list show {entry}"))
+fn asked(entry: &EntryId) -> CallContext {
+    CallContext::about(format!("entry {entry}"), format!("comity list show {entry}"))
 }
 
 fn checked(measure: Measure) -> Result<Measure, Failure> {

@@ -7,7 +7,7 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 
 use crate::documents;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// It shows nothing for any other motion, and if a text is missing.
@@ -21,7 +21,7 @@ pub(crate) async fn show_entries(
     }
     let Some(Motion::Merge { entry, into }) = motion else { return Ok(()) };
     let entries = Entry::with_texts(node, &[entry.clone(), into.clone()]).await;
-    let entries = entries.map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
+    let entries = entries.map_err(|error| CallContext::about("entries", "comity list status").refused(error))?;
     let texts: Vec<_> = entries.iter().filter_map(Entry::unchecked_text).collect();
     let [goes, stays] = texts.as_slice() else { return Ok(()) };
     let headings = [format!("{entry}, which is merged"), format!("{into}, which stays")];

@@ -5,7 +5,7 @@ use comity_core::list::{Motion, Statement};
 use comity_offline::failure::Failure;
 
 use crate::approve;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Requests approval for tabling a motion.
@@ -16,7 +16,7 @@ pub(crate) async fn table(
     look: &str,
 ) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about(motion.to_string(), look);
+    let asked = CallContext::about(motion.to_string(), look);
     let approval = Ballot::table_motion(&node, motion, &statement).await.map_err(|error| asked.refused(error))?;
     let text = Statement { statement };
     approve::deferred(session, &node, approval.clone(), |command| approval.tables(command, motion, &text)).await

@@ -15,7 +15,7 @@ use comity_offline::output::Format;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when::{When, span};
 
@@ -113,7 +113,7 @@ pub(crate) async fn run(command: NodeCommand, session: &mut Session<'_>) -> Resu
 
 async fn rotate_store_key(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("store key", "comity node status");
+    let asked = CallContext::about("store key", "comity node status");
     session.output.working("encrypting the keys of records again");
     let view = StoreKeyRotation::run(&node).await.map_err(|e| asked.refused(e))?;
     session
@@ -124,7 +124,7 @@ async fn rotate_store_key(session: &mut Session<'_>) -> Result<(), Failure> {
 }
 
 async fn status_of(node: &Node) -> Result<NodeStatus, Failure> {
-    let asked = Asked::about("node", "comity context check");
+    let asked = CallContext::about("node", "comity context check");
     NodeStatus::get(node).await.map_err(|e| asked.refused(e))
 }
 
@@ -152,7 +152,7 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
         let what = format!("{} will be declared lost, permanently and visibly to all members", lost.join("; "));
         session.confirm(&what, "lost", yes)?;
     }
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     let approval = answer::declare_loss(&node, &reason).await.map_err(|e| asked.refused(e))?;
     let whole = answer::Approval::get(&node, &approval.id).await.map_err(|e| asked.refused(e))?;
     crate::approve::note_returning(session, &whole);
@@ -162,7 +162,7 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
 async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool) -> Result<(), Failure> {
     let node = session.node().await?;
     session.confirm("the node will serve although its access log may have been rolled back", "unconfirmed", yes)?;
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     answer::start_unconfirmed(&node, &reason).await.map_err(|e| asked.refused(e))?;
     session.output.note("the node serves; your decision and its reason are in its access log");
     Ok(())
@@ -170,7 +170,7 @@ async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool)
 
 async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     session.output.note(&format!("leaves from before {}", before.said()));
     let mut segments = Vec::new();
     let unreviewed = loop {

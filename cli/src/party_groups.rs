@@ -10,7 +10,7 @@ use comity_offline::member_codes::joined;
 use serde::de::DeserializeOwned;
 
 use crate::draft_file::{DraftFileError, DraftText, Versioned};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::typed::{self, PartyList};
 
@@ -39,7 +39,7 @@ pub(crate) async fn expand_for_policy(
 async fn named_groups(session: &mut Session<'_>, named: &[PartyOrGroup]) -> Result<Vec<PartyGroup>, Failure> {
     let mut groups = Vec::new();
     if named.iter().any(|item| matches!(item, PartyOrGroup::Group(_))) {
-        let asked = Asked::about("groups", "comity node status");
+        let asked = CallContext::about("groups", "comity node status");
         groups = PartyGroups::get(&session.node().await?).await.map_err(|error| asked.refused(error))?.groups;
         groups.retain(|group| named.contains(&PartyOrGroup::Group(group.name.clone())));
     }

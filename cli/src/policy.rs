@@ -20,7 +20,7 @@ use serde::Serialize;
 use self::file::{COMMENT, read_policy};
 use crate::draft_file::{Versioned, with_version_line, without_version_line};
 use crate::party_groups::{self, party_or_group};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, when, wire};
 
@@ -182,7 +182,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
         },
         PolicyCommand::Show { party, number, document } => {
             let node = session.node().await?;
-            let asked = Asked::about(format!("policy for {party}"), "comity policy list");
+            let asked = CallContext::about(format!("policy for {party}"), "comity policy list");
             let get = async |number| Policy::get(&node, party, number).await.map_err(|error| asked.refused(error));
             let policy = get(number.unwrap_or(0)).await?;
             if !document {
@@ -212,7 +212,7 @@ async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result
         } else {
             format!("comity policy check --party {party} {file}")
         };
-        Asked::about(format!("policy for {party}"), next).refused(error)
+        CallContext::about(format!("policy for {party}"), next).refused(error)
     })?;
     approve::deferred(session, &node, approval, |_| false).await?;
     // The approval exists already, so a failed simulation is ignored.
@@ -229,7 +229,7 @@ async fn check(session: &mut Session<'_>, named: &[PartyOrGroup], text: String, 
     let parties = party_groups::expand_for_policy(session, named).await?;
     let party = several::as_argument(named);
     let node = session.node().await?;
-    let asked = Asked::about(format!("policy for {party}"), "comity policy list");
+    let asked = CallContext::about(format!("policy for {party}"), "comity policy list");
     let mut checked: Option<PolicyCheck> = None;
     // A text that is valid for two partners names neither, so it is valid for all.
     for partner in parties.into_iter().take(2) {
@@ -281,7 +281,7 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
 }
 
 async fn confirm(session: &mut Session<'_>) -> Result<(), Failure> {
-    let (node, asked) = (session.node().await?, Asked::about("policies", "comity policy list"));
+    let (node, asked) = (session.node().await?, CallContext::about("policies", "comity policy list"));
     let confirmed = Policy::confirm_restored(&node).await.map_err(|error| asked.refused(error))?;
     let mut lines = Vec::from_iter(confirmed.people.then(|| "confirmed: the table of people".to_owned()));
     lines.extend(confirmed.partners.iter().map(|party| format!("confirmed: the policy for {party}")));
@@ -293,7 +293,7 @@ async fn confirm(session: &mut Session<'_>) -> Result<(), Failure> {
 
 async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("policies", "comity node status");
+    let asked = CallContext::about("policies", "comity node status");
     let policies = Policy::in_force(&node).await.map_err(|error| asked.refused(error))?;
     show_all(session, &PoliciesView { policies })?;
     groups::note_all_undecided(session, &node).await
@@ -301,7 +301,7 @@ async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
 
 async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about(format!("policies for {party}"), "comity policy list");
+    let asked = CallContext::about(format!("policies for {party}"), "comity policy list");
     let policies = Policy::history(&node, party, HISTORY_MAX).await.map_err(|error| asked.refused(error))?;
     let view = PoliciesView { policies };
     show_all(session, &view)?;

@@ -11,7 +11,7 @@ use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use crate::records::asked;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::{Limit, Selection};
 use crate::session::Session;
 use crate::{approve, when};
@@ -161,7 +161,7 @@ pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Re
         }
         RecallCommand::CannotComply { recall, reason } => {
             let node = session.node().await?;
-            let asked = Asked::about(format!("recall {recall}"), "comity recall list");
+            let asked = CallContext::about(format!("recall {recall}"), "comity recall list");
             ReceivedRecall::cannot_comply(&node, recall, reason).await.map_err(|error| asked.refused(error))?
         }
     };
@@ -171,7 +171,7 @@ pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Re
 
 async fn status(session: &mut Session<'_>, id: RecordId) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about(format!("recall {id}"), "comity recall list");
+    let asked = CallContext::about(format!("recall {id}"), "comity recall list");
     let recall = Recall::get(&node, id).await.map_err(|error| asked.refused(error))?;
     session.output.show(&recall, |style| page(style, &recall))
 }
@@ -217,7 +217,7 @@ fn or_dash(text: String) -> String {
 
 async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("recalls", "comity node status");
+    let asked = CallContext::about("recalls", "comity node status");
     let (mut found, more) = Recall::list(&node, RECALLS_MAX).await.map_err(|error| asked.refused(error))?;
     found.retain(|recall| {
         let (id, record, text) = match recall {

@@ -29,7 +29,7 @@ use view::{RecordView, RecordsView};
 use crate::approve;
 use crate::documents;
 use crate::party_groups;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when::Until;
 use crate::wire;
@@ -127,8 +127,8 @@ pub(crate) fn show_command(id: RecordId) -> String {
     }
 }
 
-pub(crate) fn asked(id: RecordId) -> Asked {
-    Asked::about(format!("{} {id}", id.kind()), show_command(id))
+pub(crate) fn asked(id: RecordId) -> CallContext {
+    CallContext::about(format!("{} {id}", id.kind()), show_command(id))
 }
 
 /// Refuses an id of another kind before the node is called.
@@ -164,7 +164,7 @@ pub(crate) async fn create(
     };
     let kind = document.kind();
     let verb = if kind == RecordKind::Proposal { "draft" } else { "add" };
-    let asked = Asked::about("draft", format!("comity {} {verb} --example", noun(kind)));
+    let asked = CallContext::about("draft", format!("comity {} {verb} --example", noun(kind)));
     let view = Record::create(&node, document, None).await.map_err(|e| asked.refused(e))?;
     session.output.show(&view, |_| format!("{}  {}  drafted: {}", view.id, view.banner, clean(&title(&view.title))))?;
     crate::approve::warnings::caution(session, &view.cautions);
@@ -182,7 +182,7 @@ async fn get(node: &Node, id: RecordId) -> Result<Record, Failure> {
 
 /// A refusal names this kind, which can be more exact than the id's.
 async fn get_as(node: &Node, kind: RecordKind, id: RecordId) -> Result<Record, Failure> {
-    let asked = Asked::about(format!("{kind} {id}"), format!("comity {} list", noun(kind)));
+    let asked = CallContext::about(format!("{kind} {id}"), format!("comity {} list", noun(kind)));
     Record::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
@@ -199,7 +199,9 @@ async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Resu
 }
 
 async fn statuses(node: &Node, records: &[Record]) -> Result<Vec<ProposalStatus>, Failure> {
-    ProposalStatus::of_all(node, records).await.map_err(|e| Asked::about("ballots", "comity node status").refused(e))
+    ProposalStatus::of_all(node, records)
+        .await
+        .map_err(|e| CallContext::about("ballots", "comity node status").refused(e))
 }
 
 async fn list(
@@ -209,7 +211,7 @@ async fn list(
     options: &ListOptions,
 ) -> Result<(), Failure> {
     let node = &session.node().await?;
-    let asked = Asked::about(format!("{kind} records"), "comity node status");
+    let asked = CallContext::about(format!("{kind} records"), "comity node status");
     let limit = options.limit as usize;
     let (state, has_ballot) = options.status.map(StatusFilter::state_and_ballot).unzip();
     let filter = RecordFilter {
@@ -262,7 +264,7 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
     let asked = match options.ids.as_slice() {
         [id] => asked(*id),
-        ids => Asked::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
+        ids => CallContext::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
     session.output.working("checking what each partner would see");
     let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;

@@ -13,14 +13,14 @@ const DOCUMENT: &str = "document.";
 
 /// The context of a call, for its error messages.
 #[derive(Debug, Clone)]
-pub(crate) struct Asked {
+pub(crate) struct CallContext {
     /// The resource, such as `proposal FR-P-8K3M9QXT2V4N6R7W`.
     what: String,
     /// The command that shows the resource, suggested after a refusal that concerns it.
     look: String,
 }
 
-impl Asked {
+impl CallContext {
     pub(crate) fn about(what: impl Into<String>, look: impl Into<String>) -> Self {
         Self { what: what.into(), look: look.into() }
     }
@@ -82,7 +82,7 @@ impl Asked {
 
 impl Explain for CallError {
     fn explain(self) -> Failure {
-        Asked::about("the node", "comity node status").refused(self)
+        CallContext::about("the node", "comity node status").refused(self)
     }
 }
 
@@ -206,7 +206,7 @@ mod tests {
     }
 
     fn refused(code: Code, reason: &str) -> Failure {
-        Asked::about("proposal X", "comity proposal show X").refused(refusal(code, reason).into())
+        CallContext::about("proposal X", "comity proposal show X").refused(refusal(code, reason).into())
     }
 
     #[test]
@@ -247,7 +247,7 @@ mod tests {
                 problem: Coded { code: None, english: english.into() },
             });
         let refusal = Refusal { fields: fields.into(), ..refusal(Code::InvalidArgument, "") };
-        let failure = Asked::about("draft", "comity proposal draft --example").refused(refusal.into());
+        let failure = CallContext::about("draft", "comity proposal draft --example").refused(refusal.into());
         assert_eq!(
             failure.to_string(),
             "draft: the request is invalid\n  title: expected 1 to 200 characters\n  subject.names: 0 names are primary"

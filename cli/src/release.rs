@@ -13,7 +13,7 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use crate::records::{asked, warn_if_hidden_from};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Selection;
 use crate::session::Session;
 use crate::when::Until;
@@ -173,7 +173,7 @@ async fn request(
 
 async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("onward releases", "comity node status");
+    let asked = CallContext::about("onward releases", "comity node status");
     let mut found = OnwardRelease::all(&node).await.map_err(|error| asked.refused(error))?;
     found.retain(|it| {
         let [request, grant, record] = [it.request, it.grant, Some(it.record)].map(text_or_empty);

@@ -9,7 +9,7 @@ use comity_core::action::SetAction;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::wire;
 
 /// From this many items on, a message is not repeated for each.
@@ -26,7 +26,7 @@ pub(crate) fn ensure_fits(count: usize, what: &str, next: &str) -> Result<(), Fa
 
 /// Converts the error of a call for many items. `what` is a plural.
 pub(crate) fn set_refused(what: &str, error: CallError) -> Failure {
-    Asked::about(what, "comity node status").refused(error)
+    CallContext::about(what, "comity node status").refused(error)
 }
 
 /// The id of a proposal or an entry, or the first digits of a ballot's.

@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 use comity_offline::session::Session as OfflineSession;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::{GlobalOptions, Session};
 
 /// The fewest digits of an id's last part that are looked up.
@@ -79,7 +79,7 @@ pub(crate) fn is_short_for(short: &str, id: &str) -> bool {
 
 async fn find(session: &Session<'_>, short: &str) -> Result<RecordId, Failure> {
     let node = session.node().await?;
-    let asked = Asked::about(format!("a record whose id begins with {short}"), "comity proposal list");
+    let asked = CallContext::about(format!("a record whose id begins with {short}"), "comity proposal list");
     let filter = RecordFilter { id_prefix: short.to_owned(), ..RecordFilter::default() };
     let (records, _) = Record::list(&node, &filter, FETCHED_MAX).await.map_err(|s| asked.refused(s)).map_err(
         |failure| match failure.exit() {

@@ -8,15 +8,15 @@ use comity_core::approval::ApprovalId;
 use comity_offline::failure::Failure;
 
 use super::outcome;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 
 pub(super) async fn get(node: &Node, id: &ApprovalId) -> Result<Approval, Failure> {
-    let asked = Asked::about(format!("approval {id}"), "comity approve list --all");
+    let asked = CallContext::about(format!("approval {id}"), "comity approve list --all");
     Approval::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
-pub(super) fn about(id: &ApprovalId) -> Asked {
-    Asked::about(format!("approval {id}"), format!("comity approve show {id}"))
+pub(super) fn about(id: &ApprovalId) -> CallContext {
+    CallContext::about(format!("approval {id}"), format!("comity approve show {id}"))
 }
 
 pub(super) fn not_approved(id: &ApprovalId, error: CallError) -> Failure {

@@ -10,7 +10,7 @@ use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::summary;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{when, wire};
 
@@ -70,7 +70,7 @@ impl Filter {
 pub(super) async fn run(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Result<(), Failure> {
     let all = wanted.is_all();
     let node = session.node().await?;
-    let asked = Asked::about("approvals", "comity node status");
+    let asked = CallContext::about("approvals", "comity node status");
     // Pending approvals are sorted by deadline, so fetch all of them before applying the limit.
     let is_filtered = wanted.name.is_some() || wanted.status.is_some();
     let fetch_max = if all && !is_filtered { limit } else { WAITING_MAX };

@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 
 use crate::records::view::title;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 
 /// An action with the titles of its first records.
 pub(super) struct Named {
@@ -21,7 +21,7 @@ impl Named {
     pub(super) async fn of(node: &Node, approval: &Approval) -> Result<Option<Self>, Failure> {
         let Some(take_back) = approval.take_back().cloned() else { return Ok(None) };
         let titles = Titles::get(node, take_back.records.iter().copied().take(TakeBack::CHOSEN_MAX)).await;
-        let titles = titles.map_err(|error| Asked::about("titles", "comity node status").refused(error))?;
+        let titles = titles.map_err(|error| CallContext::about("titles", "comity node status").refused(error))?;
         Ok(Some(Self { take_back, titles }))
     }
 

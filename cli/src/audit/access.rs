@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use super::filter::Filter;
 use super::from_files::look_for_ends_in_files;
 use super::walk::{Reach, invalid, walk};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
@@ -49,7 +49,7 @@ async fn look_for_ends(
         return look_for_ends_in_files(files, unfinished);
     }
     unfinished.look_for_ends(&session.node().await?).await.map_err(|error| match error {
-        NotRead::Call(error) => Asked::about("access log", "comity node status").refused(error),
+        NotRead::Call(error) => CallContext::about("access log", "comity node status").refused(error),
         NotRead::Invalid(error) => invalid(error),
         NotRead::Truncated => Failure::error(error).next("comity node status"),
     })

@@ -23,7 +23,7 @@ use super::trust::{TrustOptions, not_continued, unproven};
 use super::unsearched::note_restored;
 use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when::{Last, When};
 
@@ -157,7 +157,7 @@ async fn fetch(
     let (VerifiedHeads { trust, head, .. }, older) =
         options.verified_heads(session, &node, against, &remembered).await?;
     let sizes: Vec<u64> = older.iter().map(|older| older.checkpoint.size).collect();
-    let asked = Asked::about("access log", "comity audit log");
+    let asked = CallContext::about("access log", "comity audit log");
     let is_one_leaf = matches!(selection, ExportSelection::Leaf(_));
     if !is_one_leaf {
         note_restored(session, incarnation(&head.checkpoint));
@@ -208,7 +208,7 @@ struct Receiving<'a> {
     session: &'a Session<'a>,
     trust: &'a Trust,
     member: MemberId,
-    asked: &'a Asked,
+    asked: &'a CallContext,
     what: String,
 }
 

@@ -12,7 +12,7 @@ use super::filter::Filter;
 use super::segments;
 use super::trust::{TrustOptions, unproven};
 use super::unsearched::{note_loss, note_restored};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Passes the matching accesses in the filter's files to `take`, in order, until it breaks.
@@ -82,7 +82,7 @@ pub(super) async fn verified_files(session: &mut Session<'_>, paths: &[PathBuf])
     if archives.is_some() && newest <= 1 {
         // Such an archive does not prove its incarnation, so the node is asked.
         let last = NewestAccesses::get(&session.node().await?, &AccessFilter::default(), 1).await;
-        let last = last.map_err(|error| Asked::about("access log", "comity node status").refused(error))?;
+        let last = last.map_err(|error| CallContext::about("access log", "comity node status").refused(error))?;
         note_loss(session, last.unsearched.loss_time);
     }
     Ok(files)

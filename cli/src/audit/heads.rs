@@ -9,7 +9,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 
 /// The largest checkpoint that is read, in bytes.
 pub(crate) const NOTE_MAX_BYTES: u64 = 64 * 1024;
@@ -17,7 +17,7 @@ pub(crate) const NOTE_MAX_BYTES: u64 = 64 * 1024;
 /// The node's newest checkpoints.
 pub(crate) async fn fetch(node: &Node) -> Result<Heads, Failure> {
     Heads::fetch(node).await.map_err(|error| match error {
-        NoHeads::Call(error) => Asked::about("access log", "comity node status").refused(error),
+        NoHeads::Call(error) => CallContext::about("access log", "comity node status").refused(error),
         error => Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {error}"))
             .next("comity node status"),
     })

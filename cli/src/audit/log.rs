@@ -15,7 +15,7 @@ use super::filter::Filter;
 use super::parts;
 use super::unsearched::{note_archived, note_loss};
 use super::walk::{Reach, walk};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{when, wire};
 
@@ -80,7 +80,7 @@ async fn newest(
     limit: usize,
 ) -> Result<(Vec<LoggedAccess>, bool), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     let found = NewestAccesses::get(&node, &filter.at(&node)?, limit).await.map_err(|error| asked.refused(error))?;
     note_archived(session, found.unsearched.archived);
     note_loss(session, found.unsearched.loss_time);

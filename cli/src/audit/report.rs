@@ -19,7 +19,7 @@ use super::remembered::Remembered;
 use super::sections::Sections;
 use super::summary::Bars;
 use super::{anomalies, from_files, verify};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when::{self, Last, When, Whole};
 use crate::wire;
@@ -74,7 +74,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: Options) -> Result<(
             .await;
     bar.finish_and_clear();
     let report = report.map_err(|error| match error {
-        NotProven::Call(error) => Asked::about("access log", "comity node status").refused(error),
+        NotProven::Call(error) => CallContext::about("access log", "comity node status").refused(error),
         error => not_proven(&error),
     })?;
     if let Some(path) = &options.out {
@@ -100,7 +100,7 @@ fn not_proven(problem: &dyn std::fmt::Display) -> Failure {
 pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path, findings: &str) -> Result<(), Failure> {
     let again = "comity audit report -O FILE";
     let not_signable = |error| Failure::error(format!("{} cannot be signed off: {error}", file.display())).next(again);
-    let refused = |error| Asked::about(file.display().to_string(), again).refused(error);
+    let refused = |error| CallContext::about(file.display().to_string(), again).refused(error);
     let read = read_bounded(file, FILE_MAX_BYTES)?;
     let json = audit_report::with_findings(&read, findings).map_err(not_signable)?;
     let review = audit_report::review_of(&json).map_err(not_signable)?;

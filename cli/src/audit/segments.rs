@@ -5,7 +5,7 @@ use comity_client::answer::ArchivedSegment;
 use comity_offline::failure::Failure;
 
 use crate::node_status::{SegmentsView, segments_table};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
@@ -21,6 +21,6 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
 
 /// Every archive that the log names.
 pub(super) async fn all(node: &Node) -> Result<Vec<ArchivedSegment>, Failure> {
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     ArchivedSegment::all(node).await.map_err(|error| asked.refused(error))
 }

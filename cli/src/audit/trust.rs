@@ -22,7 +22,7 @@ use comity_system::roster_files::read_genesis;
 use super::heads::{fetch, read_note};
 use super::remembered::Remembered;
 use crate::list::{proven, proven_file};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// What to do about a bundle that too few cosigned.
@@ -121,7 +121,7 @@ fn explained(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) -> Res
     match result {
         Ok(heads) => Ok(heads),
         Err(UnverifiedHeads::NoList(NoList::Call(error))) => {
-            Err(Asked::about("list", "comity audit verify --list FILE").refused(error))
+            Err(CallContext::about("list", "comity audit verify --list FILE").refused(error))
         }
         Err(UnverifiedHeads::NoList(error)) => Err(Failure::error(error)),
         Err(UnverifiedHeads::List(error)) => proven(Path::new("the node's list"), node.genesis(), Err(error)),

@@ -17,7 +17,7 @@ use super::remembered::Remembered;
 use super::segments;
 use super::trust::TrustOptions;
 use super::verdict::{LossView, losses};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(crate) async fn run(
@@ -31,7 +31,7 @@ pub(crate) async fn run(
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
     let mut has_retried = false;
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     let (heads, older, proven, index) = loop {
         let (heads, older) = options.verified_heads(session, &node, against, &remembered).await?;
         // The node checks its index while the leaves are read.
@@ -140,7 +140,7 @@ fn expect_archives(segments: &[ArchivedSegment]) -> Result<(), Failure> {
 
 /// Waits until the node has compared its search index with its leaves.
 async fn faults_of(session: &Session<'_>, mut check: IndexCheck) -> Result<Vec<String>, Failure> {
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     let mut bar = None;
     while let Some(answer) = check.next().await.map_err(|error| asked.refused(error))? {
         match answer {

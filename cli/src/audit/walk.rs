@@ -13,7 +13,7 @@ use super::filter::Filter;
 use super::from_files::walk_files;
 use super::unsearched::{note_archived, note_loss};
 use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// How long to try reconnecting, unless the log is followed.
@@ -91,7 +91,7 @@ where
     }
 
     async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure> {
-        let asked = Asked::about("access log", "comity node status");
+        let asked = CallContext::about("access log", "comity node status");
         let node = match session.node().await {
             Ok(node) => node,
             Err(failure) => return retry_or_fail(failure),

@@ -14,7 +14,7 @@ use serde::Serialize;
 use super::access::{Access, Seen, Tally, UNFINISHED, cells, each};
 use super::filter::{Filter, Period};
 use super::sections::Sections;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{typed, wire};
 
@@ -51,7 +51,7 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
             let message = format!("a recipient has no list, so it cannot tell what {record} is: ask for its proposal");
             Failure::new(Exit::Conflict, message).because(reason).next("comity audit who-saw PROPOSAL")
         }
-        _ => Asked::about(record.clone(), "comity audit log").refused(error),
+        _ => CallContext::about(record.clone(), "comity audit log").refused(error),
     })?;
     if watched.is_case() {
         session.output.note(NOT_OF_CASE);

@@ -6,13 +6,13 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when::span;
 
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     let view = WitnessesView::from(NodeStatus::get(&node).await.map_err(|error| asked.refused(error))?);
     session.output.show(&view, |style| page(style, &view))?;
     if view.conflicts > 0 {
@@ -83,7 +83,7 @@ fn ago(seconds: Option<i64>) -> String {
 
 pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("access log", "comity node status");
+    let asked = CallContext::about("access log", "comity node status");
     let view = ConflictsView { conflicts: WitnessConflict::all(&node).await.map_err(|error| asked.refused(error))? };
     session.output.show(&view, |style| {
         let rows = view.conflicts.iter().map(|conflict| {

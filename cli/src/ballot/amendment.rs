@@ -10,7 +10,7 @@ use comity_offline::output::Format;
 use comity_offline::page::Page;
 
 use crate::approve;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// It shows nothing for any other motion, and if a text is missing.
@@ -21,7 +21,7 @@ pub(super) async fn show(session: &mut Session<'_>, node: &Node, tabled: &Tabled
     let Motion::Amend { entry, .. } = tabled.motion() else { return Ok(()) };
     let TabledText::Subject(new) = tabled.text() else { return Ok(()) };
     let entries = Entry::with_texts(node, std::slice::from_ref(entry)).await;
-    let entries = entries.map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
+    let entries = entries.map_err(|error| CallContext::about("entries", "comity list status").refused(error))?;
     let Some(old) = entries.first().and_then(Entry::unchecked_text) else { return Ok(()) };
     let style = session.output.style();
     let mut page = Page::new(&style);

@@ -14,7 +14,7 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use super::names;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{when, wire};
 
@@ -48,7 +48,8 @@ pub(super) async fn list(
     } else {
         Ballot::list(&node, filter, limit).await
     };
-    let (mut ballots, more) = fetched.map_err(|error| Asked::about("ballots", "comity node status").refused(error))?;
+    let (mut ballots, more) =
+        fetched.map_err(|error| CallContext::about("ballots", "comity node status").refused(error))?;
     names::from_proposals(&node, session.output.format(), &mut ballots).await;
     if by_due {
         ballots.sort_by_key(|ballot| ballot.due_time.unwrap_or(jiff::Timestamp::MAX));

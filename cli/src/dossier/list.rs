@@ -6,13 +6,14 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, one_line};
 use serde_json::json;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: Option<&EntryId>) -> Result<(), Failure> {
     let dossiers = dossier::list(&session.node().await?, entry).await;
-    let dossiers = dossiers.map_err(|error| Asked::about("dossiers", "comity approve list --all").refused(error))?;
+    let dossiers =
+        dossiers.map_err(|error| CallContext::about("dossiers", "comity approve list --all").refused(error))?;
     session.output.show(&json!({ "dossiers": dossiers }), |style| {
         let mut page = Page::new(style);
         dossiers.iter().for_each(|dossier| describe(&mut page, dossier));

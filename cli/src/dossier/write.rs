@@ -20,7 +20,7 @@ use comity_offline::page::one_line;
 use serde_json::json;
 
 use crate::approve::dossier::warn_of_omissions;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(super) async fn run(
@@ -65,8 +65,8 @@ pub(super) async fn run(
     Ok(())
 }
 
-fn asked(id: &ApprovalId) -> Asked {
-    Asked::about(format!("dossier {id}"), format!("comity approve show {id}"))
+fn asked(id: &ApprovalId) -> CallContext {
+    CallContext::about(format!("dossier {id}"), format!("comity approve show {id}"))
 }
 
 fn not_written(id: &ApprovalId, error: NoList) -> Failure {

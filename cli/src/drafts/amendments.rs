@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use super::new_link::NewLink;
 use super::report::{Change, Row, RowResult};
 use super::selection::{Selection, check_count};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 
 /// A row for each of the `named` entries, or without any for each listed one, that fits the selection.
 pub(super) async fn rows(
@@ -20,7 +20,7 @@ pub(super) async fn rows(
     links: &[NewLink],
     marking: &Marking,
 ) -> Result<Vec<Row>, Failure> {
-    let refused = |error| Asked::about("the entries", "comity list list").refused(error);
+    let refused = |error| CallContext::about("the entries", "comity list list").refused(error);
     if named.is_empty() {
         let (listed, _) = Entry::list(node, &EntryFilter::default(), usize::MAX).await.map_err(refused)?;
         named = listed.into_iter().map(|entry| entry.id).collect();

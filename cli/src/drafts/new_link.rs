@@ -8,7 +8,7 @@ use comity_core::subject::{Link, Slug, SourceRecord, Subject};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::typed;
 
 /// A relation, and the record at its other end, as they are typed. An entry is a record of the agreed list.
@@ -46,7 +46,7 @@ impl NewLink {
     pub(super) async fn find(node: &Node, TypedLink(relation, record): TypedLink) -> Result<Self, Failure> {
         let mut records = vec![record.clone()];
         let name = if let Some(id) = record.entry() {
-            let asked = Asked::about(format!("entry {id}"), "comity list list");
+            let asked = CallContext::about(format!("entry {id}"), "comity list list");
             let entry = Entry::get(node, &id).await.map_err(|error| asked.refused(error))?;
             if !entry.is_listed() {
                 let failure = Failure::new(Exit::Conflict, format!("--link: {id} is not on the list any more"));
@@ -55,7 +55,7 @@ impl NewLink {
             records.extend(entry.unchecked_text().into_iter().flat_map(|text| text.into_part().subject.source_records));
             id.to_string()
         } else {
-            let asked = Asked::about(format!("record {record}"), "comity import lists");
+            let asked = CallContext::about(format!("record {record}"), "comity import lists");
             let found = ImportedRecord::get(node, &record).await.map_err(|error| asked.refused(error))?;
             let found = found.unchecked().map_err(|error| Failure::error(format!("record {record}: {error}")))?;
             found.subject.primary_name().to_owned()

@@ -11,7 +11,7 @@ use comity_core::proposal::Proposal;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{filtered_drafts, id_file, typed};
 
@@ -136,7 +136,7 @@ pub(super) fn check_count(count: usize, advice: &str) -> Result<(), Failure> {
 
 /// The failure of a call for many drafts.
 pub(super) fn refused(error: CallError) -> Failure {
-    Asked::about("the drafts", "comity proposal list").refused(error)
+    CallContext::about("the drafts", "comity proposal list").refused(error)
 }
 
 fn read_ids(file: &str) -> Result<Vec<RecordId>, Failure> {

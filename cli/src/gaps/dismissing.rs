@@ -10,7 +10,7 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use super::options::{DismissOptions, JudgeOptions};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Selection;
 use crate::session::Session;
 use crate::{when, wire};
@@ -29,7 +29,7 @@ pub(super) async fn dismiss(options: DismissOptions, session: &mut Session<'_>) 
         return Err(Failure::usage(format!("{} gaps: dismiss at most {GAPS_MAX} at once", gaps.len())));
     }
     let node = session.node_for_lists().await?;
-    let asked = Asked::about(format!("nothing was dismissed; one of these {} gaps", gaps.len()), "comity gaps");
+    let asked = CallContext::about(format!("nothing was dismissed; one of these {} gaps", gaps.len()), "comity gaps");
     GapJudgement::dismiss_all(&node, &gaps, &reason).await.map_err(|error| asked.refused(error))?;
     let view = DismissedNowView { ids: gaps.iter().map(GapId::to_string).collect() };
     session.output.show(&view, |_| format!("{} dismissed", counted(gaps.len(), "gap")))
@@ -38,7 +38,7 @@ pub(super) async fn dismiss(options: DismissOptions, session: &mut Session<'_>) 
 pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let JudgeOptions { gap, reason } = options;
     let look = if reopen { "comity gaps dismissed" } else { "comity gaps" };
-    let asked = Asked::about(gap.to_string(), look);
+    let asked = CallContext::about(gap.to_string(), look);
     let node = session.node_for_lists().await?;
     let judged = if reopen {
         GapJudgement::reopen(&node, gap, &reason).await
@@ -54,7 +54,7 @@ pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Ses
 
 pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("dismissed gaps", "comity node status");
+    let asked = CallContext::about("dismissed gaps", "comity node status");
     let mut found = GapJudgement::dismissed(&node).await.map_err(|error| asked.refused(error))?;
     found.retain(|it| selection.matches(&[&it.id.to_string(), &it.subject, &it.what, &it.reason]));
     let left_out = selection.limit.cut(&mut found, session.output.format());

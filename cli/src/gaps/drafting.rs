@@ -13,7 +13,7 @@ use super::drafts_view::DraftsView;
 use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
 use crate::matching::undecided;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Each call drafts up to 1,000 proposals and 1,000 measures.
@@ -144,8 +144,8 @@ async fn note_skipped(node: &Node, filter: &GapFilter, made: &GapDrafts, session
     }
 }
 
-fn asked() -> Asked {
-    Asked::about("drafts", "comity gaps")
+fn asked() -> CallContext {
+    CallContext::about("drafts", "comity gaps")
 }
 
 /// Says how much was drafted, and what to do about the rest.

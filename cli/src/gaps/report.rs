@@ -13,7 +13,7 @@ use serde::{Serialize, Serializer};
 use super::options::FilterOptions;
 use super::{advice, scope};
 use crate::importing::lists;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// How many are shown without `--all`: about one screen.
@@ -25,7 +25,7 @@ const RULES_SHOWN: usize = 5;
 
 pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node_for_lists().await?;
-    let asked = Asked::about("gaps", "comity import lists");
+    let asked = CallContext::about("gaps", "comity import lists");
     let Some(Gaps { gaps, dismissed, idle_rules, .. }) =
         Gaps::all(&node, &filter.to_filter()).await.map_err(|error| asked.refused(error))?
     else {

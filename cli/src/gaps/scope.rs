@@ -16,7 +16,7 @@ use comity_system::file::read_bounded;
 use serde::Serialize;
 
 use crate::draft_file::{with_version_line, without_version_line};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Limit;
 use crate::session::Session;
 use crate::{matching, typed, when, wire};
@@ -191,8 +191,8 @@ pub(super) async fn exclude(record: SourceRecord, reason: String, session: &mut 
     apply(&node, &scope, version, session).await
 }
 
-fn asked() -> Asked {
-    Asked::about("scope", "comity gaps scope show")
+fn asked() -> CallContext {
+    CallContext::about("scope", "comity gaps scope show")
 }
 
 async fn get(node: &Node, version: u64) -> Result<ScopeVersion, Failure> {

@@ -12,7 +12,7 @@ use jiff::civil::Date;
 use serde::Serialize;
 
 use super::lists::snapshots;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::{LeftOut, Limit};
 use crate::session::Session;
 
@@ -73,7 +73,7 @@ pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Resu
 }
 
 async fn changes(node: &Node, list: &Slug, between: (u64, u64), listed: bool) -> Result<ListChanges, Failure> {
-    let asked = Asked::about(format!("list {list}"), format!("comity import lists --of {list}"));
+    let asked = CallContext::about(format!("list {list}"), format!("comity import lists --of {list}"));
     ListChanges::get(node, list, between, listed).await.map_err(|error| asked.refused(error))?.ok_or_else(|| {
         Failure::error(format!("{list}: the connection to the node was lost"))
             .next(format!("comity import diff {list}"))

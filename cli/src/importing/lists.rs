@@ -7,7 +7,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Limit;
 use crate::session::Session;
 use crate::{when, wire};
@@ -60,7 +60,7 @@ pub(crate) async fn snapshots(node: &Node, of: Option<&Slug>) -> Result<Vec<Snap
         Some(list) => Snapshot::all_of(node, list).await,
         None => Snapshot::newest(node).await,
     };
-    found.map_err(|error| Asked::about("imported lists", "comity node status").refused(error))
+    found.map_err(|error| CallContext::about("imported lists", "comity node status").refused(error))
 }
 
 #[derive(Debug, Clone, Serialize)]

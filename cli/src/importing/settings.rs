@@ -5,7 +5,7 @@ use comity_core::counted;
 use comity_core::subject::Slug;
 use comity_offline::failure::Failure;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(super) async fn update(
@@ -14,7 +14,7 @@ pub(super) async fn update(
     max_age_days: Option<u32>,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
-    let (node, asked) = (session.node().await?, Asked::about(format!("list {list}"), "comity import lists"));
+    let (node, asked) = (session.node().await?, CallContext::about(format!("list {list}"), "comity import lists"));
     let view = Snapshot::update(&node, list, is_retired, max_age_days).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |_| match view.status.as_ref().filter(|status| !status.is_retired) {
         Some(status) => format!("{list}  in use: an import is due after {}", counted(status.max_age_days, "day")),

@@ -10,13 +10,13 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 use comity_offline::page::Page;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{documents, records};
 
 pub(super) async fn run(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
+    let asked = CallContext::about(record.to_string(), format!("comity import lists --of {}", record.list));
     let view = ImportedRecord::get(&node, record).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);

@@ -21,7 +21,7 @@ use serde::Serialize;
 use super::reading::Reading;
 use super::show;
 use crate::marking::MarkingOptions;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(super) const LONG_ABOUT: &str = "The list is stored on the node as a snapshot, completely or not at all. A list that is the same as the newest \
@@ -238,7 +238,7 @@ async fn store(
             .next(format!("comity import {} {files} --dry-run", what.format)));
     }
     let sources = tally.sources.iter().map(|(name, rows)| (name.clone(), *rows)).collect();
-    let asked = Asked::about(format!("list {}", what.list), "comity import lists");
+    let asked = CallContext::about(format!("list {}", what.list), "comity import lists");
     let imported = import.finish(what.published.or(tally.published), sources, tally.unread()).await;
     Ok((tally, sent, imported.map_err(|error| asked.refused(error))?))
 }

@@ -6,7 +6,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// The most entries that a row of the table names.
@@ -19,7 +19,8 @@ struct AttacksView {
 
 pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let found = ListedAttack::list(&session.node().await?).await;
-    let view = AttacksView { attacks: found.map_err(|e| Asked::about("attacks", "comity list status").refused(e))? };
+    let view =
+        AttacksView { attacks: found.map_err(|e| CallContext::about("attacks", "comity list status").refused(e))? };
     let headings = ["DATE", "PLACE", "COUNTRY", "AGENT", "ENTRIES"];
     session.output.show(&view, |style| table(style, &headings, view.attacks.iter().map(row).collect()))
 }

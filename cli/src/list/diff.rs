@@ -24,7 +24,7 @@ use serde::Serialize;
 
 use crate::list::publication::leaves;
 use crate::measure::lines::in_one_line;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(super) async fn run(
@@ -91,7 +91,7 @@ impl Positions {
             self.node = Some(session.node().await?);
         }
         let Some(node) = &self.node else { return Err(Failure::error("no node")) };
-        let asked = Asked::about("list", "comity node status");
+        let asked = CallContext::about("list", "comity node status");
         let status = ListStatus::get(node).await.map_err(|s| asked.refused(s))?;
         let size = match at {
             "agreed" => status.agreed_publications,

@@ -12,7 +12,7 @@ use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use crate::measure::lines::measure_lines;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{documents, links, when};
 
@@ -21,7 +21,7 @@ const UNKNOWN: &str = "unknown to this version";
 
 /// An entry, with its text.
 pub(crate) async fn get(node: &Node, id: &EntryId) -> Result<Entry, Failure> {
-    let asked = Asked::about(format!("entry {id}"), "comity list list --all");
+    let asked = CallContext::about(format!("entry {id}"), "comity list list --all");
     Entry::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
@@ -159,7 +159,7 @@ pub(super) async fn list(
     limit: usize,
 ) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("entries", "comity list status");
+    let asked = CallContext::about("entries", "comity list status");
     let found = if to_amend {
         Entry::to_amend(&node).await.map(|all| (all, false))
     } else {

@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use comity_system::list_file::{LIST_MAX_BYTES, ListWriter};
 
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(crate) async fn run(
@@ -29,7 +29,7 @@ pub(crate) async fn run(
         _ => {}
     }
     let node = session.node().await?;
-    let asked = Asked::about("export", "comity list status");
+    let asked = CallContext::about("export", "comity list status");
     let chunks = ExportStream::open(&node, include_commands).await.map_err(|error| asked.refused(error))?;
     match out {
         None => to_stdout(session, chunks, &asked).await,
@@ -45,7 +45,7 @@ pub(crate) async fn run(
 
 /// Fetches the public export from the context's node. The inner error is temporary.
 pub(crate) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box<Failure>>, Failure> {
-    let asked = Asked::about("export", "comity list status");
+    let asked = CallContext::about("export", "comity list status");
     let later = |ended| match ended {
         Ended::Disconnected(failure) => Ok(Err(failure)),
         Ended::Done => Err(Failure::error("the export ended before it began")),
@@ -64,7 +64,7 @@ pub(crate) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box
     }
 }
 
-async fn to_stdout(session: &mut Session<'_>, mut chunks: ExportStream, asked: &Asked) -> Result<(), Failure> {
+async fn to_stdout(session: &mut Session<'_>, mut chunks: ExportStream, asked: &CallContext) -> Result<(), Failure> {
     while let Some(chunk) = chunks.next().await.map_err(|error| asked.refused(error))? {
         session.output.bytes(&chunk)?;
         if session.output.is_closed() {
@@ -74,7 +74,7 @@ async fn to_stdout(session: &mut Session<'_>, mut chunks: ExportStream, asked: &
     Ok(())
 }
 
-async fn to_file(path: &Path, mut chunks: ExportStream, asked: &Asked) -> Result<u64, Failure> {
+async fn to_file(path: &Path, mut chunks: ExportStream, asked: &CallContext) -> Result<u64, Failure> {
     let failed = |error| Failure::error(format!("{}: cannot be written: {error}", path.display()));
     let mut file = ListWriter::create(path).map_err(failed)?;
     while let Some(chunk) = chunks.next().await.map_err(|error| asked.refused(error))? {

@@ -11,7 +11,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::Serialize;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -32,7 +32,7 @@ struct WrittenView<'a> {
 
 pub(super) async fn write(session: &mut Session<'_>, options: &StartingPointOptions) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("list", "comity node status");
+    let asked = CallContext::about("list", "comity node status");
     let status = ListStatus::get(&node).await.map_err(|error| asked.refused(error))?;
     let nothing =
         || Failure::new(Exit::NoQuorum, "the members have not agreed on a position").next("comity list status");

@@ -7,14 +7,14 @@ use comity_core::list::{Authority, EntryId, PublishedEvent, PublishedProcedure};
 use comity_offline::failure::Failure;
 
 use crate::client_errors::Explained as _;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::wire;
 
 /// Up to `limit` leaves of the public log in order, all of them or those about one entry.
 pub(super) async fn leaves(node: &Node, entry: Option<&EntryId>, limit: u64) -> Result<Vec<Publication>, Failure> {
     let asked = match entry {
-        None => Asked::about("public log", "comity list status"),
-        Some(entry) => Asked::about(format!("entry {entry}"), "comity list list --all"),
+        None => CallContext::about("public log", "comity list status"),
+        Some(entry) => CallContext::about(format!("entry {entry}"), "comity list list --all"),
     };
     let limit = usize::try_from(limit).unwrap_or(usize::MAX);
     if limit == 0 {

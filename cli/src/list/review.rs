@@ -11,7 +11,7 @@ use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
 use crate::approve;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::sets::set_refused;
 
@@ -49,7 +49,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
     }
     if let Some(entry) = options.chosen.only_one() {
         let node = session.node().await?;
-        let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
+        let asked = CallContext::about(format!("entry {entry}"), format!("comity list show {entry}"));
         let approval = Entry::review(&node, entry, options.reasons()).await;
         let approval = approval.map_err(|error| asked.refused(error))?;
         let is_asked = |c: &Command| matches!(c, Command::Review(review) if review.entry == *entry);

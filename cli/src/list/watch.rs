@@ -10,7 +10,7 @@ use comity_offline::page::clean;
 use crate::client_errors::Explained as _;
 use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
 use crate::list::publication::in_words;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
@@ -44,7 +44,7 @@ impl following::Feed for Feed {
     }
 
     async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure> {
-        let asked = Asked::about("public log", "comity list status");
+        let asked = CallContext::about("public log", "comity list status");
         let node = match session.node().await {
             Ok(node) => node,
             Err(failure) => return retry_or_fail(failure),

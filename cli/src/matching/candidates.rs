@@ -5,7 +5,7 @@ use comity_client::answer::{Candidate, MatchDecision, NewMatchDecision};
 use comity_client::{CallError, Node, Undecided};
 use comity_offline::failure::Failure;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 
 /// Which pairs of records are shown.
 #[derive(Debug, Clone, Args)]
@@ -19,22 +19,22 @@ pub(crate) struct CandidateOptions {
 }
 
 pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Result<Vec<Candidate>, Failure> {
-    let asked = Asked::about("candidates", "comity import lists");
+    let asked = CallContext::about("candidates", "comity import lists");
     Candidate::list(node, options.limit, options.all).await.map_err(|error| asked.refused(error))
 }
 
 pub(crate) async fn undecided(node: &Node) -> Result<Undecided, Failure> {
-    Undecided::get(node).await.map_err(|error| Asked::about("candidates", "comity import lists").refused(error))
+    Undecided::get(node).await.map_err(|error| CallContext::about("candidates", "comity import lists").refused(error))
 }
 
 /// Why a decision was not stored.
 pub(super) fn refused(decision: &NewMatchDecision, error: CallError) -> Failure {
     // One of the records may not be on any list.
-    Asked::about(format!("{} and {}", decision.a, decision.b), "comity match list").refused(error)
+    CallContext::about(format!("{} and {}", decision.a, decision.b), "comity match list").refused(error)
 }
 
 /// The decisions in force, newest first.
 pub(super) async fn decided(node: &Node) -> Result<Vec<MatchDecision>, Failure> {
-    let asked = Asked::about("decisions", "comity node status");
+    let asked = CallContext::about("decisions", "comity node status");
     MatchDecision::all(node).await.map_err(|error| asked.refused(error))
 }

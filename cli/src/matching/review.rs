@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 
 use super::candidates::{CandidateOptions, candidates, decided, refused};
 use crate::documents::side_by_side;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -60,7 +60,7 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
 /// What follows for a pair from the decisions on other records of its subjects, if anything does.
 async fn settled(node: &Node, candidate: &Candidate) -> Result<Option<&'static str>, Failure> {
     let subject_of = async |record: &SourceRecord| {
-        let asked = Asked::about(record.to_string(), format!("comity match show {record}"));
+        let asked = CallContext::about(record.to_string(), format!("comity match show {record}"));
         MatchedSubject::get(node, record).await.map_err(|error| asked.refused(error))
     };
     let has = |subject: &MatchedSubject, record: &SourceRecord| subject.records.iter().any(|it| it.record == *record);
@@ -93,7 +93,7 @@ fn answer(session: &mut Session<'_>, question: &str, words: &[&str]) -> Result<O
 }
 
 async fn subject(node: &Node, record: &SourceRecord) -> Result<Subject, Failure> {
-    let asked = Asked::about(record.to_string(), format!("comity match show {record}"));
+    let asked = CallContext::about(record.to_string(), format!("comity match show {record}"));
     let unreadable = |problem: String| Failure::error(format!("{record}: the node's answer cannot be read: {problem}"));
     if let Some(entry) = record.entry() {
         let found = Entry::get(node, &entry).await.map_err(|error| asked.refused(error))?;

@@ -8,7 +8,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// The reason for a set of decisions, and its confirmation.
@@ -67,7 +67,7 @@ pub(super) async fn preview(node: &Node, pairs: &[MatchPair], reason: &str) -> R
     let mut results = Vec::with_capacity(pairs.len());
     for pairs in pairs.chunks(DECISION_SET_MAX) {
         let answer = MatchPairResult::decide(node, pairs, reason, true).await;
-        results.extend(answer.map_err(|error| Asked::about("pairs", "comity match list").refused(error))?);
+        results.extend(answer.map_err(|error| CallContext::about("pairs", "comity match list").refused(error))?);
     }
     Ok(results)
 }
@@ -79,7 +79,8 @@ pub(super) async fn store(node: &Node, results: &mut [MatchPairResult], reason: 
     for shown in new.chunks_mut(DECISION_SET_MAX) {
         let pairs: Vec<MatchPair> = shown.iter().map(|result| result.pair.clone()).collect();
         let answer = MatchPairResult::decide(node, &pairs, reason, false).await;
-        let stored = answer.map_err(|error| Asked::about("pairs", "comity match list --decided").refused(error))?;
+        let stored =
+            answer.map_err(|error| CallContext::about("pairs", "comity match list --decided").refused(error))?;
         for (shown, stored) in shown.iter_mut().zip(stored) {
             **shown = stored;
         }

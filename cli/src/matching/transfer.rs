@@ -17,7 +17,7 @@ use serde_json::{Map, Value, json};
 
 use super::candidates::decided;
 use super::shown::{self, Confirmation};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 const FORMAT: &str = "comity-decisions-1";
@@ -225,7 +225,8 @@ async fn is_one_of(node: &Node, record: &SourceRecord, others: &[&SourceRecord])
         return Ok(false);
     }
     let subject = MatchedSubject::get(node, record).await;
-    let subject = subject.map_err(|error| Asked::about(record.to_string(), "comity import lists").refused(error))?;
+    let subject =
+        subject.map_err(|error| CallContext::about(record.to_string(), "comity import lists").refused(error))?;
     Ok(subject.records.iter().any(|it| others.contains(&&it.record)))
 }
 
@@ -250,8 +251,8 @@ impl ImportView {
     }
 }
 
-fn asked() -> Asked {
-    Asked::about("scope", "comity gaps scope show")
+fn asked() -> CallContext {
+    CallContext::about("scope", "comity gaps scope show")
 }
 
 /// The rules in force, and the version of the scope. A rule about a reused record id is left out: stored again, it would apply to the id's

@@ -9,7 +9,7 @@ use comity_core::gaps::{GapKind, Remedy};
 use comity_core::list::EntryId;
 use comity_offline::failure::Failure;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Each such entry, among `entries` if any are given, with the day of its removal. Doubtful ones are only named.
@@ -21,7 +21,7 @@ pub(super) async fn entries(
     let kinds = vec![GapKind::DelistedAtSource, GapKind::DifferingMeasure];
     let members = vec![node.member()];
     let found = Gaps::all(node, &GapFilter { kinds, members, entries, ..GapFilter::default() }).await;
-    let refused = |error| Asked::about("gaps", "comity import lists").refused(error);
+    let refused = |error| CallContext::about("gaps", "comity import lists").refused(error);
     let found = found.map_err(refused)?;
     let found = found.ok_or_else(|| Failure::error("gaps: the connection to the node was lost").next("comity gaps"))?;
     let steps = GapSteps::get(node).await.map_err(refused)?;

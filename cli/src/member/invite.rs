@@ -13,7 +13,7 @@ use comity_offline::page::Page;
 use serde::Serialize;
 
 use crate::member::federation_name;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> Result<(), Failure> {
@@ -63,7 +63,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
 
 fn not_written(out: &Path, error: NoInvitation) -> Failure {
     match error {
-        NoInvitation::Call(error) => Asked::about("invitation", "comity list status").refused(error),
+        NoInvitation::Call(error) => CallContext::about("invitation", "comity list status").refused(error),
         NoInvitation::Write(_) | NoInvitation::Unproven(UnprovenExport::Io(_)) => {
             Failure::error(format!("{}: {error}", out.display()))
         }

@@ -18,7 +18,7 @@ use serde::Serialize;
 use crate::approve;
 use crate::client_errors::Explained as _;
 use crate::member::decision_key;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// The options of `comity member rotate-keys`.
@@ -135,7 +135,7 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
 
 /// INVARIANT: the decision key leaves its token only if somebody says so.
 async fn ensure_no_token(node: &Node) -> Result<(), Failure> {
-    let asked = Asked::about("members", "comity node status");
+    let asked = CallContext::about("members", "comity node status");
     if Roster::is_own_key_in_token(node).await.map_err(|error| asked.refused(error))? {
         return Err(Failure::usage("the decision key is in a token; nothing was written").next(decision_key::SAY_WHERE));
     }
@@ -186,7 +186,7 @@ pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) ->
         signing::in_words(&command)
     );
     session.confirm(&what, member.as_str(), options.yes)?;
-    let asked = Asked::about(format!("keys of {member}"), format!("comity member show {member}"));
+    let asked = CallContext::about(format!("keys of {member}"), format!("comity member show {member}"));
     let envelope = command.sign(key.signing_key()).to_bytes();
     let leaf = Member::submit_signed(&node, envelope).await.map_err(|error| asked.refused(error))?;
     let view = RevokedView { member: member.to_string(), decision: options.decision, node: options.node, leaf };
@@ -243,7 +243,7 @@ pub(super) async fn change(
     proofs: &[EnvelopeSignature],
 ) -> Result<(), Failure> {
     let member = node.member();
-    let asked = Asked::about(format!("keys of {member}"), format!("comity member show {member}"));
+    let asked = CallContext::about(format!("keys of {member}"), format!("comity member show {member}"));
     let approval = Member::change_keys(node, command, proofs).await.map_err(|error| asked.refused(error))?;
     approve::deferred(session, node, approval, |waiting| waiting == command).await
 }

@@ -9,12 +9,12 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
 pub(super) async fn fetch(node: &Node) -> Result<Roster, Failure> {
-    let asked = Asked::about("members", "comity node status");
+    let asked = CallContext::about("members", "comity node status");
     Roster::get(node).await.map_err(|error| asked.refused(error))
 }
 

@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
 use serde::Serialize;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// The file with the signed command, which `comity member replace-node` writes.
@@ -31,7 +31,7 @@ pub(super) async fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Fa
         return Err(Failure::new(Exit::Usage, message).next(again));
     };
     let member = replace.member;
-    let asked = Asked::about(format!("node of {member}"), format!("comity member show {member}"));
+    let asked = CallContext::about(format!("node of {member}"), format!("comity member show {member}"));
     let leaf = Member::submit_signed(&node, envelope).await.map_err(|error| asked.refused(error))?;
     let view = SubmittedView { member: member.to_string(), incarnation: replace.incarnation, leaf };
     session.output.show(&view, |_| format!("{}: done, command {leaf}", signing::in_words(command)))?;

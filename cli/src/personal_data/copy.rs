@@ -9,7 +9,7 @@ use comity_core::{RecordId, counted};
 use comity_offline::failure::Failure;
 use serde_json::json;
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -35,8 +35,8 @@ pub(super) async fn run(mut options: CopyOptions, session: &mut Session<'_>) -> 
     options.records.dedup();
     let node = session.node().await?;
     let copy = ApplicantCopy::get(&node, &options.records, options.with_sources).await;
-    let copy =
-        copy.map_err(|error| Asked::about("one of the records", "comity personal-data search NAME").refused(error))?;
+    let copy = copy
+        .map_err(|error| CallContext::about("one of the records", "comity personal-data search NAME").refused(error))?;
     let page = applicant_copy(Language::English, &copy).map_err(Failure::error)?;
     comity_system::file::write(&options.out, page.as_bytes(), comity_system::file::PRIVATE)
         .map_err(|error| Failure::error(format!("{file} cannot be written: {error}")))?;

@@ -15,7 +15,7 @@ use comity_offline::page::{Page, Style, one_line};
 
 use crate::approve;
 use crate::records::asked;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::remains;
 use crate::session::Session;
 use crate::typed;
@@ -103,7 +103,7 @@ async fn erase_reasons(
     node: &Node,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
-    let refused = |error| Asked::about(format!("review {review}"), "comity approve list --all").refused(error);
+    let refused = |error| CallContext::about(format!("review {review}"), "comity approve list --all").refused(error);
     let Some(reasons) = ReviewReasons::of_approval(node, review).await.map_err(refused)? else {
         let message = format!("{review} is no review with reasons that you may read; other approvals cannot be erased");
         return Err(Failure::new(Exit::NotFound, message).next(format!("comity approve show {review}")));
@@ -129,7 +129,7 @@ async fn erase_many(
             "--overrule is for one record: a partner that stays silent gives you a task for it",
         ));
     }
-    let refused = |error| Asked::about("one of the records", "comity personal-data search NAME").refused(error);
+    let refused = |error| CallContext::about("one of the records", "comity personal-data search NAME").refused(error);
     let preview = ErasuresPreview::get(node, records).await.map_err(refused)?;
     let Some(reason) = options.reason.filter(|_| !options.dry_run) else {
         return session.output.show(&preview, |style| page_of_many(style, &preview));

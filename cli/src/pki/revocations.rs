@@ -5,7 +5,7 @@ use comity_core::MemberId;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
@@ -26,8 +26,8 @@ pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(super) fn asked() -> Asked {
-    Asked::about("revocation lists", "comity pki revocations")
+pub(super) fn asked() -> CallContext {
+    CallContext::about("revocation lists", "comity pki revocations")
 }
 
 pub(super) fn lists_table(style: &Style, lists: &[RevocationListInfo]) -> String {

@@ -11,7 +11,7 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use crate::party_groups::{LIST_COMMAND, note_left_out, unknown};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, wire};
 
@@ -144,11 +144,11 @@ fn note_undecided(session: &mut Session<'_>, group: &PartyGroup) {
 }
 
 async fn all(node: &Node) -> Result<PartyGroups, Failure> {
-    PartyGroups::get(node).await.map_err(|error| Asked::about("groups", "comity node status").refused(error))
+    PartyGroups::get(node).await.map_err(|error| CallContext::about("groups", "comity node status").refused(error))
 }
 
-fn asked(name: &GroupName) -> Asked {
-    Asked::about(format!("group {name}"), LIST_COMMAND)
+fn asked(name: &GroupName) -> CallContext {
+    CallContext::about(format!("group {name}"), LIST_COMMAND)
 }
 
 #[derive(Debug, Clone, Serialize)]

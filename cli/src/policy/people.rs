@@ -14,7 +14,7 @@ use comity_offline::page::{Page, table};
 use serde::Serialize;
 
 use crate::draft_file::Versioned;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, draft_file, records, when};
 
@@ -27,14 +27,14 @@ pub(super) async fn apply(session: &mut Session<'_>, file: &str) -> Result<(), F
     let node = session.node().await?;
     let approval = Policy::apply_people(&node, &people, version).await.map_err(|error| {
         let option = if error.code() == Some(StatusCode::Aborted) { "--document" } else { "--example" };
-        Asked::about("clearances", format!("comity policy people {option}")).refused(error)
+        CallContext::about("clearances", format!("comity policy people {option}")).refused(error)
     })?;
     approve::deferred(session, &node, approval, |_| false).await
 }
 
 pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = Asked::about("clearances", "comity policy people --example");
+    let asked = CallContext::about("clearances", "comity policy people --example");
     let found = Policy::get_people(&node).await.map_err(|error| {
         // It is not secret that no clearances are set, so the message says so.
         if error.code() == Some(StatusCode::NotFound) {

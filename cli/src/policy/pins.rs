@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 
 use crate::draft_file::Versioned;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, draft_file, records, when};
 
@@ -46,7 +46,7 @@ pub(super) async fn run(options: PinsOptions, session: &mut Session<'_>) -> Resu
     if options.example {
         return session.output.line(EXAMPLE);
     }
-    let asked = Asked::about("pinned keys", "comity policy pins --document");
+    let asked = CallContext::about("pinned keys", "comity policy pins --document");
     if let Some(file) = options.apply {
         let Versioned::<Pins, u64> { version, document: pins } =
             draft_file::read_as(&file).map_err(|e| Failure::error(e).next("comity policy pins --example"))?;

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
 use crate::draft_file::{Versioned, name_of, without_version_line};
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, party_groups, policy_preview};
 
@@ -70,9 +70,9 @@ async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &st
     Ok(PreviewsView { previews, cautions })
 }
 
-fn asked(request: &PoliciesRequest, file: &str) -> Asked {
+fn asked(request: &PoliciesRequest, file: &str) -> CallContext {
     let parties = as_argument(&request.parties);
-    Asked::about(format!("policy for {parties}"), format!("comity policy check --party {parties} {file}"))
+    CallContext::about(format!("policy for {parties}"), format!("comity policy check --party {parties} {file}"))
 }
 
 fn page(style: &Style, view: &PreviewsView) -> String {

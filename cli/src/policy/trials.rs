@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::file::read_policy;
 use crate::party_groups;
 use crate::records::show_command;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// Examples of test cases.
@@ -27,7 +27,7 @@ pub(super) async fn test(
     let document: Value = party_groups::read_as(session, cases, "comity policy test --example").await?;
     let node = session.node().await?;
     let replacement = replacement.map(|(party, file)| read_policy(&file).map(|text| (party, text))).transpose()?;
-    let asked = Asked::about("cases", "comity policy test --example");
+    let asked = CallContext::about("cases", "comity policy test --example");
     let view = PolicyTest::run(&node, &document, replacement).await.map_err(|error| asked.refused(error))?;
     ensure_valid(&view.problems)?;
     let failed = view.cases.iter().filter(|case| !case.passed).count();
@@ -69,7 +69,7 @@ pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: 
         Role::Policy => "comity policy list".to_owned(),
         _ => show_command(record),
     };
-    let asked = Asked::about(format!("{record} for {party}"), look);
+    let asked = CallContext::about(format!("{record} for {party}"), look);
     let view = Explanation::get(&node, record, party).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |style| page(style, &view))?;
     let mut obstacles = view.missing.iter().filter_map(|missing| missing.code.as_ref());
@@ -161,7 +161,8 @@ fn page(style: &Style, view: &Explanation) -> String {
 pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &str) -> Result<(), Failure> {
     let text = read_policy(file)?;
     let node = session.node().await?;
-    let asked = Asked::about(format!("policy for {party}"), format!("comity policy check --party {party} {file}"));
+    let asked =
+        CallContext::about(format!("policy for {party}"), format!("comity policy check --party {party} {file}"));
     let view = Simulation::get(&node, party, text).await.map_err(|error| asked.refused(error))?;
     ensure_valid(&view.problems)?;
     session.output.show(&view, |style| {

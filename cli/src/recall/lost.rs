@@ -10,7 +10,7 @@ use comity_offline::page::{Page, Style, one_line, table};
 
 use crate::node_status::warning_note;
 use crate::records::view::title;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::when;
 
@@ -81,8 +81,8 @@ const SITUATIONS: [Situation; 8] = [
     },
 ];
 
-fn about_lost() -> Asked {
-    Asked::about("lost records", "comity node status")
+fn about_lost() -> CallContext {
+    CallContext::about("lost records", "comity node status")
 }
 
 pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {

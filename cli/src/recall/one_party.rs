@@ -11,7 +11,7 @@ use comity_offline::page::table;
 
 use crate::records::holders::{MAY_BE_INCOMPLETE, state_in_words, view_in_words};
 use crate::records::view::title;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Limit;
 use crate::session::Session;
 use crate::when;
@@ -31,7 +31,7 @@ pub(crate) struct TakeBackOptions {
 
 pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limit) -> Result<(), Failure> {
     let node = session.node().await?;
-    let refused = |error| Asked::about(format!("what {party} holds"), "comity member list").refused(error);
+    let refused = |error| CallContext::about(format!("what {party} holds"), "comity member list").refused(error);
     let mut held = HeldRecords::get(&node, party).await.map_err(refused)?;
     let left_out = limit.cut(&mut held.records, session.output.format());
     let mut titles = Titles::default();
@@ -85,7 +85,7 @@ pub(super) async fn take_back(session: &mut Session<'_>, options: TakeBackOption
         [only] => format!("record {only}"),
         _ => format!("records for {party}"),
     };
-    asked.map_err(|error| Asked::about(what, format!("comity recall held --party {party}")).refused(error))
+    asked.map_err(|error| CallContext::about(what, format!("comity recall held --party {party}")).refused(error))
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ use super::{ShareOptions, ensure_kind, show_dry_run};
 use crate::approve;
 use crate::draft_file::{self, Versioned};
 use crate::party_groups::read_document;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::selection::Selection;
 use crate::session::Session;
 
@@ -142,7 +142,7 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
 }
 
 async fn list(session: &mut Session<'_>, only_open: bool, selection: &Selection) -> Result<(), Failure> {
-    let asked = Asked::about("requests for assistance", "comity node status");
+    let asked = CallContext::about("requests for assistance", "comity node status");
     let mut inquiries =
         InquiryStatus::list(&session.node().await?, None).await.map_err(|error| asked.refused(error))?;
     let is_open = |state: &InquiryState| !matches!(state, InquiryState::Answered | InquiryState::Declined);
@@ -178,7 +178,7 @@ fn status(asked: &BTreeMap<MemberId, InquiryState>) -> String {
 }
 
 async fn fitting_records(session: &mut Session<'_>, id: RecordId) -> Result<(), Failure> {
-    let (node, asked) = (session.node().await?, Asked::about(format!("request {id}"), "comity inquiry list"));
+    let (node, asked) = (session.node().await?, CallContext::about(format!("request {id}"), "comity inquiry list"));
     let view = RecordsView { records: InquiryStatus::fitting_records(&node, id).await.map_err(|e| asked.refused(e))? };
     session.output.show(&view, |style| {
         let rows = view
@@ -200,9 +200,9 @@ async fn reply(session: &mut Session<'_>, id: RecordId, records: Option<&[Record
     let node = session.node().await?;
     let asked = match records {
         Some(_) => {
-            Asked::about(format!("request {id}, or an own record for it"), format!("comity inquiry records {id}"))
+            CallContext::about(format!("request {id}, or an own record for it"), format!("comity inquiry records {id}"))
         }
-        None => Asked::about(format!("request {id}"), "comity inquiry list"),
+        None => CallContext::about(format!("request {id}"), "comity inquiry list"),
     };
     let approval = InquiryStatus::reply(&node, (id, None), records).await.map_err(|error| match error.reason() {
         Some(Reason::NeverInProceedings) => asked.refused(error).next(format!(

@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use super::read;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::typed;
 
@@ -62,7 +62,7 @@ pub(super) async fn run(options: TickOptions, session: &mut Session<'_>) -> Resu
     }
     if !ids.is_empty() {
         let ticked = Tasks::tick(&node, tick, ids.clone(), undo).await;
-        ticked.map_err(|error| Asked::about("task", "comity tasks").refused(error).next(&list))?;
+        ticked.map_err(|error| CallContext::about("task", "comity tasks").refused(error).next(&list))?;
     }
     let view = Ticked { tick, ids, undone: undo };
     session.output.show(&view, |_| {

@@ -16,7 +16,7 @@ use super::checked;
 use super::options::PublishOptions;
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
 use crate::node_process::stopped;
-use crate::refusal::Asked;
+use crate::refusal::CallContext;
 use crate::session::Session;
 
 /// How long to wait after a failure before trying again.
@@ -127,7 +127,7 @@ async fn wait_for_leaf(
     agreed_only: bool,
     mut is_wanted: impl FnMut(PublicLeaf) -> bool,
 ) -> Result<Ended, Failure> {
-    let asked = Asked::about("public log", "comity list status");
+    let asked = CallContext::about("public log", "comity list status");
     let mut leaves = match ListWatch::open(node, from, agreed_only).await {
         Ok(leaves) => leaves,
         Err(error) => return retry_or_refuse(&asked, error),
