@@ -226,7 +226,7 @@ impl Delistings {
         if is_own {
             return Ok(DelistingOutcome::Done(row.id));
         }
-        let asked = self.records.ask_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
+        let asked = self.records.request_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
         Ok(DelistingOutcome::Waits { asked: Box::new(asked), to })
     }
 }

@@ -130,7 +130,7 @@ impl OnwardReleases {
     /// # Errors
     /// There is no copy that this person may see, the request is invalid, or the marking forbids its use.
     #[boxed]
-    pub async fn ask_request(
+    pub async fn request_onward_release(
         &self,
         author: &SpiffeId,
         record: RecordId,
@@ -163,7 +163,7 @@ impl OnwardReleases {
     /// # Errors
     /// There is no such request or record, or the release would be denied. The error then gives the reasons.
     #[boxed]
-    pub async fn ask_grant(&self, author: &SpiffeId, new: NewGrant) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_grant(&self, author: &SpiffeId, new: NewGrant) -> Result<ApprovalRequest, AppError> {
         let request = match new.about.kind() {
             RecordKind::Request => Some(self.request(author, new.about).await?),
             _ => None,

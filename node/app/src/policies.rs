@@ -156,7 +156,7 @@ impl Policies {
     /// # Errors
     /// It is invalid, another version is in force, or too many approvals are pending.
     #[boxed]
-    pub async fn ask_policy(
+    pub async fn request_policy(
         &self,
         author: &SpiffeId,
         party: MemberId,
@@ -288,12 +288,12 @@ impl Policies {
         written.await.unwrap_or(false)
     }
 
-    /// Asks that clearances of this member's people be put into force. `replaces` is as in [`Self::ask_policy`].
+    /// Asks that clearances of this member's people be put into force. `replaces` is as in [`Self::request_policy`].
     ///
     /// # Errors
     /// The document is invalid, a clearance is above this node's accreditation, or another version is in force.
     #[boxed]
-    pub async fn ask_people(
+    pub async fn request_table_of_people(
         &self,
         author: &SpiffeId,
         document: &[u8],

@@ -121,7 +121,7 @@ impl Recalls {
     /// # Errors
     /// There is none, it is withdrawn or recalled already, or nobody ever received it.
     #[boxed]
-    pub async fn ask_recall(
+    pub async fn request_recall(
         &self,
         author: &SpiffeId,
         record: RecordId,
@@ -131,7 +131,7 @@ impl Recalls {
             // It may be a lost record that partners hold. A person who is not cleared gets the same error as for no
             // record.
             Err(AppError::NotFound(_)) if record.originator() == self.members.member() => {
-                return self.ask_recall_lost(author, Some(record), reason).await;
+                return self.request_recall_of_lost(author, Some(record), reason).await;
             }
             found => found?,
         };

@@ -78,7 +78,8 @@ async fn retentions_and_their_ends_act_in_their_order() {
     let node = TestNode::new().await;
     let [ended, begun, brief] = [1, 2, 3].map(|number| proposal_id("DE".parse().unwrap(), number));
     let hold = async |record, because: Option<&str>| {
-        node.approve(node.recalls.ask_hold_copy(&operator(), record, because.map(str::to_owned)).await.unwrap()).await;
+        node.approve(node.recalls.request_retention(&operator(), record, because.map(str::to_owned)).await.unwrap())
+            .await;
     };
     for record in [ended, begun, brief] {
         node.receive(record, Some(&proposal("A title").replace("\"DE\"", "\"FR\""))).await;
@@ -92,7 +93,7 @@ async fn retentions_and_their_ends_act_in_their_order() {
     let node = node.restore(&backup).await;
     let retained = node.recalls.retained_copies(&operator()).await.unwrap();
     assert_eq!(Vec::from_iter(retained.iter().map(|copy| copy.record)), [begun]);
-    node.approve(node.recalls.ask_hold_copy(&operator(), begun, None).await.unwrap()).await;
+    node.approve(node.recalls.request_retention(&operator(), begun, None).await.unwrap()).await;
     let node = node.restart().await;
     assert!(node.recalls.retained_copies(&operator()).await.unwrap().is_empty());
 }

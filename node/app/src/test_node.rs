@@ -191,7 +191,7 @@ impl TestNode {
 
     /// Lets [`operator`] and [`approver`] erase a record.
     pub(crate) async fn erase(&self, record: RecordId) {
-        let asked = self.recalls.ask_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
+        let asked = self.recalls.request_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
         self.approve(asked.unwrap()).await;
         assert!(self.store.eraser().is_erased(record).await.unwrap());
     }

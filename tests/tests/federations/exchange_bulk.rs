@@ -55,7 +55,7 @@ impl Setup {
         let person = |path: &str| format!("spiffe://fr.comity.example/{path}").parse().unwrap();
         let node = &self.opened.node;
         let asked =
-            node.policies.ask_policy(&person("policy/legal-1"), self.partner, text.to_owned(), None).await.unwrap();
+            node.policies.request_policy(&person("policy/legal-1"), self.partner, text.to_owned(), None).await.unwrap();
         let asked = node.approvals.ask_by(&asked.author.clone().into(), asked).await.unwrap();
         node.approvals
             .decide_as_seen(

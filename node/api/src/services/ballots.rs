@@ -135,7 +135,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let choice = convert::from_choice("choice", choice)?;
         let reason = Some(reason).filter(|r| !r.is_empty());
         let view = call
-            .ask_once(self.node.ballots.ask_vote(&caller.peer.id, &ballot, choice, reason, correct))
+            .ask_once(self.node.ballots.request_vote(&caller.peer.id, &ballot, choice, reason, correct))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -145,7 +145,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::TableMotionRequest { motion_json, statement, .. } = request.into_inner();
-        let ask = self.node.ballots.ask_motion(&caller.peer.id, &motion_json, statement);
+        let ask = self.node.ballots.request_motion(&caller.peer.id, &motion_json, statement);
         let view = call.ask_once(ask).await.map_err(status::of)?;
         Ok(asked(view, &scope))
     }
@@ -176,8 +176,10 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::PlaceHoldRequest { ballot, reason, .. } = request.into_inner();
-        let view =
-            call.ask_once(self.node.ballots.ask_hold(&caller.peer.id, &ballot, reason)).await.map_err(status::of)?;
+        let view = call
+            .ask_once(self.node.ballots.request_hold(&caller.peer.id, &ballot, reason))
+            .await
+            .map_err(status::of)?;
         Ok(asked(view, &scope))
     }
 
@@ -187,7 +189,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let v1::ExtendHoldRequest { ballot, holder, .. } = request.into_inner();
         let holder: MemberId = convert::parse("holder", &holder)?;
         let view = call
-            .ask_once(self.node.ballots.ask_extend_hold(&caller.peer.id, &ballot, holder))
+            .ask_once(self.node.ballots.request_hold_extension(&caller.peer.id, &ballot, holder))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -197,7 +199,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .ask_once(self.node.ballots.ask_lift_hold(&caller.peer.id, &request.into_inner().ballot))
+            .ask_once(self.node.ballots.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -207,8 +209,10 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ObjectRequest { ballot, reason, .. } = request.into_inner();
-        let view =
-            call.ask_once(self.node.ballots.ask_object(&caller.peer.id, &ballot, reason)).await.map_err(status::of)?;
+        let view = call
+            .ask_once(self.node.ballots.request_objection(&caller.peer.id, &ballot, reason))
+            .await
+            .map_err(status::of)?;
         Ok(asked(view, &scope))
     }
 
@@ -219,7 +223,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .ask_once(self.node.ballots.ask_withdraw(&caller.peer.id, &request.into_inner().ballot))
+            .ask_once(self.node.ballots.request_withdrawal(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))

@@ -69,7 +69,8 @@ impl v1::dossier_service_server::DossierService for Dossiers {
             leave_out: leave_out.collect::<Result<_, _>>()?,
         };
         scope.touch(Touched::resource(new.entry.to_string()));
-        let asked = call.ask_once(self.node.dossiers.ask_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
+        let asked =
+            call.ask_once(self.node.dossiers.request_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| Touched::record(id, None)));
         Ok(Response::new(convert::approval(asked, true, &scope)))

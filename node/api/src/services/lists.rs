@@ -237,7 +237,7 @@ impl v1::list_service_server::ListService for Lists {
             || status::field("measure", FieldProblem::Required.explained("is missing: specify the measure to attach"));
         let measure = convert::from_measure("measure", request.measure.ok_or_else(missing)?)?;
         let asked = call
-            .ask_once(self.node.ballots.ask_attach_measure(&caller.peer.id, entry, measure))
+            .ask_once(self.node.ballots.request_measure_attachment(&caller.peer.id, entry, measure))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -251,7 +251,7 @@ impl v1::list_service_server::ListService for Lists {
         let measure = convert::parse("measure", &request.measure)?;
         let ended = convert::parse("ended", &request.ended)?;
         let asked = call
-            .ask_once(self.node.ballots.ask_end_measure(&caller.peer.id, entry, measure, ended))
+            .ask_once(self.node.ballots.request_measure_end(&caller.peer.id, entry, measure, ended))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -264,7 +264,7 @@ impl v1::list_service_server::ListService for Lists {
         let entry = entry_id("entry", &entry, &scope)?;
         let reasons = convert::from_review_reasons(reasons)?;
         let ask = async {
-            let asked = self.node.ballots.ask_review(&caller.peer.id, entry).await?;
+            let asked = self.node.ballots.request_review(&caller.peer.id, entry).await?;
             self.node.approvals.with_reasons(asked, reasons).await
         };
         Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))

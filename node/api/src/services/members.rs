@@ -63,8 +63,9 @@ impl v1::member_service_server::MemberService for Members {
             .enumerate()
             .map(|(i, signature)| convert::signature(&format!("signatures[{i}]"), signature))
             .collect::<Result<_, _>>()?;
-        let asked =
-            call.ask_once(self.node.ballots.ask_change_keys(&caller.peer.id, payload_type, payload, signatures)).await;
+        let asked = call
+            .ask_once(self.node.ballots.request_key_change(&caller.peer.id, payload_type, payload, signatures))
+            .await;
         let asked = asked.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }

@@ -173,8 +173,9 @@ impl v1::node_service_server::NodeService for Nodes {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("access-log"));
-        let asked =
-            call.ask_once(self.node.confirmation.ask_declare_loss(&caller.peer.id, request.into_inner().reason)).await;
+        let asked = call
+            .ask_once(self.node.confirmation.request_loss_declaration(&caller.peer.id, request.into_inner().reason))
+            .await;
         let asked = asked.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }

@@ -90,7 +90,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let v1::EraseRecordRequest { record, reason, overrule, .. } = request.into_inner();
         let record = record_id("record", &record, &scope)?;
         let overruled = overrule.iter().map(|party| parse("overrule", party)).collect::<Result<_, _>>()?;
-        let ask = self.node.recalls.ask_erasure(&caller.peer.id, record, reason, overruled);
+        let ask = self.node.recalls.request_erasure(&caller.peer.id, record, reason, overruled);
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }
@@ -100,7 +100,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::EraseRecordsRequest { records, reason, .. } = request.into_inner();
         let records = chosen("records", &records, &scope)?;
-        let ask = self.node.recalls.ask_erasures(&caller.peer.id, &records, reason);
+        let ask = self.node.recalls.request_erasures(&caller.peer.id, &records, reason);
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }
@@ -113,7 +113,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::EraseReviewReasonsRequest { approval, reason, .. } = request.into_inner();
         let review: ApprovalId = parse("approval", &approval)?;
-        let ask = self.node.approvals.ask_erase_reasons(&caller.peer.id, review.as_str(), reason);
+        let ask = self.node.approvals.request_erasure_of_reasons(&caller.peer.id, review.as_str(), reason);
         Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))
     }
 

@@ -138,7 +138,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let party = party(&request.party, &scope)?;
         let replaces = parse_optional("etag", &request.etag)?;
         let asked = call
-            .ask_once(self.node.policies.ask_policy(&caller.peer.id, party, request.text, replaces))
+            .ask_once(self.node.policies.request_policy(&caller.peer.id, party, request.text, replaces))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -168,7 +168,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
-        let asked = call.ask_once(self.node.policies.ask_policies(&caller.peer.id, &named, request.text)).await;
+        let asked = call.ask_once(self.node.policies.request_policies(&caller.peer.id, &named, request.text)).await;
         Ok(requested(asked.map_err(status::of)?, &scope))
     }
 
@@ -305,7 +305,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let replaces = parse_optional("etag", &request.etag)?;
         let asked = call
-            .ask_once(self.node.policies.ask_people(&caller.peer.id, &request.document, replaces))
+            .ask_once(self.node.policies.request_table_of_people(&caller.peer.id, &request.document, replaces))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))

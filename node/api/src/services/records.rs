@@ -336,7 +336,7 @@ impl v1::record_service_server::RecordService for Records {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let (records, parties, until) = sharing(request.into_inner(), &scope)?;
         let asked = call
-            .ask_once(self.node.records.ask_share(&caller.peer.id, records, parties, until))
+            .ask_once(self.node.records.request_share(&caller.peer.id, records, parties, until))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -350,7 +350,7 @@ impl v1::record_service_server::RecordService for Records {
         let stance: Stance = parse("stance", &request.stance)?;
         let text = Some(request.text).filter(|text| !text.is_empty());
         let asked = call
-            .ask_once(self.node.records.ask_opinion(&caller.peer.id, about, stance, text))
+            .ask_once(self.node.records.request_opinion(&caller.peer.id, about, stance, text))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -372,7 +372,7 @@ impl v1::record_service_server::RecordService for Records {
             if request.confirm_base {
                 self.node.ballots.confirm_base(&caller.peer.id, id, expected, amends.clone()).await?;
             }
-            self.node.ballots.ask_table(&caller.peer.id, id, expected, amends).await
+            self.node.ballots.request_tabling(&caller.peer.id, id, expected, amends).await
         };
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))

@@ -71,7 +71,7 @@ impl v1::set_service_server::SetService for Sets {
                 amends: parse_optional(&format!("proposals[{index}].amends"), &proposal.amends)?,
             });
         }
-        let mut set = self.node.ballots.ask_table_all(&caller.peer.id, proposals).await.map_err(status::of)?;
+        let mut set = self.node.ballots.request_tablings(&caller.peer.id, proposals).await.map_err(status::of)?;
         if is_filter {
             self.node.ballots.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
         }
@@ -87,7 +87,7 @@ impl v1::set_service_server::SetService for Sets {
         let set = self
             .node
             .ballots
-            .ask_votes(&caller.peer.id, (ballots, BallotClass::new(delistings)), choice, reason, correct)
+            .request_votes(&caller.peer.id, (ballots, BallotClass::new(delistings)), choice, reason, correct)
             .await;
         let mut set = set.map_err(status::of)?;
         if is_filter {
@@ -103,7 +103,7 @@ impl v1::set_service_server::SetService for Sets {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::WithdrawBallotsRequest { ballots, delistings, .. } = request.into_inner();
-        let set = self.node.ballots.ask_withdraw_all(&caller.peer.id, ballots, BallotClass::new(delistings)).await;
+        let set = self.node.ballots.request_withdrawals(&caller.peer.id, ballots, BallotClass::new(delistings)).await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
@@ -120,7 +120,7 @@ impl v1::set_service_server::SetService for Sets {
             let ended = ended.map_or_else(|| parse("ended", &request.ended), Ok)?;
             measures.push((parse(&field("entry"), &item.entry)?, parse(&field("measure"), &item.measure)?, ended));
         }
-        let set = self.node.ballots.ask_end_measures(&caller.peer.id, measures).await;
+        let set = self.node.ballots.request_measure_ends(&caller.peer.id, measures).await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
@@ -139,7 +139,7 @@ impl v1::set_service_server::SetService for Sets {
                 convert::from_measure(&field, measure)?,
             ));
         }
-        let set = self.node.ballots.ask_attach_measures(&caller.peer.id, measures).await.map_err(status::of)?;
+        let set = self.node.ballots.request_measure_attachments(&caller.peer.id, measures).await.map_err(status::of)?;
         self.requested(call, set, &scope).await
     }
 
@@ -151,7 +151,8 @@ impl v1::set_service_server::SetService for Sets {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ReviewEntriesRequest { entries, reasons, .. } = request.into_inner();
         let reasons = crate::convert::from_review_reasons(reasons)?;
-        let mut set = self.node.ballots.ask_reviews(&caller.peer.id, entry_ids(&entries)?).await.map_err(status::of)?;
+        let mut set =
+            self.node.ballots.request_reviews(&caller.peer.id, entry_ids(&entries)?).await.map_err(status::of)?;
         if let Some(asked) = set.asked {
             set.asked = Some(self.node.approvals.with_reasons(asked, reasons).await.map_err(status::of)?);
         }
@@ -166,7 +167,7 @@ impl v1::set_service_server::SetService for Sets {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::TableDelistingsRequest { entries, ground, statement, .. } = request.into_inner();
         let (entries, ground) = (entry_ids(&entries)?, parse("ground", &ground)?);
-        let set = self.node.ballots.ask_delistings(&caller.peer.id, entries, ground, statement);
+        let set = self.node.ballots.request_delistings(&caller.peer.id, entries, ground, statement);
         self.requested(call, set.await.map_err(status::of)?, &scope).await
     }
 
@@ -177,7 +178,7 @@ impl v1::set_service_server::SetService for Sets {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ObjectToDelistingsRequest { ballots, reason, .. } = request.into_inner();
-        let set = self.node.ballots.ask_objections(&caller.peer.id, ballots, reason);
+        let set = self.node.ballots.request_objections(&caller.peer.id, ballots, reason);
         self.requested(call, set.await.map_err(status::of)?, &scope).await
     }
 

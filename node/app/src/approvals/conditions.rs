@@ -83,7 +83,7 @@ mod tests {
     }
 
     async fn share(node: &TestNode, id: RecordId) -> String {
-        ask(node, node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], None).await).await
+        ask(node, node.records.request_share(&operator(), vec![(id, None)], vec![member("DE")], None).await).await
     }
 
     #[tokio::test]

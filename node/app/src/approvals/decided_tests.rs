@@ -26,11 +26,11 @@ async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
     let (node, de) = (TestNode::new().await, member("DE"));
     let texts = [policy("DE", &["discover"]), policy("DE", &["discover", "read"]), String::new()];
     let apply = async |at: usize, replaces| {
-        approved(&node, node.policies.ask_policy(&policy_officer(), de, texts[at].clone(), replaces).await).await
+        approved(&node, node.policies.request_policy(&policy_officer(), de, texts[at].clone(), replaces).await).await
     };
     let (first, draft) = (apply(0, None).await, node.draft().await);
     let share =
-        approved(&node, node.records.ask_share(&operator(), vec![(draft.id, None)], vec![de], None).await).await;
+        approved(&node, node.records.request_share(&operator(), vec![(draft.id, None)], vec![de], None).await).await;
     let before = page(&node, &share, 1).await.unwrap();
     assert_eq!((before.is_superseded, before.details.reaches.len()), (false, 1));
     node.edit(draft.id, &proposal("Written later")).await;
@@ -82,7 +82,7 @@ async fn a_replaced_copy_is_said_to_be_gone() {
     let (node, record) = (TestNode::new().await, proposal_id(member("DE"), 1));
     let receive = async |title| node.receive(record, Some(&proposal(title).replace(r#""DE""#, r#""FR""#))).await;
     receive("First").await;
-    let id = approved(&node, node.recalls.ask_hold_copy(&operator(), record, Some("An order".into())).await).await;
+    let id = approved(&node, node.recalls.request_retention(&operator(), record, Some("An order".into())).await).await;
     assert_eq!(page(&node, &id, 1).await.unwrap().details.records.len(), 1);
     receive("Second").await;
     let later = page(&node, &id, 1).await.unwrap();
@@ -95,7 +95,7 @@ async fn the_pages_have_every_record_once_and_one_etag_that_covers_them_all() {
     for _ in 0..21 {
         records.push((node.draft().await.id, None));
     }
-    let id = ask(&node, node.records.ask_share(&operator(), records, vec![member("DE")], None).await).await;
+    let id = ask(&node, node.records.request_share(&operator(), records, vec![member("DE")], None).await).await;
     let [first, second] = [page(&node, &id, 1).await.unwrap(), page(&node, &id, 2).await.unwrap()];
     assert_eq!((first.pages, &first.etag, second.details.reaches.len()), (2, &second.etag, 1));
     let shown = Vec::from_iter(
@@ -110,7 +110,7 @@ async fn the_pages_have_every_record_once_and_one_etag_that_covers_them_all() {
 #[tokio::test]
 async fn the_declaration_of_a_loss_shows_its_two_people_what_returns() {
     let (node, admin, text) = (TestNode::new().await, person("admin", "ops-1"), policy("DE", &["discover"]));
-    approved(&node, node.policies.ask_policy(&policy_officer(), member("DE"), text.clone(), None).await).await;
+    approved(&node, node.policies.request_policy(&policy_officer(), member("DE"), text.clone(), None).await).await;
     let action = LogAction::DeclareLoss { lost: Vec::new(), reason: "The disk failed.".into() };
     let id = ask(&node, Ok(ApprovalRequest::new(&admin, action, String::new(), None))).await;
     let policies = json!([{"partners": ["DE"], "text": text}]);

@@ -45,7 +45,7 @@ async fn ask_adding(node: &TestNode, entry: &EntryId, add: &[RecordId]) -> Resul
         add: add.iter().copied().collect(),
         leave_out: [].into(),
     };
-    let asked = node.dossiers.ask_dossier(&operator(), new).await.map_err(|error| error.reason())?;
+    let asked = node.dossiers.request_dossier(&operator(), new).await.map_err(|error| error.reason())?;
     Ok(node.approvals.ask(asked).await.unwrap().approval.id)
 }
 
@@ -77,7 +77,7 @@ pub(crate) async fn write(
 async fn only_a_cleared_person_approves_and_only_the_requester_writes_what_was_approved() {
     let (node, entry, _) = with_evidence().await;
     let people = br#"{"default":{"tier":"secret"},"people":{"junior":{"tier":"restricted"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let id = ask(&node, &entry).await.unwrap();
     let uncleared = node.approvals.decide(&person("approver", "junior"), &id, Decided::Yes(None)).await;
     assert_eq!(uncleared.unwrap_err().reason(), Reason::NotFound);
@@ -169,7 +169,8 @@ async fn a_later_delisting_is_on_the_cover_and_an_annulment_ends_the_dossier() {
         let id = ask(&node, &entry).await.unwrap();
         approve(&node, &id).await.unwrap();
         let motion = json!({ "delist": { "entry": entry, "ground": ground } }).to_string();
-        adopt(&node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+        adopt(&node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap())
+            .await;
         let expected = if ground.annuls() { Err(Reason::EntryOffTheList) } else { Ok(true) };
         assert_eq!(write(&node, operator(), &id, |_| ()).await.map(|index| index.contains("DELISTED")), expected);
         assert_eq!(ask(&node, &entry).await.err(), expected.err());
@@ -191,7 +192,7 @@ async fn a_restore_ends_approved_dossiers_and_keeps_a_recalled_exhibit_out_of_ne
     };
     ["store.db", "store.db-wal", "store.key"].into_iter().for_each(copy);
     node.edit(exhibit, &evidence.to_string()).await;
-    node.approve(node.recalls.ask_recall(&operator(), exhibit, "At risk.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_recall(&operator(), exhibit, "At risk.".into()).await.unwrap()).await;
     copy("erasures");
 
     let node = TestNode::in_folder(backup, 2).await;
@@ -227,7 +228,10 @@ async fn omitted(node: &TestNode, who: &SpiffeId, id: &str) -> BTreeMap<RecordId
 async fn lower_clearance(node: &TestNode) {
     let people =
         json!({ "default": { "tier": "secret" }, "people": { operator().name(): { "tier": "confidential" } } });
-    node.approve(node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap()).await;
+    node.approve(
+        node.policies.request_table_of_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap(),
+    )
+    .await;
 }
 
 #[tokio::test]
@@ -280,12 +284,12 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     assert_eq!(refused.unwrap_err().reason(), Reason::NotFound);
     node.tasks.tick(&operator(), Tick::AuthorityTold, tasks.into_iter().collect(), false).await.unwrap();
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
     assert_eq!(open(&senior).await.1, [DossierChange::Annulled { entry }, DossierChange::NewEvidence { record }]);
     node.tasks.tick(&senior, Tick::AuthorityTold, open(&senior).await.0.into_iter().collect(), false).await.unwrap();
     node.records.withdraw_record(&senior, record, None).await.unwrap();
     assert_eq!(open(&senior).await.1, [DossierChange::NewEvidence { record }]);
-    node.approve(node.recalls.ask_recall(&operator(), tape, "Forged.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_recall(&operator(), tape, "Forged.".into()).await.unwrap()).await;
     assert_eq!(open(&operator()).await.1, [DossierChange::ExhibitRecalled { exhibit: 1, record: tape }]);
     let obstacles = node.recalls.preview_erasure(&operator(), tape).await.unwrap().obstacles;
     assert!(matches!(obstacles[..], [ErasureObstacle::UntoldAuthority { .. }]), "{obstacles:?}");
@@ -323,7 +327,7 @@ async fn a_partners_link_to_a_hidden_record_changes_nothing_for_the_reader_of_it
 async fn the_recall_of_an_exhibit_takes_a_marking_that_was_raised_after_its_request() {
     let (node, entry, tape) = with_evidence().await;
     approve(&node, &ask(&node, &entry).await.unwrap()).await.unwrap();
-    let asked = node.recalls.ask_recall(&operator(), tape, "A mistake.".into()).await.unwrap();
+    let asked = node.recalls.request_recall(&operator(), tape, "A mistake.".into()).await.unwrap();
     let raised =
         json!({ "title": "The tape", "marking": { "tier": "secret" }, "material": "audio", "sha256": Hex32([7; 32]) });
     node.edit(tape, &raised.to_string()).await;
@@ -377,7 +381,7 @@ async fn an_authority_that_heard_of_a_relisting_is_told_of_its_end_whichever_tex
         assert_eq!(relisting.change, DossierChange::ListedAgain { entry: again.clone() });
         node.tasks.tick(&operator(), Tick::AuthorityTold, [relisting.task].into(), false).await.unwrap();
         let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-        adopt(&node, node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap()).await;
+        adopt(&node, node.ballots.request_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap()).await;
         delist(&node, &again, ground).await;
         let end = last_change().await;
         let (DossierChange::Annulled { entry } | DossierChange::Delisted { entry, .. }) = &end.change else {
@@ -406,7 +410,8 @@ async fn an_untold_relisting_outlasts_the_texts_that_show_it() {
         let consensus = node.agreed_list.consensus();
         let erase_first_text = async |entry: &EntryId| {
             let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-            adopt(&node, node.ballots.ask_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap()).await;
+            adopt(&node, node.ballots.request_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap())
+                .await;
             let text = consensus.read(|list| list.entry_texts(entry).digests[0]);
             node.agreed_list.erase_earlier_text(text).await.unwrap();
         };
@@ -432,7 +437,8 @@ async fn an_exhibit_that_is_erased_with_others_waits_until_the_authority_is_told
     write(&node, operator(), &id, |_| ()).await.unwrap();
     delist(&node, &entry, "criteria_no_longer_met").await;
 
-    node.approve(node.recalls.ask_erasures(&operator(), &[tape].into(), "Her request.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_erasures(&operator(), &[tape].into(), "Her request.".into()).await.unwrap())
+        .await;
     node.recalls.continue_erasures().await.unwrap();
     assert!(!node.store.eraser().is_erased(tape).await.unwrap());
 

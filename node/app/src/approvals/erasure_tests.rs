@@ -20,7 +20,7 @@ async fn obstacles(node: &TestNode, id: RecordId) -> Vec<ErasureObstacle> {
 }
 
 async fn refusal(node: &TestNode, id: RecordId, reason: &str) -> Option<Reason> {
-    node.recalls.ask_erasure(&operator(), id, reason.into(), [].into()).await.err().map(|error| error.reason())
+    node.recalls.request_erasure(&operator(), id, reason.into(), [].into()).await.err().map(|error| error.reason())
 }
 
 #[tokio::test]
@@ -30,7 +30,7 @@ async fn a_proposal_is_kept_while_an_approval_or_its_ballot_needs_it() {
     for reason in [" ", "Ada Doe is somebody else."] {
         assert_eq!(refusal(&node, id, reason).await, Some(Reason::FieldInvalid));
     }
-    let asked = node.ballots.ask_table(&operator(), id, None, None).await.unwrap();
+    let asked = node.ballots.request_tabling(&operator(), id, None, None).await.unwrap();
     let approval = node.approvals.ask(asked).await.unwrap().approval.id;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::WaitingApproval { approval: approval.clone() }]);
     approve(&node, &approval).await.unwrap();
@@ -42,13 +42,13 @@ async fn a_proposal_is_kept_while_an_approval_or_its_ballot_needs_it() {
 async fn after_an_annulment_and_an_erasure_no_approval_or_item_has_the_name() {
     let (node, author) = (TestNode::with_rules(2).await, operator());
     let id = node.draft().await.id;
-    let set = node.ballots.ask_table_all(&author, vec![ProposalToTable { id, expected: None, amends: None }]).await;
+    let set = node.ballots.request_tablings(&author, vec![ProposalToTable { id, expected: None, amends: None }]).await;
     let set = node.approvals.ask(set.unwrap().asked.unwrap()).await.unwrap().approval.id;
     node.approvals.withdraw(&author, &set).await.unwrap();
     let entry = table(&node, id, None).await;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::ListedEntry { entry: entry.clone() }]);
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    let annul = async |why: &str| node.ballots.ask_motion(&author, motion.as_bytes(), why.into()).await.unwrap();
+    let annul = async |why: &str| node.ballots.request_motion(&author, motion.as_bytes(), why.into()).await.unwrap();
     let naming = node.approvals.ask(annul("Not DOE.").await).await.unwrap().approval.id;
     node.approvals.withdraw(&author, &naming).await.unwrap();
     adopt(&node, annul("Somebody else.").await).await;
@@ -77,7 +77,7 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
         ErasureObstacle::NotRecalled,
     ];
     assert_eq!(obstacles(&node, record).await, expected);
-    node.approve(node.recalls.ask_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
     node.erase(record).await;
 
     let remains = node.recalls.preview_erasure(&operator(), record).await.unwrap().remains;
@@ -98,14 +98,15 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
 async fn a_hidden_approval_is_not_named_and_still_prevents_the_erasure() {
     let (node, senior) = (TestNode::new().await, person("operator", "senior"));
     let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let (id, secret) = (node.draft().await.id, proposal("Hidden").replace("confidential", "secret"));
     let secret = node.records.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap();
-    let asked = node.records.ask_share(&senior, vec![(id, None), (secret.id, None)], vec![member("DE")], None).await;
+    let asked =
+        node.records.request_share(&senior, vec![(id, None), (secret.id, None)], vec![member("DE")], None).await;
     let hidden = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
 
     assert_eq!(obstacles(&node, id).await, []);
-    let asked = node.recalls.ask_erasure(&operator(), id, "A mistake.".into(), [].into()).await.unwrap();
+    let asked = node.recalls.request_erasure(&operator(), id, "A mistake.".into(), [].into()).await.unwrap();
     let erasure = node.approvals.ask(asked).await.unwrap().approval.id;
     let decided = format!("{:?}", node.approve_with(&erasure, Default::default()).await);
     assert!(decided.contains("was not erased") && !decided.contains(&hidden), "{decided}");
@@ -122,7 +123,7 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
         node.records.create_record(&operator(), RecordKind::Evidence, cutting.as_bytes(), None).await.unwrap().id;
     approve(&node, &ask(&node, &entry).await.unwrap()).await.unwrap();
     let people = br#"{"default":{"tier":"confidential"},"people":{"junior":{"tier":"official"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let shown = async |who: &SpiffeId| {
         let mut shown = vec![format!("{:?}", node.recalls.preview_erasure(who, record).await.unwrap())];
         shown.push(format!("{:?}", node.recalls.recalls_made(who, None, 10).await.unwrap()));
@@ -142,7 +143,7 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
 
     assert!(!is_hidden().await.contains("NotRecalled"));
     node.records.withdraw_record(&junior, record, None).await.unwrap();
-    let asked = node.recalls.ask_erasure(&junior, record, "A mistake.".into(), [].into()).await.unwrap();
+    let asked = node.recalls.request_erasure(&junior, record, "A mistake.".into(), [].into()).await.unwrap();
     let early = node.approvals.ask(asked).await.unwrap();
     let cleared = node.approvals.approval(&operator(), &early.approval.id).await.unwrap();
     assert!(
@@ -150,7 +151,7 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
     );
     assert!(early.banner().starts_with("OFFICIAL") && cleared.banner().starts_with("CONFIDENTIAL"));
     node.approvals.withdraw(&junior, &early.approval.id).await.unwrap();
-    node.approve(node.recalls.ask_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
     assert!(is_hidden().await.contains(&format!("recall {record} ")));
     node.erase(record).await;
     assert!(is_hidden().await.contains("is erased"));
@@ -172,7 +173,7 @@ async fn a_proposal_whose_text_the_members_erased_can_go_and_its_evidence_stays(
     assert_eq!(obstacles(&node, first).await, in_use);
 
     let motion = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&author, motion.as_bytes(), "Why.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&author, motion.as_bytes(), "Why.".into()).await.unwrap()).await;
     node.erase(first).await;
     assert_eq!(obstacles(&node, second).await, in_use);
     assert_eq!(obstacles(&node, tape).await, [ErasureObstacle::EvidenceInUse { entry: Some(entry) }]);
@@ -189,7 +190,7 @@ async fn the_preview_names_evidence_under_a_delisted_entry_before_and_after_its_
     let delisting = json!({ "delist": { "entry": entry, "ground": "death" } });
     let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } });
     for motion in [delisting, erasure] {
-        let asked = node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), "Why.".into()).await;
+        let asked = node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Why.".into()).await;
         adopt(&node, asked.unwrap()).await;
         let remains = node.recalls.preview_erasure(&operator(), id).await.unwrap().remains;
         assert!(remains.contains(&Remainder::Record { record: tape }), "{remains:?}");

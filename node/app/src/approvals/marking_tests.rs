@@ -30,7 +30,7 @@ pub(super) async fn node() -> TestNode {
     let (node, inside) = (TestNode::new().await, json!({"tier": "secret", "compartments": ["TIGER"]}));
     let people = json!({"desk-1": inside, "desk-2": inside, "low": {"tier": "restricted"}});
     let table = json!({"default": {"tier": "secret"}, "people": people}).to_string();
-    let id = ask(&node, node.policies.ask_people(&policy_officer(), table.as_bytes(), None).await).await;
+    let id = ask(&node, node.policies.request_table_of_people(&policy_officer(), table.as_bytes(), None).await).await;
     node.approvals.decide(&person("approver", "desk-3"), &id, Decided::Yes(None)).await.unwrap();
     assert_eq!(see(&node, &id).await, [false; 3], "operators may not read the table of people");
     node
@@ -45,9 +45,9 @@ async fn draft(node: &TestNode, marking: &str) -> RecordId {
     node.records.create_record(&author, RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
-pub(crate) async fn ask_set(node: &TestNode, ids: &[RecordId]) -> String {
+pub(crate) async fn request_batch(node: &TestNode, ids: &[RecordId]) -> String {
     let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
-    ask(node, node.ballots.ask_table_all(&operator(), proposals).await.map(|set| set.asked.unwrap())).await
+    ask(node, node.ballots.request_tablings(&operator(), proposals).await.map(|set| set.asked.unwrap())).await
 }
 
 /// Whether each of the [`readers`] sees an approval.
@@ -68,8 +68,8 @@ async fn a_reader_is_cleared_for_the_markings_of_the_request_of_the_decision_and
     for secret_at in 0..4 {
         let marking = |moment| if moment == secret_at { TIGER } else { RESTRICTED };
         let record = draft(&node, marking(0)).await;
-        let single = ask(&node, node.ballots.ask_table(&operator(), record, None, None).await).await;
-        let ids = [single, ask_set(&node, &[record]).await];
+        let single = ask(&node, node.ballots.request_tabling(&operator(), record, None, None).await).await;
+        let ids = [single, request_batch(&node, &[record]).await];
         node.edit(record, &marked(marking(1))).await;
         for id in &ids {
             node.approvals.decide(&approver(), id, Decided::No("he is our source".into())).await.unwrap();
@@ -93,10 +93,11 @@ async fn a_deleted_copy_keeps_its_markings_for_its_recall_and_its_approvals() {
         for marking in markings {
             node.receive(record, Some(&marked(marking).replace(r#""DE""#, r#""FR""#))).await;
         }
-        let hold = ask(&node, node.recalls.ask_hold_copy(&operator(), record, Some("An order".into())).await).await;
+        let hold = ask(&node, node.recalls.request_retention(&operator(), record, Some("An order".into())).await).await;
         node.receive(record, None).await;
         node.recalls.answer(de, recall, record, vec![1], None).await.unwrap();
-        let answer = ask(&node, node.recalls.ask_cannot_comply(&operator(), recall, "Printed".into()).await).await;
+        let answer =
+            ask(&node, node.recalls.request_cannot_comply_answer(&operator(), recall, "Printed".into()).await).await;
         for id in [hold, answer] {
             assert_eq!(see(&node, &id).await, [true, all_read, all_read], "{markings:?}");
         }
@@ -104,7 +105,8 @@ async fn a_deleted_copy_keeps_its_markings_for_its_recall_and_its_approvals() {
             let recalls = node.recalls.recalls_received(reader, None, 9).await.unwrap();
             assert_eq!(recalls.iter().any(|it| it.recall == recall), hears, "{markings:?}");
             if hears {
-                let own = ask(&node, node.recalls.ask_cannot_comply(reader, recall, "Printed".into()).await).await;
+                let own =
+                    ask(&node, node.recalls.request_cannot_comply_answer(reader, recall, "Printed".into()).await).await;
                 node.approvals.approval(reader, &own).await.unwrap();
             }
         }
@@ -150,10 +152,10 @@ async fn a_struck_draft_does_not_name_a_hidden_set() {
     let (node, [_, high, _]) = (node().await, readers());
     let ids = [draft(&node, RESTRICTED).await, draft(&node, TIGER).await];
     let striking = SetDecision { struck: [1].into(), ..SetDecision::default() };
-    node.approve_with(&ask_set(&node, &ids).await, striking).await.unwrap();
+    node.approve_with(&request_batch(&node, &ids).await, striking).await.unwrap();
     let struck = node.facts_of_draft(&high, ids[0]).await;
     assert_eq!((struck.is_struck, struck.struck_from), (true, None));
-    let (again, query) = (ask_set(&node, &ids[..1]).await, ItemQuery { size: 1, ..ItemQuery::default() });
+    let (again, query) = (request_batch(&node, &ids[..1]).await, ItemQuery { size: 1, ..ItemQuery::default() });
     let items = node.approvals.approval_items(&high, &again, &query).await.unwrap().0;
     assert_eq!(items[0].attention.last(), Some(&CautionCode::Struck));
 }
@@ -167,7 +169,7 @@ async fn an_onward_release_is_not_refused_under_a_marking_that_was_raised_since(
     node.receive(about, Some(&request.to_string())).await;
     let (decision, purpose) = (GrantDecision::Refused, Some("A source".to_owned()));
     let refusal = NewGrant { about, decision, to: None, purpose, until: None, intended_use: None };
-    let id = ask(&node, node.onward.ask_grant(&operator(), refusal).await).await;
+    let id = ask(&node, node.onward.request_grant(&operator(), refusal).await).await;
     node.edit(record, &marked(TIGER)).await;
     let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
     assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
@@ -179,7 +181,7 @@ async fn a_waiting_answer_does_not_overturn_one_that_was_given_since() {
     for [waiting, given] in [[Granted, Refused], [Refused, Granted]] {
         let node = node().await;
         let reads = crate::test_node::policy("CA", &["discover", "read"]);
-        node.approve(node.policies.ask_policy(&policy_officer(), member("CA"), reads, None).await.unwrap()).await;
+        node.approve(node.policies.request_policy(&policy_officer(), member("CA"), reads, None).await.unwrap()).await;
         let record = draft(&node, RESTRICTED).await;
         let about = RecordId::new(member("DE"), RecordKind::Request, [1; 10]);
         let marking = json!({"tier": "restricted", "releasable_to": ["FR"]});
@@ -188,7 +190,7 @@ async fn a_waiting_answer_does_not_overturn_one_that_was_given_since() {
         let answer = async |decision| {
             let purpose = Some("Why.".to_owned());
             let new = NewGrant { about, decision, to: None, purpose, until: None, intended_use: None };
-            node.onward.ask_grant(&operator(), new).await
+            node.onward.request_grant(&operator(), new).await
         };
         let id = ask(&node, answer(waiting).await).await;
         node.approve(answer(given).await.unwrap()).await;

@@ -60,7 +60,7 @@ impl Approvals {
 
     /// Stores a set without the items that would be refused alone. Those join the ones that are left out.
     #[boxed]
-    pub(super) async fn ask_set_as(
+    pub(super) async fn request_batch_as(
         &self,
         author: &Author,
         set: &mut AskedSet,

@@ -233,7 +233,7 @@ impl Approvals {
     /// The approval has no reasons that the author may read, or the reason for the erasure is missing or names a
     /// subject.
     #[boxed]
-    pub async fn ask_erase_reasons(
+    pub async fn request_erasure_of_reasons(
         &self,
         author: &SpiffeId,
         review: &str,

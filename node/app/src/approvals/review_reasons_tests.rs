@@ -27,7 +27,7 @@ fn given(tier: Tier) -> Option<NewReviewReasons> {
 
 /// Requests a review with reasons, and returns the id of the approval.
 async fn ask(node: &TestNode, author: &SpiffeId, entry: &EntryId, tier: Tier) -> Result<String, AppError> {
-    let asked = node.ballots.ask_review(author, entry.clone()).await?;
+    let asked = node.ballots.request_review(author, entry.clone()).await?;
     Ok(node.approvals.ask(node.approvals.with_reasons(asked, given(tier)).await?).await?.approval.id)
 }
 
@@ -43,7 +43,10 @@ async fn reasons_are_marked_at_least_like_the_evidence_and_hidden_from_those_not
     let people = json!({
         "default": {"tier": "secret", "compartments": ["AMBER"]}, "people": {"low": {"tier": "secret"}},
     });
-    node.approve(node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap()).await;
+    node.approve(
+        node.policies.request_table_of_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap(),
+    )
+    .await;
     let entry = listed(&node, "ORLOVAN, Ivo").await;
     let open = evidence(&node, &entry, json!({"tier": "restricted"})).await;
     let secret = evidence(&node, &entry, json!({"tier": "secret", "compartments": ["AMBER"]})).await;
@@ -62,15 +65,18 @@ async fn reasons_are_marked_at_least_like_the_evidence_and_hidden_from_those_not
     assert!(node.approvals.reasons_of_review(&low, &id).await.unwrap().is_none());
     assert!(node.approvals.reasons_of_entry(&low, &entry).await.unwrap().is_empty());
     assert_eq!(found_by_search(&node, &low).await, []);
-    assert!(matches!(node.approvals.ask_erase_reasons(&low, &id, "Wrong.".into()).await, Err(AppError::NotFound(_))));
+    assert!(matches!(
+        node.approvals.request_erasure_of_reasons(&low, &id, "Wrong.".into()).await,
+        Err(AppError::NotFound(_))
+    ));
     // Hidden evidence neither raises the least tier, nor is it named.
     let own = ask(&node, &low, &entry, Tier::Restricted).await.unwrap();
     let read = node.approvals.reasons_of_review(&operator(), &own).await.unwrap().unwrap();
     assert_eq!(read.reasons.entries[&entry].evidence, [open].into());
 
-    let named = node.approvals.ask_erase_reasons(&operator(), &id, "Ivo Orlovan has asked.".into()).await;
+    let named = node.approvals.request_erasure_of_reasons(&operator(), &id, "Ivo Orlovan has asked.".into()).await;
     assert!(matches!(named, Err(AppError::Invalid(_))));
-    let erasure = node.approvals.ask_erase_reasons(&operator(), &id, "Wrong.".into()).await.unwrap();
+    let erasure = node.approvals.request_erasure_of_reasons(&operator(), &id, "Wrong.".into()).await.unwrap();
     let erasure = node.approvals.ask(erasure).await.unwrap().approval.id;
     assert!(matches!(node.approvals.approval(&low, &erasure).await, Err(AppError::NotFound(_))));
     node.approvals.decide(&approver(), &erasure, Decided::Yes(None)).await.unwrap();
@@ -83,7 +89,8 @@ async fn a_batch_has_one_text_which_is_in_the_history_of_each_entry_that_was_not
     let node = TestNode::with_rules(3).await;
     let kept = listed(&node, "Orlo").await;
     let struck = listed(&node, "Vek").await;
-    let asked = node.ballots.ask_reviews(&operator(), vec![kept.clone(), struck.clone()]).await.unwrap().asked.unwrap();
+    let asked =
+        node.ballots.request_reviews(&operator(), vec![kept.clone(), struck.clone()]).await.unwrap().asked.unwrap();
     let action = asked.action.clone();
     let asked = node.approvals.with_reasons(asked, given(Tier::Official)).await.unwrap();
     let view = node.approvals.ask(asked).await.unwrap();

@@ -42,9 +42,9 @@ async fn drafts(node: &TestNode, names: &[&str]) -> Vec<RecordId> {
     ids
 }
 
-async fn ask_table(node: &TestNode, ids: &[RecordId]) -> Result<AskedSet, AppError> {
+async fn request_tabling(node: &TestNode, ids: &[RecordId]) -> Result<AskedSet, AppError> {
     let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
-    node.ballots.ask_table_all(&operator(), proposals).await
+    node.ballots.request_tablings(&operator(), proposals).await
 }
 
 async fn store(node: &TestNode, set: AskedSet) -> String {
@@ -52,13 +52,13 @@ async fn store(node: &TestNode, set: AskedSet) -> String {
 }
 
 async fn waiting_tablings(node: &TestNode, ids: &[RecordId]) -> String {
-    store(node, ask_table(node, ids).await.unwrap()).await
+    store(node, request_tabling(node, ids).await.unwrap()).await
 }
 
 /// The ids of the ballots.
 async fn tabled(node: &TestNode, names: &[&str]) -> Vec<String> {
     let ids = drafts(node, names).await;
-    node.approve(ask_table(node, &ids).await.unwrap().asked.unwrap()).await;
+    node.approve(request_tabling(node, &ids).await.unwrap().asked.unwrap()).await;
     ids.iter().map(|id| node.records.ballot_of(*id).unwrap().to_string()).collect()
 }
 
@@ -119,12 +119,12 @@ async fn duplicates_count_once_and_what_cannot_be_tabled_is_left_out() {
     let good = create(&node, &document(NAMES[0])).await;
     let no_case = create(&node, &document(NAMES[1]).replace(r#","involvement":["uses"]"#, "")).await;
     let unknown: Vec<RecordId> = (0..1_001).map(|serial| proposal_id(good.originator(), serial)).collect();
-    let set = ask_table(&node, &[good, no_case, good, unknown[0]]).await.unwrap();
+    let set = request_tabling(&node, &[good, no_case, good, unknown[0]]).await.unwrap();
     assert_eq!(reasons(&set), [Reason::FieldInvalid, Reason::NotFound]);
     assert_eq!((set.left_out[0].name.as_str(), &set.left_out[0].problem), (NAMES[1], &Some(FieldProblem::NoCase)));
     assert_eq!(set.asked.unwrap().action.commands().len(), 1);
-    assert!(ask_table(&node, &unknown[..1_000]).await.unwrap().asked.is_none());
-    assert!(matches!(ask_table(&node, &unknown).await, Err(AppError::Invalid(_))));
+    assert!(request_tabling(&node, &unknown[..1_000]).await.unwrap().asked.is_none());
+    assert!(matches!(request_tabling(&node, &unknown).await, Err(AppError::Invalid(_))));
 }
 
 #[tokio::test]
@@ -173,13 +173,13 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
     higher.marking.caveats.insert(Caveat::Orcon);
     ids.push(create(&node, &serde_json::to_string(&higher).unwrap()).await);
     ids.push(create(&node, &document(NAMES[2]).replace("The case.", "Common grounds: We agree.")).await);
-    let set = ask_table(&node, &ids).await.unwrap();
+    let set = request_tabling(&node, &ids).await.unwrap();
     let shown = items(&node, &store(&node, set).await).await;
     let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(CautionCode::code))).collect();
     assert_eq!(codes, [(2, Some("HIGHER_MARKING")), (3, Some("NO_OWN_REASONS")), (1, None)]);
     assert_eq!(shown[0].draft, Some(("A title".to_owned(), higher.marking, operator())));
 
-    let action = ask_table(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
+    let action = request_tabling(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
     let Action::Set(set) = &action else { panic!("{action:?}") };
     let (items, all) = node.ballots.compared_items(set, &[].into(), &[].into(), &[1].into()).await.unwrap();
     let attention =
@@ -191,11 +191,11 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
 async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
     let (node, author) = (TestNode::new().await, operator());
     let ballots = tabled(&node, &NAMES[..1]).await;
-    node.approve(node.ballots.ask_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap()).await;
+    node.approve(node.ballots.request_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap()).await;
     let entry = node.agreed_list.entries(None, false, 1).await.unwrap().remove(0).entry.id;
     let draft = node.records.create_amendment(&author, document(NAMES[1]).as_bytes(), None, &entry).await.unwrap();
-    let alone = node.ballots.ask_table(&author, draft.id, None, None).await.unwrap();
-    for asked in [alone, ask_table(&node, &[draft.id]).await.unwrap().asked.unwrap()] {
+    let alone = node.ballots.request_tabling(&author, draft.id, None, None).await.unwrap();
+    for asked in [alone, request_tabling(&node, &[draft.id]).await.unwrap().asked.unwrap()] {
         assert!(matches!(asked.action.commands(), [CommandAction::Table { amends: Some(it), .. }] if *it == entry));
     }
 }
@@ -204,7 +204,7 @@ async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
 async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     let (node, author) = (TestNode::new().await, operator());
     let mut ballots = tabled(&node, &NAMES[..3]).await;
-    let motion = node.ballots.ask_motion(&author, br#"{"suspend":{"target":"DE"}}"#, "The reasons.".to_owned());
+    let motion = node.ballots.request_motion(&author, br#"{"suspend":{"target":"DE"}}"#, "The reasons.".to_owned());
     node.approve(motion.await.unwrap()).await;
     ballots.push(node.ballots.ballots(true, None, 1).await.unwrap()[0].ballot.id.to_string());
     ballots.push(ballots[0][..10].to_owned());
@@ -215,14 +215,14 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
 
     let set = node
         .ballots
-        .ask_votes(&author, (ballots.clone(), BallotClass::Listings), Choice::Yes, None, false)
+        .request_votes(&author, (ballots.clone(), BallotClass::Listings), Choice::Yes, None, false)
         .await
         .unwrap();
     assert_eq!(reasons(&set), [Reason::NotAListing]);
     let id = store(&node, set).await;
     assert_eq!(node.approvals.approvals(&author, false, Some(&ballots[1]), "", 10).await.unwrap().0.len(), 1);
     assert!(node.approvals.approvals(&author, false, Some(&ballots[3]), "", 10).await.unwrap().0.is_empty());
-    node.approve(node.ballots.ask_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap()).await;
+    node.approve(node.ballots.request_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap()).await;
     let shown = items(&node, &id).await;
     assert_eq!(shown[0].attention, [CautionCode::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
     // That the other votes decide is said once.
@@ -243,7 +243,7 @@ async fn a_measure_id_is_used_once_in_a_set() {
     let ballots = tabled(&node, &NAMES[..2]).await;
     node.approve(
         node.ballots
-            .ask_votes(&author, (ballots, BallotClass::Listings), Choice::Yes, None, false)
+            .request_votes(&author, (ballots, BallotClass::Listings), Choice::Yes, None, false)
             .await
             .unwrap()
             .asked
@@ -258,7 +258,7 @@ async fn a_measure_id_is_used_once_in_a_set() {
         (entries[entry].entry.id.clone(), serde_json::from_str(&json).unwrap())
     };
     let measures = vec![measure(0, "m-1"), measure(0, "m-1"), measure(1, "m-1"), measure(1, "m-2")];
-    let set = node.ballots.ask_attach_measures(&author, measures).await.unwrap();
+    let set = node.ballots.request_measure_attachments(&author, measures).await.unwrap();
     assert_eq!(reasons(&set), [Reason::MeasureIdUsed]);
     let done = node.approve_with(&store(&node, set).await, SetDecision::default()).await.unwrap();
     assert_eq!(done.set.unwrap().counts, SetCounts { items: 2, done: 2, not_done: 0, struck: 0 });
@@ -351,7 +351,7 @@ async fn a_repeated_request_gets_the_same_set_even_after_it_was_carried_out() {
     let ids = drafts(&node, &NAMES[..2]).await;
     let request = async || {
         let request = RequestId { text: "request-1".to_owned(), digest: Hex32([1; 32]) };
-        let set = ask_table(&node, &ids).await.unwrap();
+        let set = request_tabling(&node, &ids).await.unwrap();
         let (view, left_out) = node.approvals.set_once(&operator().into(), Some(request), set).await.unwrap();
         (view.unwrap().approval.id, left_out)
     };
@@ -371,14 +371,14 @@ async fn whoever_is_not_cleared_for_one_item_learns_nothing_of_the_set() {
         node.stored(secret).await.document.marking().to_string()
     );
     let people = br#"{"default":{"tier":"confidential"}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
 
     let (approvals, query) = (&node.approvals, ItemQuery { size: 10, ..ItemQuery::default() });
     assert!(approvals.approvals(&approver(), false, Some(&open.to_string()), "", 10).await.unwrap().0.is_empty());
     assert!(approvals.undecided(&approver(), comity_system::now()).await.unwrap().is_empty());
     assert!(matches!(approvals.approval_items(&approver(), &id, &query).await, Err(AppError::NotFound("approval"))));
     assert!(matches!(node.approve_with(&id, striking(&[2])).await, Err(AppError::NotFound("approval"))));
-    let left = ask_table(&node, &[secret]).await.unwrap().left_out;
+    let left = request_tabling(&node, &[secret]).await.unwrap().left_out;
     assert_eq!((left[0].reason, left[0].name.as_str()), (Reason::NotFound, ""));
 }
 

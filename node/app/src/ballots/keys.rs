@@ -18,7 +18,7 @@ impl Ballots {
     /// # Errors
     /// It is another kind of command or another member's, or a new key did not sign it.
     #[boxed]
-    pub async fn ask_change_keys(
+    pub async fn request_key_change(
         &self,
         author: &SpiffeId,
         payload_type: String,

@@ -17,7 +17,7 @@ impl Ballots {
     /// # Errors
     /// There is no such entry, it is off the list, or the measure is invalid.
     #[boxed]
-    pub async fn ask_attach_measure(
+    pub async fn request_measure_attachment(
         &self,
         author: &SpiffeId,
         entry: EntryId,
@@ -43,7 +43,7 @@ impl Ballots {
     /// # Errors
     /// There is no such entry, or no such measure of this member is in force on it.
     #[boxed]
-    pub async fn ask_end_measure(
+    pub async fn request_measure_end(
         &self,
         author: &SpiffeId,
         entry: EntryId,
@@ -85,7 +85,7 @@ impl Ballots {
     /// # Errors
     /// There is no such entry, or it is off the list.
     #[boxed]
-    pub async fn ask_review(&self, author: &SpiffeId, entry: EntryId) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_review(&self, author: &SpiffeId, entry: EntryId) -> Result<ApprovalRequest, AppError> {
         let listed = self.known_entry(&entry)?;
         let summary = format!("record that {entry} was reviewed and is kept; it was due {}", listed.review_due);
         let action = CommandAction::Review { entry, command_id: fresh::command_id()? };

@@ -17,7 +17,7 @@ impl Ballots {
     /// # Errors
     /// The motion is invalid, needs a proposal, or cannot be carried out in the current state.
     #[boxed]
-    pub async fn ask_motion(
+    pub async fn request_motion(
         &self,
         author: &SpiffeId,
         motion: &[u8],
@@ -57,7 +57,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, it is decided, or another member tabled it.
     #[boxed]
-    pub async fn ask_withdraw(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_withdrawal(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("withdraw: {}", self.about(&ballot).await?);
         self.asked(author, self.withdrawal_of(&ballot).await?, summary).await

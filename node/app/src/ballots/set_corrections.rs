@@ -19,7 +19,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn ask_withdraw_all(
+    pub async fn request_withdrawals(
         &self,
         author: &SpiffeId,
         ballots: Vec<String>,
@@ -57,7 +57,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn ask_end_measures(
+    pub async fn request_measure_ends(
         &self,
         author: &SpiffeId,
         measures: Vec<(EntryId, MeasureId, PartialDate)>,

@@ -18,8 +18,8 @@ impl Ballots {
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn ask_reviews(&self, author: &SpiffeId, entries: Vec<EntryId>) -> Result<AskedSet, AppError> {
-        self.ask_for_entries(author, entries, |entry, _| {
+    pub async fn request_reviews(&self, author: &SpiffeId, entries: Vec<EntryId>) -> Result<AskedSet, AppError> {
+        self.request_for_entries(author, entries, |entry, _| {
             Ok(CommandAction::Review { entry, command_id: fresh::command_id()? })
         })
         .await
@@ -30,7 +30,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many, the ground annuls, or the statement is invalid.
     #[boxed]
-    pub async fn ask_delistings(
+    pub async fn request_delistings(
         &self,
         author: &SpiffeId,
         entries: Vec<EntryId>,
@@ -42,7 +42,7 @@ impl Ballots {
             return Err(Violations::one("ground", problem).into());
         }
         Statement::from_json(&canonical::to_vec(&Statement { statement: statement.clone() }))?;
-        self.ask_for_entries(author, entries, |entry, before| {
+        self.request_for_entries(author, entries, |entry, before| {
             let motion = Motion::Delist { entry, ground };
             self.consensus.read(|list| list.has_room_for_ballot(self.members.member(), before))?;
             let (statement, command_id, salt) = (statement.clone(), fresh::command_id()?, fresh::salt()?);
@@ -52,7 +52,7 @@ impl Ballots {
     }
 
     /// `item` gets each listed entry, and the number of items before it.
-    async fn ask_for_entries(
+    async fn request_for_entries(
         &self,
         author: &SpiffeId,
         entries: Vec<EntryId>,
@@ -74,7 +74,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many, or the reason is invalid.
     #[boxed]
-    pub async fn ask_objections(
+    pub async fn request_objections(
         &self,
         author: &SpiffeId,
         ballots: Vec<String>,

@@ -50,7 +50,11 @@ impl Ballots {
     ///
     /// # Errors
     /// They are none, too many, too large, or not of one kind.
-    pub(crate) fn ask_set(&self, author: &SpiffeId, items: Vec<CommandAction>) -> Result<ApprovalRequest, AppError> {
+    pub(crate) fn request_batch(
+        &self,
+        author: &SpiffeId,
+        items: Vec<CommandAction>,
+    ) -> Result<ApprovalRequest, AppError> {
         let entry_texts: BTreeMap<_, _> = self.consensus.read(|list| {
             let entries = items.iter().filter_map(|item| entry_of(list, item));
             entries.map(|entry| (entry.id.clone(), entry.public_part)).collect()
@@ -89,7 +93,7 @@ impl Ballots {
         items: Vec<CommandAction>,
         left_out: Vec<LeftOut>,
     ) -> Result<AskedSet, AppError> {
-        let asked = if items.is_empty() { None } else { Some(self.ask_set(author, items)?) };
+        let asked = if items.is_empty() { None } else { Some(self.request_batch(author, items)?) };
         Ok(AskedSet { asked, left_out })
     }
 
@@ -106,7 +110,7 @@ impl Ballots {
                 None => kept.push(item.action),
             }
         }
-        set.asked = if kept.is_empty() { None } else { Some(self.ask_set(author, kept)?) };
+        set.asked = if kept.is_empty() { None } else { Some(self.request_batch(author, kept)?) };
         Ok(())
     }
 
@@ -121,7 +125,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn ask_table_all(
+    pub async fn request_tablings(
         &self,
         author: &SpiffeId,
         proposals: Vec<ProposalToTable>,
@@ -192,7 +196,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many, or the reason is invalid.
     #[boxed]
-    pub async fn ask_votes(
+    pub async fn request_votes(
         &self,
         author: &SpiffeId,
         (ballots, class): (Vec<String>, BallotClass),
@@ -241,7 +245,7 @@ impl Ballots {
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn ask_attach_measures(
+    pub async fn request_measure_attachments(
         &self,
         author: &SpiffeId,
         measures: Vec<(EntryId, Measure)>,

@@ -87,7 +87,12 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, it is not decided by silence, or this member has already used its hold.
     #[boxed]
-    pub async fn ask_hold(&self, author: &SpiffeId, ballot: &str, reason: String) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_hold(
+        &self,
+        author: &SpiffeId,
+        ballot: &str,
+        reason: String,
+    ) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("place a hold: {}", self.about(&ballot).await?);
         let action = CommandAction::Hold { ballot: ballot.id, reason, command_id: fresh::command_id()? };
@@ -99,7 +104,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot or hold, or this member cannot extend it.
     #[boxed]
-    pub async fn ask_extend_hold(
+    pub async fn request_hold_extension(
         &self,
         author: &SpiffeId,
         ballot: &str,
@@ -116,7 +121,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, or this member has no active hold.
     #[boxed]
-    pub async fn ask_lift_hold(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_hold_lifting(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
         let ballot = self.ballot(ballot)?;
         let summary = format!("lift the hold: {}", self.about(&ballot).await?);
         let action = CommandAction::LiftHold { ballot: ballot.id, command_id: fresh::command_id()? };
@@ -128,7 +133,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, or it is not decided by silence.
     #[boxed]
-    pub async fn ask_object(
+    pub async fn request_objection(
         &self,
         author: &SpiffeId,
         ballot: &str,

@@ -24,7 +24,7 @@ impl Ballots {
     /// It is not a proposal, makes no chemical-weapons case, is tabled or withdrawn, or has changed; or the entry is
     /// not on the list, has an open ballot, or was amended after the draft was made.
     #[boxed]
-    pub async fn ask_table(
+    pub async fn request_tabling(
         &self,
         author: &SpiffeId,
         id: RecordId,

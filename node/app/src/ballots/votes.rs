@@ -17,7 +17,7 @@ impl Ballots {
     /// # Errors
     /// There is no such ballot, it is closed, or `correct` does not match whether this member has voted.
     #[boxed]
-    pub async fn ask_vote(
+    pub async fn request_vote(
         &self,
         author: &SpiffeId,
         ballot: &str,

@@ -82,7 +82,11 @@ impl Confirmation {
     /// # Errors
     /// Nothing is known to be lost.
     #[boxed]
-    pub async fn ask_declare_loss(&self, author: &SpiffeId, reason: String) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_loss_declaration(
+        &self,
+        author: &SpiffeId,
+        reason: String,
+    ) -> Result<ApprovalRequest, AppError> {
         check_reason(&reason)?;
         if matches!(self.serving_state(), ServingState::Behind { .. }) {
             // A node that is behind by its own account may not have compared the last answers yet.

@@ -95,7 +95,7 @@ impl Dossiers {
     /// # Errors
     /// The entry is unknown, annulled or merged, a text is invalid, or a named record does not belong to the dossier.
     #[boxed]
-    pub async fn ask_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<ApprovalRequest, AppError> {
+    pub async fn request_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<ApprovalRequest, AppError> {
         self.ensure_dossier_is_possible(&new.entry)?;
         let mut related = self.records.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
         let mut rows = self.candidates(author, &new, &related).await?;

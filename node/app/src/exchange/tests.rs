@@ -17,14 +17,15 @@ use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
 
 async fn allow(node: &TestNode, party: &str, actions: &[&str]) {
-    let asked = node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap();
+    let asked =
+        node.policies.request_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap();
     node.approve(asked).await;
 }
 
 /// A new proposal that is shared with DE and CA.
 async fn shared(node: &TestNode) -> RecordId {
     let (id, parties) = (node.draft().await.id, vec![member("DE"), member("CA")]);
-    node.approve(node.records.ask_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
+    node.approve(node.records.request_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
     id
 }
 
@@ -56,7 +57,7 @@ async fn a_page_has_only_shared_records_and_only_the_views_that_the_policy_allow
 #[tokio::test]
 async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_asked_to_recall() {
     let (node, author, parties) = (TestNode::with_rules(3).await, operator(), vec![member("DE"), member("CA")]);
-    let share = async |id, parties| node.records.ask_share(&author, vec![(id, None)], parties, None).await.unwrap();
+    let share = async |id, parties| node.records.request_share(&author, vec![(id, None)], parties, None).await.unwrap();
     allow(&node, "DE", &["discover"]).await;
     let proposal = shared(&node).await;
     let marking = json!({"tier": "confidential", "releasable_to": parties});
@@ -90,7 +91,7 @@ async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_as
         Vec::from_iter(tasks.into_iter().map(|task| task.about))
     };
     assert_eq!(to_recall().await, [evidence.to_string(), proposal.to_string()]);
-    node.approve(node.recalls.ask_recall(&author, proposal, "Another man.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_recall(&author, proposal, "Another man.".into()).await.unwrap()).await;
     assert_eq!(to_recall().await, [evidence.to_string()]);
 
     let again = node.approvals.ask(share(evidence, vec![member("CA")]).await).await.unwrap();
@@ -105,7 +106,8 @@ async fn an_annulment_also_pauses_an_amendment_that_was_only_drafted() {
     allow(&node, "DE", &["discover"]).await;
     let entry = table(&node, node.draft().await.id, None).await;
     let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
-    let share = async |party| node.records.ask_share(&operator(), vec![(draft, None)], vec![member(party)], None).await;
+    let share =
+        async |party| node.records.request_share(&operator(), vec![(draft, None)], vec![member(party)], None).await;
     node.approve(share("DE").await.unwrap()).await;
     assert_eq!(first_page(&node, "DE").await, [(1, draft, vec![ViewName::Discover])]);
     delist(&node, &entry, "mistaken_identity").await;
@@ -129,7 +131,7 @@ async fn the_evidence_for_a_drafted_amendment_stays_paused_when_that_is_erased()
     let marking = json!({"tier": "confidential", "releasable_to": ["DE"]});
     let tape = json!({"title": "Tape", "marking": marking, "material": "audio", "links": [draft]}).to_string();
     let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
-    node.approve(node.records.ask_share(&operator(), vec![(tape, None)], vec![member("DE")], None).await.unwrap())
+    node.approve(node.records.request_share(&operator(), vec![(tape, None)], vec![member("DE")], None).await.unwrap())
         .await;
     assert_eq!(first_page(&node, "DE").await, [(1, tape, vec![ViewName::Discover])]);
     delist(&node, &entry, "mistaken_identity").await;
@@ -184,7 +186,7 @@ async fn a_policy_for_opinions_decides_a_refusal_to_delist() {
     for (operator_in_cedar, is_allowed) in [("==", true), ("!=", false)] {
         let text =
             format!(r#"permit(principal, action, resource) when {{ resource.kind {operator_in_cedar} "opinion" }};"#);
-        node.approve(node.policies.ask_policy(&policy_officer(), de, text, None).await.unwrap()).await;
+        node.approve(node.policies.request_policy(&policy_officer(), de, text, None).await.unwrap()).await;
         let preview = node.records.preview_share(&operator(), vec![(id, None)], vec![de], None).await.unwrap().reached;
         assert_eq!(preview[0].sees.is_some(), is_allowed);
     }

@@ -31,7 +31,7 @@ async fn a_name_is_found_after_an_amendment_has_removed_it_and_after_a_delisting
 
     table(&node, node.draft().await.id, Some(entry.clone())).await;
     let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "Says Anna Orlo.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "Says Anna Orlo.".into()).await.unwrap()).await;
     assert_eq!(
         found(&node, &who, "Anna Orlo").await,
         [&records[..], &["entry earlier_version statement", "approval request"]].concat()
@@ -43,7 +43,7 @@ async fn a_name_is_found_after_an_amendment_has_removed_it_and_after_a_delisting
 async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_downgrade() {
     let (node, senior) = (TestNode::new().await, person("operator", "senior"));
     let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let tape = |title, tier| json!({ "title": title, "marking": { "tier": tier }, "material": "audio" }).to_string();
     let (secret, lower) = (tape("Anna Orlo speaks", "secret"), tape("A tape", "restricted"));
     let row = node.records.create_record(&senior, RecordKind::Evidence, secret.as_bytes(), None).await.unwrap();
@@ -77,7 +77,7 @@ async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_it
     assert!(has_file("Ada Doe").await && !has_file("Anna Orlo").await);
 
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
     assert!(has_file("Ada Doe").await);
     let remains = node.approvals.preview_erasure(&who, id).await.unwrap().remains;
     assert!(remains.contains(&Remainder::Record { record: file.id }), "{remains:?}");
@@ -92,7 +92,7 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
     let note = json!({ "title": "A note", "marking": { "tier": "official" }, "material": "audio",
         "description": format!("The doctor of {}.", entry.to_string().to_lowercase()) });
     let note = node.records.create_record(&who, RecordKind::Evidence, note.to_string().as_bytes(), None).await.unwrap();
-    let review = node.ballots.ask_review(&who, entry.clone()).await.unwrap();
+    let review = node.ballots.request_review(&who, entry.clone()).await.unwrap();
     let review = node.approvals.ask(review).await.unwrap().approval.id;
     let ids: Vec<String> = search(&node, &who, "Ada Doe").await.found.into_iter().map(|it| it.id).collect();
     assert!(ids.contains(&note.id.to_string()), "{ids:?}");
@@ -105,7 +105,7 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
     };
     assert_eq!(remaining().await, 0, "the name of the listed entry still finds them");
     let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "Died.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "Died.".into()).await.unwrap()).await;
     assert_eq!(remaining().await, 2);
     let together = node.approvals.preview_erasures(&who, &[id, note.id].into()).await.unwrap().remains;
     assert!(together.contains(&remainders[1]), "{together:?}");
@@ -118,11 +118,14 @@ async fn a_closed_copy_and_an_approval_are_found_only_within_the_clearance_and_w
     let people = json!({
         "default": { "tier": "confidential" }, "people": { "desk-1": { "tier": "official" } },
     });
-    node.approve(node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap()).await;
+    node.approve(
+        node.policies.request_table_of_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap(),
+    )
+    .await;
     let before = search(&node, &operator(), "Anna Orlo").await.searched;
     let copy = proposal_id(member("DE"), 1);
     node.receive(copy, Some(&proposal("ORLO, Anna").replace("CA", "FR").replace("DE", "CA"))).await;
-    node.approve(node.recalls.ask_hold_copy(&senior, copy, Some("Anna Orlo sues.".into())).await.unwrap()).await;
+    node.approve(node.recalls.request_retention(&senior, copy, Some("Anna Orlo sues.".into())).await.unwrap()).await;
     let marking = json!({ "tier": "confidential" });
     let file = json!({ "title": "A bank file", "marking": marking, "material": "audio", "links": [copy] });
     node.records.create_record(&senior, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
@@ -151,7 +154,7 @@ async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_e
     let stays = table(&node, first, None).await;
     let goes = table(&node, second, None).await;
     let motion = json!({ "merge": { "entry": goes, "into": stays } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap()).await;
     let renamed = proposal("An amendment").replace("DOE, Ada", "VERIK, Tolan");
     let drafted = node.records.create_amendment(&who, renamed.as_bytes(), None, &stays).await.unwrap().id;
     let file = json!({ "title": "A file", "marking": { "tier": "official" }, "material": "audio", "links": [drafted] });
@@ -164,7 +167,7 @@ async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_e
     }
 
     let motion = json!({ "delist": { "entry": stays, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
     let remains = node.approvals.preview_erasure(&who, first).await.unwrap().remains;
     for record in [second, drafted, file.id] {
         assert!(remains.contains(&Remainder::Record { record }), "{record}: {remains:?}");

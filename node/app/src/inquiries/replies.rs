@@ -28,7 +28,7 @@ impl Inquiries {
     /// There is no such request, it has changed, a record would not reach the asker, or a decline would follow another
     /// reply.
     #[boxed]
-    pub async fn ask_reply(
+    pub async fn request_reply(
         &self,
         author: &SpiffeId,
         (about, expected): (RecordId, Option<VersionId>),

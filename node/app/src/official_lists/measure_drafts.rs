@@ -60,7 +60,7 @@ impl OfficialLists {
             ids.insert(measure.id.clone());
             let approval = match together {
                 Some(_) => None,
-                None => Some(Box::new(self.ask_for_one(author, &item, &entry, &measure).await?)),
+                None => Some(Box::new(self.request_for_one(author, &item, &entry, &measure).await?)),
             };
             items.push(item);
             let what =
@@ -72,21 +72,21 @@ impl OfficialLists {
             _ if together.is_none() => None,
             [] => None,
             [item @ CommandAction::AttachMeasure { entry, measure, .. }] => {
-                Some(self.ask_for_one(author, item, entry, measure).await?)
+                Some(self.request_for_one(author, item, entry, measure).await?)
             }
-            _ => Some(self.approvals.ask_by(author, self.ballots.ask_set(author, items)?).await?),
+            _ => Some(self.approvals.ask_by(author, self.ballots.request_batch(author, items)?).await?),
         };
         Ok(())
     }
 
-    async fn ask_for_one(
+    async fn request_for_one(
         &self,
         author: &Author,
         item: &CommandAction,
         entry: &EntryId,
         measure: &Measure,
     ) -> Result<ApprovalView, AppError> {
-        let asked = self.ballots.ask_attach_measure(author, entry.clone(), measure.clone()).await?;
+        let asked = self.ballots.request_measure_attachment(author, entry.clone(), measure.clone()).await?;
         // A note is kept under the id of this command.
         self.approvals.ask_by(author, ApprovalRequest { action: Action::Command(item.clone()), ..asked }).await
     }

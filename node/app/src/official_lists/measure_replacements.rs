@@ -170,7 +170,8 @@ impl OfficialLists {
         }
         self.records.add_notes(author, typed).await?;
         let ends = self.ends_of(author, replaced).await?;
-        (done.approval, done.ending) = (self.ask_if_any(author, attached).await?, self.ask_if_any(author, ends).await?);
+        (done.approval, done.ending) =
+            (self.request_if_any(author, attached).await?, self.request_if_any(author, ends).await?);
         Ok(done)
     }
 
@@ -205,10 +206,14 @@ impl OfficialLists {
         Ok(ends)
     }
 
-    async fn ask_if_any(&self, author: &Author, items: Vec<CommandAction>) -> Result<Option<ApprovalView>, AppError> {
+    async fn request_if_any(
+        &self,
+        author: &Author,
+        items: Vec<CommandAction>,
+    ) -> Result<Option<ApprovalView>, AppError> {
         if items.is_empty() {
             return Ok(None);
         }
-        self.approvals.ask_by(author, self.ballots.ask_set(author, items)?).await.map(Some)
+        self.approvals.ask_by(author, self.ballots.request_batch(author, items)?).await.map(Some)
     }
 }

@@ -196,7 +196,7 @@ async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared
     let node = node_with_a_gap().await;
     let trainee = person("operator", "trainee");
     let people = br#"{"default": {"tier": "secret"}, "people": {"trainee": {"tier": "restricted"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let draft = async |author: &comity_core::SpiffeId, tier| {
         let drafting = Drafting::Singly(Marking::originator_only(tier));
         let done = node.official_lists.draft_gaps(&author.clone().into(), &missing_entries(), &drafting).await.unwrap();

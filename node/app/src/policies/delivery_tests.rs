@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::Decided;
 use crate::approvals::view::ApprovalView;
-use crate::recalls::take_back_tests::{COPY, Partner, ask_policy, decide_on_germany, node, share, shared, tasks};
+use crate::recalls::take_back_tests::{COPY, Partner, decide_on_germany, node, request_policy, share, shared, tasks};
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer};
 
 const TASK: &str = "decide_paused_share";
@@ -42,7 +42,7 @@ async fn ask_embargo(node: &TestNode, approver: &SpiffeId) -> ApprovalView {
     let text = format!(
         r#"{all} @id("embargo") @until("{END}") forbid(principal, action == Action::"read_sources", resource);"#
     );
-    let asked = node.policies.ask_policy(&policy_officer(), member("DE"), text, None).await.unwrap();
+    let asked = node.policies.request_policy(&policy_officer(), member("DE"), text, None).await.unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     node.approvals.approval(approver, &id).await.unwrap()
 }
@@ -98,7 +98,7 @@ async fn a_suspended_party_loses_what_it_holds_only_on_its_readmission() {
     let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &narrower).await.unwrap().unwrap();
     assert_eq!(simulation.lost, 0);
     assert_eq!(simulation.cautions.into_cautions(), [later(None, 0, 1)]);
-    let view = node.approvals.ask(ask_policy(&node, "DE", &["discover"]).await).await.unwrap();
+    let view = node.approvals.ask(request_policy(&node, "DE", &["discover"]).await).await.unwrap();
     assert_eq!(view.warnings.cautions, [later(None, 0, 1)]);
 }
 
@@ -106,7 +106,7 @@ async fn a_suspended_party_loses_what_it_holds_only_on_its_readmission() {
 async fn the_approver_of_a_share_sees_what_a_readmission_would_release() {
     let node = node().await;
     let record = node.draft().await.id;
-    let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
+    let asked = node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     decide_on_germany(&node, "suspend").await;
 
@@ -138,7 +138,7 @@ async fn a_gain_at_the_end_of_a_rule_pauses_the_share_if_its_condition_is_hidden
     assert_eq!(explained.missing[0], Obstacle::UnseenCondition { party });
     assert_eq!(tasks(&node, &operator(), TASK).await, [], "the pause keeps nothing back yet");
 
-    node.approve(ask_policy(&node, "DE", &["discover", "read", "read_sources"]).await).await;
+    node.approve(request_policy(&node, "DE", &["discover", "read", "read_sources"]).await).await;
     let task = TaskKind::DecidePausedShare { record, parties: vec![party], cause: NoAccess::UnseenCondition };
     assert_eq!(tasks(&node, &operator(), TASK).await, [task]);
 }
@@ -151,7 +151,7 @@ async fn every_approval_that_gives_says_what_leaves_when_a_rule_ends() {
     node.approvals.decide(&approver(), &embargo, Decided::Yes(None)).await.unwrap();
     let author = operator();
     let share_until =
-        async |until| node.records.ask_share(&author, vec![(record, None)], vec![member("DE")], until).await;
+        async |until| node.records.request_share(&author, vec![(record, None)], vec![member("DE")], until).await;
     let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A", "to": "B", "hash_checked": false}).to_string();
     let handover = node.records.add_custody_event(&author, record, event.as_bytes()).await.unwrap().unwrap();
     for (asked, is_told) in [
@@ -174,7 +174,7 @@ async fn an_explanation_gives_an_end_only_where_the_answer_changes() {
         @id("other") @until("2089-01-01T00:00:00Z") permit(principal, action, resource) when {{ resource.kind == "incident" }};"#,
         policy("DE", &["discover", "read", "read_sources"])
     );
-    node.approve(node.policies.ask_policy(&policy_officer(), party, text, None).await.unwrap()).await;
+    node.approve(node.policies.request_policy(&policy_officer(), party, text, None).await.unwrap()).await;
     let ends = async || {
         let explained = node.policies.explain_release(&policy_officer(), record, party).await.unwrap();
         Vec::from_iter(explained.actions.iter().map(|state| state.decision.until))
@@ -182,6 +182,7 @@ async fn an_explanation_gives_an_end_only_where_the_answer_changes() {
     assert_eq!(ends().await, [None, None, END.parse().ok()]);
 
     let until = "2095-01-01T00:00:00Z".parse().ok();
-    node.approve(node.records.ask_share(&operator(), vec![(record, None)], vec![party], until).await.unwrap()).await;
+    node.approve(node.records.request_share(&operator(), vec![(record, None)], vec![party], until).await.unwrap())
+        .await;
     assert_eq!(ends().await, [until, until, None]);
 }

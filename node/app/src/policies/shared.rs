@@ -25,7 +25,7 @@ impl Policies {
     /// # Errors
     /// A group is unknown or empty, a party is not a partner, or the text is invalid for one of them.
     #[boxed]
-    pub async fn ask_policies(
+    pub async fn request_policies(
         &self,
         author: &SpiffeId,
         named: &[PartyOrGroup],
@@ -54,10 +54,10 @@ impl Policies {
         Ok(asked(author, SharedPolicy { is_extension: true, ..shared }))
     }
 
-    /// What [`Self::ask_policies`] would replace and change, and what of that does not come at once. Changes nothing.
+    /// What [`Self::request_policies`] would replace and change, and what of that does not come at once. Changes nothing.
     ///
     /// # Errors
-    /// As [`Self::ask_policies`].
+    /// As [`Self::request_policies`].
     #[boxed]
     pub async fn preview_policies(
         &self,

@@ -20,11 +20,11 @@ fn eu() -> GroupName {
 
 async fn ask(node: &TestNode, parties: &str, text: &str) -> Result<ApprovalRequest, AppError> {
     let named: Vec<PartyOrGroup> = parties.split(',').map(|word| word.parse().unwrap()).collect();
-    node.policies.ask_policies(&policy_officer(), &named, text.to_owned()).await
+    node.policies.request_policies(&policy_officer(), &named, text.to_owned()).await
 }
 
 async fn apply_alone(node: &TestNode, party: &str, actions: &[&str]) {
-    let asked = node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await;
+    let asked = node.policies.request_policy(&policy_officer(), member(party), policy(party, actions), None).await;
     node.approve(asked.unwrap()).await;
 }
 
@@ -49,7 +49,7 @@ async fn one_approval_replaces_each_policy_and_names_what_each_partner_gains_or_
     let node = TestNode::new().await;
     apply_alone(&node, "DE", &["discover", "read"]).await;
     let (record, both) = (node.draft().await.id, vec![member("CA"), member("DE")]);
-    node.approve(node.records.ask_share(&operator(), vec![(record, None)], both, None).await.unwrap()).await;
+    node.approve(node.records.request_share(&operator(), vec![(record, None)], both, None).await.unwrap()).await;
     node.exchange.next_page(member("DE"), 0).await.unwrap();
     let asked = ask(&node, "DE,CA,DE", DISCOVER).await.unwrap();
     assert_eq!(asked.summary, "apply one policy for 2 partners: CA, DE");

@@ -9,7 +9,7 @@ use crate::test_node::{TestNode, approver, operator, person, policy, policy_offi
 async fn a_policy_is_in_force_and_in_its_file_only_after_its_approval() {
     let (node, de) = (TestNode::new().await, member("DE"));
     let (text, file) = (policy("DE", &["discover"]), node.folder.path().join("policies/DE.cedar"));
-    let asked = node.policies.ask_policy(&policy_officer(), de, text.clone(), None).await.unwrap();
+    let asked = node.policies.request_policy(&policy_officer(), de, text.clone(), None).await.unwrap();
     assert!(matches!(node.policies.policy(de).await, Err(AppError::NotFound("policy"))));
     assert!(!file.exists());
     node.approve(asked).await;
@@ -21,7 +21,7 @@ async fn a_policy_is_in_force_and_in_its_file_only_after_its_approval() {
 async fn a_policy_must_be_valid_and_for_a_partner() {
     let node = TestNode::new().await;
     for (party, text, field) in [("DE", "permit(".to_owned(), "text"), ("JP", policy("JP", &["discover"]), "party")] {
-        let refused = node.policies.ask_policy(&policy_officer(), member(party), text, None).await.unwrap_err();
+        let refused = node.policies.request_policy(&policy_officer(), member(party), text, None).await.unwrap_err();
         assert!(refused.to_string().starts_with(&format!("{field}: ")), "{refused}");
     }
 }
@@ -31,7 +31,7 @@ async fn approved_clearances_decide_who_sees_a_record() {
     let node = TestNode::new().await;
     let id = node.draft().await.id;
     let people = br#"{"default":{"tier":"official"},"people":{"desk-7":{"tier":"secret"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     node.records.record(&person("operator", "desk-7"), id).await.unwrap();
     let hidden = node.records.record(&operator(), id).await;
     assert!(matches!(hidden, Err(AppError::NotFound("proposal"))), "{hidden:?}");
@@ -42,7 +42,8 @@ async fn every_wrong_file_is_named_and_a_missing_one_is_written_all_the_same() {
     let node = TestNode::new().await;
     let file = |name: &str| node.folder.path().join("policies").join(name);
     for party in ["DE", "CA"] {
-        let asked = node.policies.ask_policy(&policy_officer(), member(party), policy(party, &["read"]), None).await;
+        let asked =
+            node.policies.request_policy(&policy_officer(), member(party), policy(party, &["read"]), None).await;
         node.approve(asked.unwrap()).await;
     }
     std::fs::write(file("notes.txt"), "not a policy").unwrap();
@@ -64,10 +65,10 @@ async fn a_change_of_an_older_version_is_refused_when_it_is_asked_for_and_when_i
     let ask = async |is_people: bool, is_first: bool, replaces: u64| {
         if is_people {
             let people = format!(r#"{{"default":{{"tier":"{}"}}}}"#, if is_first { "official" } else { "secret" });
-            return node.policies.ask_people(&officer, people.as_bytes(), Some(replaces)).await;
+            return node.policies.request_table_of_people(&officer, people.as_bytes(), Some(replaces)).await;
         }
         let text = policy("DE", if is_first { &["discover"] } else { &["read"] });
-        node.policies.ask_policy(&officer, member("DE"), text, Some(replaces)).await
+        node.policies.request_policy(&officer, member("DE"), text, Some(replaces)).await
     };
     for is_people in [false, true] {
         let late = node.approvals.ask(ask(is_people, false, 0).await.unwrap()).await.unwrap();

@@ -109,7 +109,7 @@ impl Recalls {
     /// # Errors
     /// There is none, the reason is missing or names its subject, or it has an obstacle.
     #[boxed]
-    pub async fn ask_erasure(
+    pub async fn request_erasure(
         &self,
         author: &SpiffeId,
         record: RecordId,

@@ -22,7 +22,7 @@ impl Recalls {
     /// # Errors
     /// There is no such copy, or the reason is invalid.
     #[boxed]
-    pub async fn ask_hold_copy(
+    pub async fn request_retention(
         &self,
         author: &SpiffeId,
         record: RecordId,
@@ -131,7 +131,7 @@ impl Recalls {
     /// # Errors
     /// There is no such recall, or the reason is invalid.
     #[boxed]
-    pub async fn ask_cannot_comply(
+    pub async fn request_cannot_comply_answer(
         &self,
         author: &SpiffeId,
         recall: RecordId,

@@ -130,7 +130,7 @@ impl Recalls {
     /// # Errors
     /// There is none, this person is not cleared for it, or the reason is invalid.
     #[boxed]
-    pub async fn ask_recall_lost(
+    pub async fn request_recall_of_lost(
         &self,
         author: &SpiffeId,
         record: Option<RecordId>,

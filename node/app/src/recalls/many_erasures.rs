@@ -48,7 +48,7 @@ impl Recalls {
     /// # Errors
     /// As the preview, or the reason is missing or names a subject, or a record has an obstacle that no recall ends.
     #[boxed]
-    pub async fn ask_erasures(
+    pub async fn request_erasures(
         &self,
         author: &SpiffeId,
         records: &BTreeSet<RecordId>,

@@ -13,7 +13,7 @@ use crate::test_node::{TestNode, approver, operator, proposal};
 const REASON: &str = "File 27/3.";
 
 async fn ask(node: &TestNode, records: &[RecordId]) -> Result<String, AppError> {
-    let asked = node.recalls.ask_erasures(&operator(), &records.iter().copied().collect(), REASON.into()).await?;
+    let asked = node.recalls.request_erasures(&operator(), &records.iter().copied().collect(), REASON.into()).await?;
     Ok(node.approvals.ask(asked).await?.approval.id)
 }
 
@@ -83,7 +83,7 @@ async fn another_obstacle_refuses_the_request_but_being_part_of_a_chosen_record_
     let purpose = Some("an inquiry".to_owned());
     let decision = GrantDecision::Granted;
     let grant = NewGrant { about: record, to: Some(member("DE")), purpose, intended_use: None, until: None, decision };
-    node.approve(node.onward.ask_grant(&operator(), grant).await.unwrap()).await;
+    node.approve(node.onward.request_grant(&operator(), grant).await.unwrap()).await;
     let grant = node.stored(record).await.shares[&member("DE")].onward.as_ref().unwrap().grant;
     let other = node.draft().await.id;
 
@@ -100,7 +100,7 @@ async fn another_obstacle_refuses_the_request_but_being_part_of_a_chosen_record_
 async fn a_chosen_recall_goes_with_its_record_and_leaves_no_task() {
     let node = node().await;
     let record = with_germany(&node).await;
-    node.approve(node.recalls.ask_recall(&operator(), record, "A namesake.".into()).await.unwrap()).await;
+    node.approve(node.recalls.request_recall(&operator(), record, "A namesake.".into()).await.unwrap()).await;
     let recall = node.store.recalls().get(record).await.unwrap().unwrap().recall;
     let draft = node.draft().await.id;
     let id = ask(&node, &[record, recall, draft]).await.unwrap();

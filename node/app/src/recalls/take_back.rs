@@ -29,7 +29,7 @@ impl Recalls {
     /// # Errors
     /// The party is not in the roster, a chosen record is missing or is not with the party, or there is none at all.
     #[boxed]
-    pub async fn ask_take_back(
+    pub async fn request_taking_back(
         &self,
         author: &SpiffeId,
         party: MemberId,

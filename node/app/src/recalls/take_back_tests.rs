@@ -34,20 +34,21 @@ pub(crate) const RETRACTION: bool = false;
 pub(crate) async fn node() -> TestNode {
     let node = TestNode::new().await;
     let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
-    node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people.as_bytes(), None).await.unwrap())
+        .await;
     for party in ["DE", "CA"] {
-        node.approve(ask_policy(&node, party, &["discover", "read"]).await).await;
+        node.approve(request_policy(&node, party, &["discover", "read"]).await).await;
     }
     node
 }
 
-pub(crate) async fn ask_policy(node: &TestNode, party: &str, actions: &[&str]) -> ApprovalRequest {
-    node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap()
+pub(crate) async fn request_policy(node: &TestNode, party: &str, actions: &[&str]) -> ApprovalRequest {
+    node.policies.request_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap()
 }
 
 pub(crate) async fn share(node: &TestNode, id: RecordId) {
     let parties = vec![member("DE"), member("CA")];
-    node.approve(node.records.ask_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
+    node.approve(node.records.request_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
 }
 
 /// A new proposal that is shared with DE and CA.
@@ -102,11 +103,13 @@ impl<'a> Partner<'a> {
 
 pub(crate) async fn decide_on_germany(node: &TestNode, verb: &str) {
     let motion = json!({verb: {"target": "DE"}}).to_string();
-    adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+    adopt(node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
 }
 
-pub(crate) async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<ApprovalRequest, AppError> {
-    node.recalls.ask_take_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect())).await
+pub(crate) async fn request_taking_back(node: &TestNode, records: &[RecordId]) -> Result<ApprovalRequest, AppError> {
+    node.recalls
+        .request_taking_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect()))
+        .await
 }
 
 pub(crate) async fn tasks(node: &TestNode, person: &SpiffeId, kind: &str) -> Vec<TaskKind> {
@@ -126,17 +129,17 @@ async fn a_record_is_held_from_its_sending_until_its_retraction_is_acknowledged(
     canada.fetch().await;
     assert_eq!(germany.holds(&operator()).await, [(id, Acknowledged)]);
 
-    node.approve(ask_take_back(&node, &[id]).await.unwrap()).await;
+    node.approve(request_taking_back(&node, &[id]).await.unwrap()).await;
     assert_eq!(germany.holds(&operator()).await, [(id, Retracting)]);
     assert_eq!(germany.fetch().await, [(id, RETRACTION)].into());
     assert_eq!(germany.holds(&operator()).await, []);
     assert_eq!(canada.fetch().await, [].into());
-    assert!(matches!(ask_take_back(&node, &[id]).await, Err(AppError::Precondition { .. })));
+    assert!(matches!(request_taking_back(&node, &[id]).await, Err(AppError::Precondition { .. })));
 
     share(&node, id).await;
     assert_eq!(germany.fetch().await, [(id, COPY)].into());
     let nothing = policy("CA", &["discover"]).replace("permit", "forbid");
-    node.approve(node.policies.ask_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
+    node.approve(node.policies.request_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
     assert_eq!(canada.holds(&operator()).await, [(id, Retracting)], "before the retraction has a number");
 }
 
@@ -156,14 +159,14 @@ async fn a_suspended_party_is_told_only_what_people_took_back() {
 
     decide_on_germany(&node, "suspend").await;
     node.edit(edited, &proposal("Another title")).await;
-    node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
+    node.approve(request_policy(&node, "DE", &["discover"]).await).await;
     assert_eq!(germany.fetch().await, [(underway, RETRACTION)].into());
     let Origin::Own(facts) = node.records.record(&operator(), kept).await.unwrap().origin else { panic!() };
     assert_eq!(facts.blind, [(member("DE"), NoAccess::Suspended)].into());
     assert_eq!(Vec::from_iter(facts.holders.iter().map(|it| (it.party, it.state))), [(member("DE"), Acknowledged)]);
 
     node.records.withdraw_record(&operator(), withdrawn, None).await.unwrap();
-    node.approve(ask_take_back(&node, &[taken]).await.unwrap()).await;
+    node.approve(request_taking_back(&node, &[taken]).await.unwrap()).await;
     assert_eq!(germany.fetch().await, [(withdrawn, RETRACTION), (taken, RETRACTION)].into());
     let held = BTreeSet::from_iter(germany.holds(&operator()).await.into_iter().map(|it| it.0));
     assert_eq!(held, [kept, edited].into());
@@ -181,7 +184,7 @@ async fn all_is_fixed_at_the_request_and_covers_what_both_people_are_cleared_for
         shared(&node, "confidential").await;
         germany.fetch().await;
         assert_eq!(germany.holds(&person("operator", "low")).await, [(open, Acknowledged)]);
-        let asked = node.recalls.ask_take_back(&author, member("DE"), Chosen::All).await.unwrap();
+        let asked = node.recalls.request_taking_back(&author, member("DE"), Chosen::All).await.unwrap();
         let id = node.approvals.ask(asked).await.unwrap().approval.id;
         let later = shared(&node, "restricted").await;
         let decided = crate::approvals::view::Decided::Yes(None);
@@ -210,7 +213,7 @@ async fn a_suspension_is_a_task_until_each_record_is_taken_back_or_may_be_kept()
     node.tasks.tick(&low, Tick::RecordsKept, [party.to_string()].into(), false).await.unwrap();
     assert_eq!(open(&low).await, []);
     assert_eq!(open(&head).await.len(), 1, "nobody has decided on the hidden record");
-    node.approve(ask_take_back(&node, &[hidden]).await.unwrap()).await;
+    node.approve(request_taking_back(&node, &[hidden]).await.unwrap()).await;
     assert_eq!(open(&head).await, []);
 
     decide_on_germany(&node, "expel").await;
@@ -230,7 +233,7 @@ async fn whoever_takes_a_record_back_is_shown_its_grants() {
             until: None,
             decision: GrantDecision::Granted,
         };
-        node.approve(node.onward.ask_grant(&operator(), new).await.unwrap()).await;
+        node.approve(node.onward.request_grant(&operator(), new).await.unwrap()).await;
         Partner::of(&node, party).fetch().await;
     }
     let purposes = async |asked| {
@@ -238,10 +241,10 @@ async fn whoever_takes_a_record_back_is_shown_its_grants() {
         let purpose = |caution| if let CautionCode::Granted { purpose, .. } = caution { Some(purpose) } else { None };
         Vec::from_iter(cautions.into_iter().filter_map(purpose))
     };
-    assert_eq!(purposes(ask_take_back(&node, &[id]).await.unwrap()).await, ["a trial in DE"]);
+    assert_eq!(purposes(request_taking_back(&node, &[id]).await.unwrap()).await, ["a trial in DE"]);
     // An edit ends the grants, but the courts still have the record.
     node.edit(id, &proposal("Another title")).await;
-    let recall = node.recalls.ask_recall(&operator(), id, "A forgery.".into()).await.unwrap();
+    let recall = node.recalls.request_recall(&operator(), id, "A forgery.".into()).await.unwrap();
     assert_eq!(purposes(recall).await, ["a trial in CA", "a trial in DE"]);
 }
 
@@ -286,7 +289,7 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
         node.records.change_conditions(&operator(), *id, ConditionChange::Add("Not to DE.".into())).await.unwrap();
     }
     let with_conditions = async |actions| {
-        let id = node.approvals.ask(ask_policy(&node, "DE", actions).await).await.unwrap().approval.id;
+        let id = node.approvals.ask(request_policy(&node, "DE", actions).await).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
         Vec::from_iter(cautions.iter().filter_map(CautionCode::condition_of))
     };
@@ -313,7 +316,7 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     for (actions, expected) in
         [(&all[..], ReleaseLevel::Read), (&all[..1], ReleaseLevel::Discover), (&all[..], ReleaseLevel::Discover)]
     {
-        let id = node.approvals.ask(ask_policy(&node, "DE", actions).await).await.unwrap().approval.id;
+        let id = node.approvals.ask(request_policy(&node, "DE", actions).await).await.unwrap().approval.id;
         assert_eq!(node.approvals.approval(&low, &id).await.unwrap().with_conditions().count(), 0);
         node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
         assert_eq!(released().await, expected);
@@ -323,7 +326,7 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     assert_eq!(Vec::from_iter(explained.actions.iter().map(|state| state.decision.allow)), [true, false, false]);
 
     let other = node.draft().await.id;
-    let both = node.records.ask_share(&operator(), vec![(tape, None), (other, None)], vec![party], None).await;
+    let both = node.records.request_share(&operator(), vec![(tape, None), (other, None)], vec![party], None).await;
     let failing = node.approvals.ask(both.unwrap()).await.unwrap().approval.id;
     node.edit(other, &proposal("Another title")).await;
     node.approvals.decide(&approver(), &failing, Decided::Yes(None)).await.unwrap_err();
@@ -344,7 +347,7 @@ async fn a_policy_for_a_suspended_or_expelled_party_is_previewed_as_after_its_re
         let wider = policy("DE", &["discover", "read", "read_sources"]);
         let simulation = node.policies.simulate_policy(&policy_officer(), member("DE"), &wider).await;
         assert_eq!(simulation.unwrap().unwrap().gained, gained);
-        node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
+        node.approve(request_policy(&node, "DE", &["discover"]).await).await;
     }
 }
 
@@ -363,7 +366,7 @@ async fn taking_all_back_names_the_lost_records_that_stay() {
         released_at: comity_system::now(),
     };
     node.store.outbox().note_held(party, vec![lost], HeldDecisions::default(), comity_system::now()).await.unwrap();
-    let ask = async || node.recalls.ask_take_back(&operator(), party, Chosen::All).await;
+    let ask = async || node.recalls.request_taking_back(&operator(), party, Chosen::All).await;
     assert!(ask().await.is_err_and(|refusal| refusal.to_string().contains("has lost")));
 
     shared(&node, "restricted").await;
@@ -394,10 +397,10 @@ async fn the_terms_that_an_edit_has_ended_keep_their_marking() {
         let purpose = Some("a trial".to_owned());
         let decision = GrantDecision::Granted;
         let new = NewGrant { about: record, to: Some(party), purpose, intended_use, until: None, decision };
-        node.approve(node.onward.ask_grant(&operator(), new).await.unwrap()).await;
+        node.approve(node.onward.request_grant(&operator(), new).await.unwrap()).await;
         node.edit(record, &proposal("A title").replace("confidential", "restricted")).await;
 
-        let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
+        let asked = node.records.request_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
         let view = node.approvals.ask(asked).await.unwrap();
         let has_purpose = Some(true);
         let terms = CautionCode::ReplacesTerms {
@@ -423,7 +426,7 @@ async fn a_share_with_a_suspended_party_is_refused_alike_for_a_hidden_record_and
     decide_on_germany(&node, "suspend").await;
     let refusal = async |id| {
         let asked =
-            node.records.ask_share(&person("operator", "low"), vec![(id, None)], vec![member("DE")], None).await;
+            node.records.request_share(&person("operator", "low"), vec![(id, None)], vec![member("DE")], None).await;
         format!("{:?}", asked.unwrap_err())
     };
     assert!(refusal(hidden).await.contains("suspended"));
@@ -444,7 +447,7 @@ async fn after_a_loss_nobody_reads_and_nothing_is_released_until_a_policy_office
     assert!(node.records.visible(&operator(), id).await.is_err());
     assert_eq!(germany.fetch().await, [].into());
 
-    node.approve(ask_policy(&node, "DE", &["discover", "read"]).await).await;
+    node.approve(request_policy(&node, "DE", &["discover", "read"]).await).await;
     assert_eq!(germany.fetch().await, [(id, COPY)].into());
     assert_eq!(canada.fetch().await, [].into());
     assert!(node.records.visible(&operator(), id).await.is_err());

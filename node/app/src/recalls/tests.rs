@@ -65,7 +65,8 @@ async fn a_deletion_is_listed_and_recorded_before_it_is_answered() {
 #[tokio::test]
 async fn cannot_comply_takes_the_place_of_an_answer_that_is_not_signed_yet() {
     let (node, recall) = node_with_a_recall().await;
-    let asked = node.recalls.ask_cannot_comply(&operator(), recall, "A court has a printout.".to_owned()).await;
+    let asked =
+        node.recalls.request_cannot_comply_answer(&operator(), recall, "A court has a printout.".to_owned()).await;
     node.approve(asked.unwrap()).await;
     wait_until("no reader", async || node.recalls.answer_destroyed().await.unwrap()).await;
     let due = node.recalls.answers_due(member("DE")).await.unwrap();

@@ -17,7 +17,7 @@ use crate::Decided;
 use crate::action::ApprovalRequest;
 use crate::error::AppError;
 use crate::onward::NewGrant;
-use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_take_back, node, share, shared};
+use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, node, request_taking_back, share, shared};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 /// Asks for a correction that replaces some words of the document.
@@ -90,10 +90,10 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
     let node = node().await;
     let record = shared(&node, "restricted").await;
     let author = operator();
-    let ask_table = || node.ballots.ask_table(&author, record, None, None);
-    let tabling = node.approvals.ask(ask_table().await.unwrap()).await.unwrap().approval.id;
+    let request_tabling = || node.ballots.request_tabling(&author, record, None, None);
+    let tabling = node.approvals.ask(request_tabling().await.unwrap()).await.unwrap().approval.id;
     let refused = waiting(&node, record).await;
-    assert_eq!(ask_table().await.unwrap_err().reason(), Reason::CorrectionWaits);
+    assert_eq!(request_tabling().await.unwrap_err().reason(), Reason::CorrectionWaits);
     let cautions = node.approvals.approval(&approver(), &tabling).await.unwrap().warnings.cautions;
     assert!(
         matches!(cautions[..], [CautionCode::CannotBeDone { reason: Reason::CorrectionWaits, .. }, ..]),
@@ -101,7 +101,7 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
     );
 
     node.approvals.decide(&approver(), &refused, Decided::No("It was right.".into())).await.unwrap();
-    ask_table().await.unwrap();
+    request_tabling().await.unwrap();
 
     let correction = waiting(&node, record).await;
     assert_eq!(approve(&node, &tabling).await.unwrap_err().reason(), Reason::CorrectionWaits);
@@ -133,13 +133,14 @@ async fn each_of_39_partners_gets_the_correction_on_the_terms_that_it_had() {
     parties.retain(|party| *party != member("FR"));
     let named: Vec<_> = parties.iter().map(|party| party.as_str().parse().unwrap()).collect();
     let all = r#"@id("all") permit(principal, action, resource);"#.to_owned();
-    node.approve(node.policies.ask_policies(&policy_officer(), &named, all).await.unwrap()).await;
+    node.approve(node.policies.request_policies(&policy_officer(), &named, all).await.unwrap()).await;
     let text = proposal("A title").replace(r#"["DE","CA"]"#, &json!(parties).to_string());
     let record = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
     let (granted, with_shares) = parties.split_at(6);
     let ends = ["", "2091", "2092", "2093", "2094"].map(|year| format!("{year}-01-01T00:00:00Z").parse().ok());
     for (group, until) in with_shares.chunks(7).zip(ends) {
-        node.approve(node.records.ask_share(&author, vec![(record, None)], group.to_vec(), until).await.unwrap()).await;
+        node.approve(node.records.request_share(&author, vec![(record, None)], group.to_vec(), until).await.unwrap())
+            .await;
     }
     for (party, intended_use) in granted.iter().zip([IntendedUse::Lead, IntendedUse::Proceedings].into_iter().cycle()) {
         let grant = NewGrant {
@@ -150,7 +151,7 @@ async fn each_of_39_partners_gets_the_correction_on_the_terms_that_it_had() {
             until: ends[1],
             decision: GrantDecision::Granted,
         };
-        node.approve(node.onward.ask_grant(&author, grant).await.unwrap()).await;
+        node.approve(node.onward.request_grant(&author, grant).await.unwrap()).await;
     }
     let before = sent(&node, &parties).await;
     assert_eq!(before.len(), 39);
@@ -199,7 +200,7 @@ async fn a_partner_that_was_taken_back_meanwhile_gets_nothing() {
     let mut germany = Partner::of(&node, "DE");
     germany.fetch().await;
     let id = waiting(&node, record).await;
-    node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+    node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
     approve(&node, &id).await.unwrap();
     assert_eq!(germany.fetch().await, [(record, RETRACTION)].into());
     assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
@@ -212,7 +213,7 @@ async fn another_marking_a_tabling_and_a_restore_prevent_a_correction() {
     let refusal = correct(&node, record, "restricted", "confidential").await.unwrap_err();
     assert!(refusal.to_string().ends_with("and share it again"), "{refusal}");
 
-    node.approve(node.ballots.ask_table(&operator(), record, None, None).await.unwrap()).await;
+    node.approve(node.ballots.request_tabling(&operator(), record, None, None).await.unwrap()).await;
     assert_eq!(correct(&node, record, "A title", "Another").await.unwrap_err().reason(), Reason::RecordState);
 
     let record = shared(&node, "restricted").await;
@@ -307,7 +308,7 @@ async fn an_edit_ends_a_share_only_if_it_says_so_or_makes_the_marking_stricter()
     ] {
         let record = evidence(&node, "confidential", &[]).await;
         node.approve(
-            node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
+            node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
         )
         .await;
         let row = node.stored(record).await;
@@ -325,8 +326,10 @@ async fn a_correction_adds_a_state_to_the_marking_and_gives_it_nothing() {
     let document = document.to_string();
     let record = node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await;
     let record = record.unwrap().id;
-    node.approve(node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap())
-        .await;
+    node.approve(
+        node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
+    )
+    .await;
     let replaced = correct(&node, record, r#"["DE"]"#, r#"["CA"]"#).await;
     assert_eq!(replaced.unwrap_err().reason(), Reason::SharesWouldEnd);
     node.approve(correct(&node, record, r#"["DE"]"#, r#"["CA","DE"]"#).await.unwrap().unwrap()).await;

@@ -10,9 +10,9 @@ use comity_core::{RecordId, Timestamp};
 use comity_store::outbox::{HeldRecord, PartyAccess};
 
 use super::lost_version_tests::{
-    ask_grant, ask_share, cautions, copy_as_a_lead, de, first_call, later_copy, report, situations,
+    cautions, copy_as_a_lead, de, first_call, later_copy, report, request_grant, request_share, situations,
 };
-use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_policy, ask_take_back, node, tasks};
+use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, node, request_policy, request_taking_back, tasks};
 use crate::test_node::{TestNode, operator, person, proposal};
 
 const TASK: &str = "decide_lost_share";
@@ -55,12 +55,12 @@ async fn the_copy_stays_and_is_listed_with_its_terms_until_it_is_granted_again()
     // The record is not in doubt, and the same terms replace nothing.
     assert_eq!(node.stored(record).await.lost_version, None);
     assert_eq!(node.records.last_copies(&[record]).await.unwrap(), [].into());
-    node.approve(ask_share(&node, record, "CA").await.unwrap()).await;
+    node.approve(request_share(&node, record, "CA").await.unwrap()).await;
     assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
-    assert_eq!(cautions(&node, ask_grant(&node, record).await.unwrap()).await, []);
+    assert_eq!(cautions(&node, request_grant(&node, record).await.unwrap()).await, []);
     assert_eq!(germany.fetch().await, [].into());
 
-    node.approve(ask_grant(&node, record).await.unwrap()).await;
+    node.approve(request_grant(&node, record).await.unwrap()).await;
     assert!(!germany.fetch().await.contains(&(record, RETRACTION)));
     assert!(!is_open(&node, record, AfterRestore::LostShare).await);
 }
@@ -70,7 +70,8 @@ async fn a_share_that_was_extended_after_the_backup_is_one_task_with_the_later_e
     let node = node().await;
     let record = node.draft().await.id;
     let [end, later_end] = ["2098-01-01T00:00:00Z", "2099-01-01T00:00:00Z"].map(|time| time.parse().ok());
-    let ask_until = async |until| node.records.ask_share(&operator(), vec![(record, None)], vec![de()], until).await;
+    let ask_until =
+        async |until| node.records.request_share(&operator(), vec![(record, None)], vec![de()], until).await;
     node.approve(ask_until(end).await.unwrap()).await;
     let mut copy = copy_of(&node, record).await;
     copy.access.until = later_end;
@@ -111,9 +112,9 @@ async fn an_edit_a_taking_back_a_withdrawal_and_a_policy_end_it_and_a_correction
         assert_eq!(corrected.unwrap_err().reason(), Reason::ShareWithheld);
         match way {
             "edit" => node.edit(record, &text).await,
-            "take back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
+            "take back" => node.approve(request_taking_back(&node, &[record]).await.unwrap()).await,
             "withdraw" => drop(node.records.withdraw_record(&operator(), record, None).await.unwrap()),
-            _ => node.approve(ask_policy(&node, "DE", &["discover"]).await).await,
+            _ => node.approve(request_policy(&node, "DE", &["discover"]).await).await,
         }
         assert_eq!(germany.fetch().await, [(record, RETRACTION)].into(), "{way}");
         assert_eq!(is_open(&node, record, AfterRestore::EndedByPolicy).await, way == "policy", "{way}");
@@ -128,10 +129,10 @@ async fn a_copy_that_the_restored_policy_has_ended_stays_listed_until_people_dec
     let access = PartyAccess { level: ReleaseLevel::ReadSources, shown: None, until: None };
     let (mut germany, is_lost) = restore(&node, HeldRecord { access, ..copy_of(&node, record).await }).await;
     assert!(is_lost);
-    node.approve(ask_policy(&node, "DE", &["discover", "read", "read_sources"]).await).await;
+    node.approve(request_policy(&node, "DE", &["discover", "read", "read_sources"]).await).await;
     assert_eq!(germany.fetch().await, [].into());
     assert!(is_open(&node, record, AfterRestore::EndedByPolicy).await);
-    node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+    node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
     assert_eq!(situations(&node).await, []);
 }
 
@@ -140,11 +141,11 @@ async fn a_copy_from_before_a_decision_that_the_store_has_is_not_kept() {
     for decision in ["edit", "take back", "end"] {
         let node = node().await;
         let record = node.draft().await.id;
-        node.approve(ask_share(&node, record, "DE").await.unwrap()).await;
+        node.approve(request_share(&node, record, "DE").await.unwrap()).await;
         let copy = copy_of(&node, record).await;
         match decision {
             "edit" => node.edit(record, &proposal("Another")).await,
-            "take back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
+            "take back" => node.approve(request_taking_back(&node, &[record]).await.unwrap()).await,
             _ => share_with_past_end(&node, record).await,
         }
         assert!(restore(&node, copy).await.1, "{decision}");
@@ -159,7 +160,7 @@ async fn a_copy_from_after_a_taking_back_or_an_expiry_is_kept() {
         let record = node.draft().await.id;
         share_with_past_end(&node, record).await;
         if !is_expired {
-            node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+            node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
         }
         assert!(!restore(&node, copy_of(&node, record).await).await.1);
         assert!(is_open(&node, record, AfterRestore::LostShare).await);
@@ -192,7 +193,7 @@ async fn a_taking_back_that_becomes_known_after_a_new_share_is_a_task_until_it_i
     let node = node().await;
     let record = node.draft().await.id;
     let restored = comity_system::now();
-    node.approve(ask_share(&node, record, "DE").await.unwrap()).await;
+    node.approve(request_share(&node, record, "DE").await.unwrap()).await;
     node.store.merge_late_erasures(&format!("{record} DE ended"), restored).await.unwrap();
     let task = TaskKind::TakeBackAgain { record, parties: vec![member("DE")] };
     assert_eq!(tasks(&node, &operator(), "take_back_again").await, [task]);

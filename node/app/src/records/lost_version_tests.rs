@@ -18,7 +18,9 @@ use crate::Decided;
 use crate::action::ApprovalRequest;
 use crate::error::AppError;
 use crate::onward::NewGrant;
-use crate::recalls::take_back_tests::{COPY, Partner, RETRACTION, ask_policy, ask_take_back, node, share, shared};
+use crate::recalls::take_back_tests::{
+    COPY, Partner, RETRACTION, node, request_policy, request_taking_back, share, shared,
+};
 use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::records::view::RecordStanding;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
@@ -68,17 +70,17 @@ async fn restore(node: &TestNode, record: RecordId) -> Partner<'_> {
     germany
 }
 
-pub(super) async fn ask_share(node: &TestNode, record: RecordId, party: &str) -> Result<ApprovalRequest, AppError> {
-    node.records.ask_share(&operator(), vec![(record, None)], vec![member(party)], None).await
+pub(super) async fn request_share(node: &TestNode, record: RecordId, party: &str) -> Result<ApprovalRequest, AppError> {
+    node.records.request_share(&operator(), vec![(record, None)], vec![member(party)], None).await
 }
 
-pub(super) async fn ask_grant(node: &TestNode, record: RecordId) -> Result<ApprovalRequest, AppError> {
+pub(super) async fn request_grant(node: &TestNode, record: RecordId) -> Result<ApprovalRequest, AppError> {
     let purpose = Some("an inquiry".to_owned());
     let intended_use = Some(IntendedUse::Lead);
     let until = END.parse().ok();
     let new =
         NewGrant { about: record, to: Some(de()), purpose, intended_use, until, decision: GrantDecision::Granted };
-    node.onward.ask_grant(&operator(), new).await
+    node.onward.request_grant(&operator(), new).await
 }
 
 pub(super) async fn cautions(node: &TestNode, asked: ApprovalRequest) -> Vec<CautionCode> {
@@ -124,10 +126,13 @@ async fn save_in_bulk(node: &TestNode, id: RecordId, document: &str) -> VersionI
 async fn a_stricter_marking_in_bulk_keeps_the_terms_that_it_ends() {
     let node = node().await;
     let record = shared(&node, "restricted").await;
-    node.approve(ask_grant(&node, record).await.unwrap()).await;
+    node.approve(request_grant(&node, record).await.unwrap()).await;
     save_in_bulk(&node, record, &text().replace("restricted", "confidential")).await;
     assert_eq!(node.stored(record).await.shares, [].into());
-    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "an inquiry")]);
+    assert_eq!(
+        cautions(&node, request_share(&node, record, "DE").await.unwrap()).await,
+        [as_a_lead(record, "an inquiry")]
+    );
     let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
     assert_eq!(preview.cautions, [as_a_lead(record, "an inquiry")]);
 }
@@ -151,22 +156,22 @@ async fn a_lost_version_outlasts_every_queueing_and_ends_only_with_a_warning() {
     assert!(holders[0].is_lost_version);
 
     let wider = ["discover", "read", "read_sources"];
-    assert_eq!(cautions(&node, ask_policy(&node, "DE", &wider).await).await, []);
-    node.approve(ask_policy(&node, "DE", &wider).await).await;
+    assert_eq!(cautions(&node, request_policy(&node, "DE", &wider).await).await, []);
+    node.approve(request_policy(&node, "DE", &wider).await).await;
     node.edit(record, &text()).await;
-    node.approve(ask_share(&node, record, "CA").await.unwrap()).await;
+    node.approve(request_share(&node, record, "CA").await.unwrap()).await;
     assert_eq!(germany.fetch().await, [].into());
     assert_eq!(situations(&node).await, [[(AfterRestore::LostVersion, vec![de()])].into()]);
 
     for asked in [
-        ask_policy(&node, "DE", &["discover"]).await,
-        ask_take_back(&node, &[record]).await.unwrap(),
-        ask_share(&node, record, "DE").await.unwrap(),
-        ask_grant(&node, record).await.unwrap(),
+        request_policy(&node, "DE", &["discover"]).await,
+        request_taking_back(&node, &[record]).await.unwrap(),
+        request_share(&node, record, "DE").await.unwrap(),
+        request_grant(&node, record).await.unwrap(),
     ] {
         assert_eq!(cautions(&node, asked).await, [ends_last_copy(record)]);
     }
-    node.approve(ask_share(&node, record, "DE").await.unwrap()).await;
+    node.approve(request_share(&node, record, "DE").await.unwrap()).await;
     assert_eq!(germany.fetch().await, [(record, COPY)].into());
     assert_eq!(situations(&node).await, []);
 }
@@ -179,8 +184,8 @@ async fn a_narrower_policy_a_taking_back_a_withdrawal_and_a_stricter_marking_end
         let mut germany = restore(&node, record).await;
         let before = node.records.last_copies(&[record]).await.unwrap();
         match way {
-            "policy" => node.approve(ask_policy(&node, "DE", &["discover"]).await).await,
-            "taking back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
+            "policy" => node.approve(request_policy(&node, "DE", &["discover"]).await).await,
+            "taking back" => node.approve(request_taking_back(&node, &[record]).await.unwrap()).await,
             "withdrawal" => drop(node.records.withdraw_record(&operator(), record, None).await.unwrap()),
             _ => node.edit(record, &text().replace(r#""DE","#, "")).await,
         }
@@ -196,7 +201,7 @@ async fn a_lost_version_is_decided_again_when_the_rule_that_allows_it_ends() {
     let mut germany = restore(&node, record).await;
     let all = policy("DE", &["discover", "read"]);
     let text = all.replacen("permit", &format!(r#"@until("{END}") permit"#), 1);
-    let asked = node.policies.ask_policy(&policy_officer(), de(), text, None).await.unwrap();
+    let asked = node.policies.request_policy(&policy_officer(), de(), text, None).await.unwrap();
     let view = node.approvals.ask(asked).await.unwrap();
     assert_eq!(view.warnings.cautions[0], ends_last_copy(record));
     node.approvals.decide(&approver(), &view.approval.id, Decided::Yes(None)).await.unwrap();
@@ -210,14 +215,14 @@ async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
     let record = shared(&node, "restricted").await;
     let mut canada = Partner::of(&node, "CA");
     canada.fetch().await;
-    let waiting = node.approvals.ask(ask_share(&node, record, "CA").await.unwrap()).await.unwrap().approval.id;
+    let waiting = node.approvals.ask(request_share(&node, record, "CA").await.unwrap()).await.unwrap().approval.id;
     restore(&node, record).await;
     assert_eq!(canada.fetch().await, [(record, RETRACTION)].into());
 
     for refused in [
-        ask_share(&node, record, "CA").await,
-        ask_grant(&node, record).await,
-        node.ballots.ask_table(&operator(), record, None, None).await,
+        request_share(&node, record, "CA").await,
+        request_grant(&node, record).await,
+        node.ballots.request_tabling(&operator(), record, None, None).await,
     ] {
         let refusal = refused.map(drop).unwrap_err();
         assert_eq!(refusal.reason(), Reason::VersionLost);
@@ -234,9 +239,9 @@ async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
     let before = node.stored(record).await.version;
     node.edit(record, &text()).await;
     assert_ne!(node.stored(record).await.version, before);
-    let tabling = node.ballots.ask_table(&operator(), record, None, None).await.unwrap();
+    let tabling = node.ballots.request_tabling(&operator(), record, None, None).await.unwrap();
     assert!(cautions(&node, tabling).await.contains(&saved_again(record)));
-    assert_eq!(cautions(&node, ask_share(&node, record, "CA").await.unwrap()).await, [saved_again(record)]);
+    assert_eq!(cautions(&node, request_share(&node, record, "CA").await.unwrap()).await, [saved_again(record)]);
 }
 
 #[tokio::test]
@@ -280,7 +285,7 @@ async fn an_erasure_after_a_restore_names_the_partners_that_have_not_reported() 
         node.confirmation.note_witness_heads(member(witness), Vec::new()).await.unwrap();
     }
     let admin = person("admin", "ops-1");
-    node.approve(node.confirmation.ask_declare_loss(&admin, "The disk failed.".into()).await.unwrap()).await;
+    node.approve(node.confirmation.request_loss_declaration(&admin, "The disk failed.".into()).await.unwrap()).await;
     assert!(remains().await.contains(&germany));
 }
 
@@ -311,7 +316,7 @@ async fn a_share_from_before_the_report_is_paused_and_does_not_replace_the_lost_
     report(&node, copy).await;
     assert_eq!(germany.fetch().await, [].into());
     assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
-    let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
+    let told = cautions(&node, request_share(&node, record, "DE").await.unwrap()).await;
     assert_eq!(told, [as_a_lead(record, ""), saved_again(record), ends_last_copy(record)]);
 }
 
@@ -322,7 +327,7 @@ async fn only_a_taking_back_after_the_lost_version_ends_it() {
         let record = shared(&node, "restricted").await;
         Partner::of(&node, "DE").fetch().await;
         let earlier = later_copy(record);
-        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
         let copy = if is_after { earlier } else { later_copy(record) };
         let mut germany = first_call(&node).await;
         report(&node, copy).await;
@@ -359,10 +364,10 @@ async fn terms_that_a_partner_got_after_the_backup_are_shown_however_the_restore
         report(&node, copy).await;
         match ending {
             "edit" => node.edit(record, &text().replace("A title", "Another title")).await,
-            "taking back" => node.approve(ask_take_back(&node, &[record]).await.unwrap()).await,
+            "taking back" => node.approve(request_taking_back(&node, &[record]).await.unwrap()).await,
             _ => {}
         }
-        let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
+        let told = cautions(&node, request_share(&node, record, "DE").await.unwrap()).await;
         assert_eq!(told, [as_a_lead(record, "")], "{ending}");
     }
 }
@@ -372,14 +377,14 @@ async fn the_purpose_of_a_lost_version_is_shown_if_a_stored_grant_has_it() {
     for (reported, shown) in [("an inquiry", "an inquiry"), ("a later inquiry", "")] {
         let node = node().await;
         let record = node.draft().await.id;
-        node.approve(ask_grant(&node, record).await.unwrap()).await;
+        node.approve(request_grant(&node, record).await.unwrap()).await;
         let mut copy = later_copy(record);
         copy.purpose = Some(format!("[Use: as a lead only, not in proceedings] {reported}"));
         copy.access.until = END.parse().ok();
         first_call(&node).await;
         report(&node, copy).await;
         node.edit(record, &proposal("Another title")).await;
-        let told = cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await;
+        let told = cautions(&node, request_share(&node, record, "DE").await.unwrap()).await;
         assert_eq!(told[0], as_a_lead(record, shown));
         assert_eq!(told[0].to_string().contains("only for the purpose"), shown.is_empty());
     }
@@ -392,13 +397,13 @@ async fn what_was_requested_before_a_report_does_not_loosen_the_reported_terms()
     let copy = copy_as_a_lead(&node, record).await;
     let mut germany = first_call(&node).await;
     share(&node, record).await;
-    let waiting = node.approvals.ask(ask_share(&node, record, "DE").await.unwrap()).await.unwrap().approval.id;
+    let waiting = node.approvals.ask(request_share(&node, record, "DE").await.unwrap()).await.unwrap().approval.id;
     report(&node, copy).await;
 
     assert_eq!(germany.fetch().await, [].into());
     let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.map(drop).unwrap_err();
     assert_eq!(refusal.reason(), Reason::DecidedSince);
-    assert_eq!(cautions(&node, ask_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "")]);
+    assert_eq!(cautions(&node, request_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "")]);
 }
 
 #[tokio::test]

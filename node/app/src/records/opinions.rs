@@ -16,7 +16,7 @@ impl Records {
     /// # Errors
     /// There is no copy that this person may see, or the opinion is invalid.
     #[boxed]
-    pub async fn ask_opinion(
+    pub async fn request_opinion(
         &self,
         author: &SpiffeId,
         about: RecordId,

@@ -179,12 +179,12 @@ mod tests {
     use super::*;
     use crate::Decided;
     use crate::onward::NewGrant;
-    use crate::recalls::take_back_tests::ask_take_back;
+    use crate::recalls::take_back_tests::request_taking_back;
     use crate::test_node::{TestNode, approver, operator, proposal};
 
     /// Shares a record with DE. Returns the earlier end that its approver is shown.
     async fn share(node: &TestNode, record: RecordId, until: Option<Timestamp>) -> Option<Timestamp> {
-        let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
+        let asked = node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
         let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
         node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
@@ -216,7 +216,7 @@ mod tests {
             decision: GrantDecision::Granted,
         };
         let id =
-            node.approvals.ask(node.onward.ask_grant(&operator(), grant).await.unwrap()).await.unwrap().approval.id;
+            node.approvals.ask(node.onward.request_grant(&operator(), grant).await.unwrap()).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
         node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
         cautions.into_iter().find_map(|it| match it {
@@ -232,7 +232,7 @@ mod tests {
         grant(&node, record, "only case A").await;
         node.edit(record, &proposal("Second")).await;
         assert_eq!(grant(&node, record, "only case A").await, None);
-        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
         assert_eq!(grant(&node, record, "any case").await.as_deref(), Some("only case A"));
     }
 
@@ -243,9 +243,9 @@ mod tests {
         let end = "2099-01-01T00:00:00Z".parse().ok();
         share(&node, record, end).await;
         assert_eq!(share(&node, record, end).await, None);
-        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
         assert_eq!(share(&node, record, end).await, None);
-        node.approve(ask_take_back(&node, &[record]).await.unwrap()).await;
+        node.approve(request_taking_back(&node, &[record]).await.unwrap()).await;
         assert_eq!(share(&node, record, None).await, end);
     }
 }

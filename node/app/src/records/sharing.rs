@@ -39,7 +39,7 @@ impl Records {
     /// # Errors
     /// A record is missing, belongs to a partner, is withdrawn, out of date or has changed; or its marking does not allow the share.
     #[boxed]
-    pub async fn ask_share(
+    pub async fn request_share(
         &self,
         author: &SpiffeId,
         records: Vec<(RecordId, Option<VersionId>)>,
@@ -69,13 +69,13 @@ impl Records {
     ) -> Result<ApprovalRequest, AppError> {
         let about = document.about().ok_or(AppError::NotFound("record"))?;
         let row = self.store.records().create(self.new_record(author, document)?).await?;
-        self.ask_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await
+        self.request_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await
     }
 
     /// What each partner would see if these records were shared, and what that would replace. Changes nothing.
     ///
     /// # Errors
-    /// As [`Self::ask_share`], except that partners would see nothing of a record that is out of date.
+    /// As [`Self::request_share`], except that partners would see nothing of a record that is out of date.
     #[boxed]
     pub async fn preview_share(
         &self,

@@ -44,8 +44,8 @@ async fn a_record_is_shared_only_with_parties_that_its_marking_names() {
     let (node, author) = (TestNode::new().await, operator());
     let text = proposal("For DE").replace(r#"["DE","CA"]"#, r#"["DE"]"#);
     let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
-    node.records.ask_share(&author, vec![(id, None)], vec![member("DE")], None).await.unwrap();
-    let refused = node.records.ask_share(&author, vec![(id, None)], vec![member("CA")], None).await.unwrap_err();
+    node.records.request_share(&author, vec![(id, None)], vec![member("DE")], None).await.unwrap();
+    let refused = node.records.request_share(&author, vec![(id, None)], vec![member("CA")], None).await.unwrap_err();
     assert!(refused.to_string().contains("does not name CA"), "{refused}");
 }
 
@@ -62,7 +62,7 @@ async fn grants_and_recalls_cannot_be_drafted() {
 async fn evidence(node: &TestNode, handling: &str) -> RecordId {
     for party in ["DE", "CA"] {
         let text = policy(party, &["discover", "read"]);
-        node.approve(node.policies.ask_policy(&policy_officer(), member(party), text, None).await.unwrap()).await;
+        node.approve(node.policies.request_policy(&policy_officer(), member(party), text, None).await.unwrap()).await;
     }
     let marking = format!(r#"{{"tier":"restricted","releasable_to":["DE"],"handling":"{handling}"}}"#);
     let text = format!(r#"{{"title":"A tape","marking":{marking},"material":"audio"}}"#);
@@ -70,7 +70,7 @@ async fn evidence(node: &TestNode, handling: &str) -> RecordId {
 }
 
 async fn share_with_de(node: &TestNode, id: RecordId, until: Option<Timestamp>) -> ApprovalRequest {
-    node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], until).await.unwrap()
+    node.records.request_share(&operator(), vec![(id, None)], vec![member("DE")], until).await.unwrap()
 }
 
 async fn grant_to_ca(
@@ -80,7 +80,7 @@ async fn grant_to_ca(
 ) -> Result<ApprovalRequest, AppError> {
     let (to, purpose) = (Some(member("CA")), Some("a trial".to_owned()));
     let new = NewGrant { about: id, to, purpose, intended_use, until: None, decision: GrantDecision::Granted };
-    node.onward.ask_grant(&operator(), new).await
+    node.onward.request_grant(&operator(), new).await
 }
 
 async fn hand_over(node: &TestNode, id: RecordId, to: &str) -> Option<ApprovalRequest> {
@@ -160,7 +160,7 @@ async fn a_grant_that_the_policy_stops_is_not_called_released() {
     let record = evidence(&node, "free").await;
     let waiting = node.approvals.ask(grant_to_ca(&node, record, None).await.unwrap()).await.unwrap();
     let nothing = r#"@id("none") forbid(principal, action, resource);"#.to_owned();
-    node.approve(node.policies.ask_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
+    node.approve(node.policies.request_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
     let done = node.approve_with(&waiting.approval.id, SetDecision::default()).await.unwrap();
     let outcome = done.approval.outcome.unwrap().english;
     assert!(outcome.ends_with(&format!("CA gets nothing of {record} now: no policy for it allows that")), "{outcome}");

@@ -128,7 +128,7 @@ mod tests {
     async fn counted_drafts_are_as_many_as_listed_ones_without_hidden_and_unwanted_ones() {
         let node = TestNode::new().await;
         let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
-        node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+        node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
         let senior = person("operator", "senior");
         let secret = proposal("Hidden").replace("confidential", "secret");
         let mut ids = Vec::new();

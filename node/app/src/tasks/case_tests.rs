@@ -10,7 +10,7 @@ use serde_json::json;
 use super::*;
 use crate::approvals::link_tests::table;
 use crate::delistings::DelistingOutcome;
-use crate::recalls::take_back_tests::ask_policy;
+use crate::recalls::take_back_tests::request_policy;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 /// The words of the person's own tasks, and of those of colleagues.
@@ -21,7 +21,7 @@ async fn open(node: &TestNode, person: &SpiffeId, case: CaseId) -> [Vec<String>;
 }
 
 async fn listed(node: &TestNode) -> (RecordId, EntryId) {
-    node.approve(ask_policy(node, "DE", &["discover", "read"]).await).await;
+    node.approve(request_policy(node, "DE", &["discover", "read"]).await).await;
     let proposal = node.draft().await.id;
     (proposal, table(node, proposal, None).await)
 }
@@ -50,13 +50,13 @@ async fn an_amendment_and_its_questions_are_open_on_the_entry_until_it_is_tabled
     }
 
     let case = || CaseId::Entry(entry.clone());
-    node.approve(node.records.ask_share(&operator(), vec![(draft, None)], vec![member("DE")], None).await.unwrap())
+    node.approve(node.records.request_share(&operator(), vec![(draft, None)], vec![member("DE")], None).await.unwrap())
         .await;
     receive(&node, RecordKind::Opinion, 1, json!({"about": draft, "stance": "question", "text": "Why?"})).await;
     assert_eq!(open(&node, &operator(), case()).await, [["answer_question"], ["finish_draft"]]);
     assert_eq!(open(&node, &approver(), case()).await, [vec![], vec!["answer_question", "finish_draft"]]);
 
-    let tabling = node.ballots.ask_table(&operator(), draft, None, Some(entry.clone())).await.unwrap();
+    let tabling = node.ballots.request_tabling(&operator(), draft, None, Some(entry.clone())).await.unwrap();
     node.approvals.ask(tabling).await.unwrap();
     assert_eq!(open(&node, &operator(), case()).await, [["answer_question"], ["approve"]]);
 }
@@ -93,15 +93,17 @@ async fn no_hidden_link_is_followed() {
     let node = TestNode::with_rules(3).await;
     let low = person("approver", "low");
     let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
-    node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people.as_bytes(), None).await.unwrap())
+        .await;
     let (hidden, entry) = listed(&node).await;
     let marking = json!({"tier": "restricted", "releasable_to": ["DE"]});
     let evidence = json!({"title": "A tape", "marking": marking, "material": "audio", "links": [hidden]}).to_string();
     let evidence = node.records.create_record(&operator(), RecordKind::Evidence, evidence.as_bytes(), None).await;
-    let share = node.records.ask_share(&operator(), vec![(evidence.unwrap().id, None)], vec![member("DE")], None).await;
+    let share =
+        node.records.request_share(&operator(), vec![(evidence.unwrap().id, None)], vec![member("DE")], None).await;
     node.approvals.ask(share.unwrap()).await.unwrap();
     let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
-    node.approvals.ask(node.ballots.ask_review(&operator(), entry.clone()).await.unwrap()).await.unwrap();
+    node.approvals.ask(node.ballots.request_review(&operator(), entry.clone()).await.unwrap()).await.unwrap();
 
     assert_eq!(node.tasks.list(&low, &TaskFilter::default(), None, 100).await.unwrap().tasks.len(), 2);
     assert_eq!(
@@ -126,15 +128,15 @@ async fn whatever_answers_a_request_is_open_on_its_entry_and_due_with_it() {
     let refusal = node.delistings.refuse_delisting(&operator(), request, "It stays.".into()).await.unwrap();
     let DelistingOutcome::Waits { asked: refusal, .. } = refusal else { panic!("{refusal:?}") };
     let motion = json!({"delist": {"entry": entry, "ground": "death"}}).to_string();
-    let delisting = node.ballots.ask_motion(&operator(), motion.as_bytes(), "Dead.".into()).await.unwrap();
-    let reply = node.inquiries.ask_reply(&operator(), (inquiry, None), Vec::new()).await.unwrap();
+    let delisting = node.ballots.request_motion(&operator(), motion.as_bytes(), "Dead.".into()).await.unwrap();
+    let reply = node.inquiries.request_reply(&operator(), (inquiry, None), Vec::new()).await.unwrap();
     let mut expected = Vec::new();
     for (asked, days) in [(*refusal, 2), (delisting, 2), (reply, 3)] {
         let view = node.approvals.ask(asked).await.unwrap();
         assert_eq!(view.due, Some(Deadline::Day(in_days(days))), "{}", view.approval.summary);
         expected.push(view.due);
     }
-    let review = node.approvals.ask(node.ballots.ask_review(&operator(), entry).await.unwrap()).await.unwrap();
+    let review = node.approvals.ask(node.ballots.request_review(&operator(), entry).await.unwrap()).await.unwrap();
     expected.push(Some(Deadline::At(review.approval.expires)));
 
     let filter = TaskFilter { case: Some(case), ..TaskFilter::default() };

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::*;
 use crate::approvals::link_tests::{merge, table};
-use crate::approvals::marking_tests::ask_set;
+use crate::approvals::marking_tests::request_batch;
 use crate::approvals::view::Decided;
 use crate::ballots::undoing_tests::delist;
 use crate::delistings::{DelistingOutcome, NewDelistingRequest};
@@ -41,7 +41,7 @@ async fn keys(node: &TestNode, person: &SpiffeId) -> Vec<String> {
 /// Tables a new proposal, and returns its ballot.
 async fn tabled(node: &TestNode) -> String {
     let id = node.draft().await.id;
-    node.approve(node.ballots.ask_table(&operator(), id, None, None).await.unwrap()).await;
+    node.approve(node.ballots.request_tabling(&operator(), id, None, None).await.unwrap()).await;
     node.records.ballot_of(id).unwrap().to_string()
 }
 
@@ -60,7 +60,7 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     let id = node.draft().await.id;
     assert_eq!(tasks(&node, &author).await, ["finish_draft 1"]);
     assert!(!is_notified(&node, &author).await);
-    let ask = async || node.approvals.ask(node.ballots.ask_table(&author, id, None, None).await.unwrap()).await;
+    let ask = async || node.approvals.ask(node.ballots.request_tabling(&author, id, None, None).await.unwrap()).await;
     let approval = ask().await.unwrap().approval.id;
     assert_eq!([tasks(&node, &author).await, tasks(&node, &approver()).await], [vec![], vec!["approve 1"]]);
     assert!(tasks(&node, &person("approver", author.name())).await.is_empty(), "it is their own request");
@@ -74,7 +74,7 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     let about = |id: String| TaskFilter { about: [id].into(), ..TaskFilter::default() };
     assert_eq!(page(&node, &author, about(id.to_string())).await.tasks[0].names, ["DOE, Ada"]);
     assert!(page(&node, &author, about("CW-2026-0009".into())).await.tasks.is_empty());
-    node.approve(node.ballots.ask_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap()).await;
+    node.approve(node.ballots.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap()).await;
     assert!(tasks(&node, &author).await.is_empty());
 }
 
@@ -94,7 +94,8 @@ async fn a_drafted_amendment_is_no_task_once_its_entry_has_left_the_list() {
 async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged() {
     let (node, low) = (TestNode::new().await, person("operator", "low"));
     let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
-    node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people.as_bytes(), None).await.unwrap())
+        .await;
     let open = proposal("Open").replace("confidential", "restricted");
     let open = node.records.create_record(&low, RecordKind::Proposal, open.as_bytes(), None).await.unwrap().id;
     let before = page(&node, &low, TaskFilter::default()).await;
@@ -106,7 +107,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     }
     recalled(&node, 1, "confidential").await;
     let both = vec![(open, None), (hidden[0], None)];
-    let share = node.records.ask_share(&operator(), both, vec![member("DE")], None).await.unwrap();
+    let share = node.records.request_share(&operator(), both, vec![member("DE")], None).await.unwrap();
     node.approvals.ask(share).await.unwrap();
     assert_eq!(format!("{:?}", page(&node, &low, TaskFilter::default()).await), format!("{before:?}"));
     assert!(!is_notified(&node, &low).await);
@@ -153,7 +154,7 @@ async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notification
     let ballot = tabled(&node).await;
     assert!(is_notified(&node, &author).await);
     assert!(!is_notified(&node, &author).await);
-    let vote = node.ballots.ask_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap();
+    let vote = node.ballots.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap();
     let vote = node.approvals.ask(vote).await.unwrap().approval.id;
     assert!(!is_notified(&node, &author).await);
     node.approvals.withdraw(&author, &vote).await.unwrap();
@@ -181,7 +182,7 @@ async fn attach(node: &TestNode, entry: &EntryId, id: &str, until: Option<&str>)
         measure["until"] = until.into();
     }
     let measure = serde_json::from_value(measure).unwrap();
-    node.approve(node.ballots.ask_attach_measure(&operator(), entry.clone(), measure).await.unwrap()).await;
+    node.approve(node.ballots.request_measure_attachment(&operator(), entry.clone(), measure).await.unwrap()).await;
 }
 
 /// The words of the operator's open items at another time.
@@ -232,7 +233,7 @@ async fn a_measure_on_a_former_entry_is_a_task_until_it_is_kept_and_after_an_ann
     let kept = page(&node, &colleague, TaskFilter { ticked: true, ..TaskFilter::default() }).await.tasks.remove(0);
     assert_eq!((kept.kind.word().as_str(), kept.ticked.unwrap().by), (Tick::MeasureKept.task_word(), operator()));
     let (id, day) = ("Vek".parse().unwrap(), "2021".parse().unwrap());
-    node.approve(node.ballots.ask_end_measure(&operator(), mistaken, id, day).await.unwrap()).await;
+    node.approve(node.ballots.request_measure_end(&operator(), mistaken, id, day).await.unwrap()).await;
     assert!(tasks(&node, &colleague).await.is_empty());
 }
 
@@ -354,7 +355,7 @@ async fn the_gaps_of_a_kind_are_one_task_and_each_new_one_is_notified() {
 #[tokio::test]
 async fn an_interrupted_set_is_a_task_after_its_approval_would_have_expired() {
     let node = TestNode::new().await;
-    let id = ask_set(&node, &[node.draft().await.id, node.draft().await.id]).await;
+    let id = request_batch(&node, &[node.draft().await.id, node.draft().await.id]).await;
     let (approvals, now, person, about) = (node.store.approvals(), comity_system::now(), approver(), BTreeSet::new());
     let words_next_year = async || {
         let asking = Asking { now: days_after(now, 365), ..node.tasks.asking(&person, &about) };

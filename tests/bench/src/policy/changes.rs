@@ -57,7 +57,7 @@ pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
     let (officer, approver) = (field.person("policy", "legal-1")?, field.person("approver", "desk-2")?);
     let mut rows = Vec::new();
     for (name, text) in APPLIED {
-        let asked = field.node.policies.ask_policy(&officer, field.partner, text.to_owned(), None).await?;
+        let asked = field.node.policies.request_policy(&officer, field.partner, text.to_owned(), None).await?;
         let asked = field.node.approvals.ask_by(&asked.author.clone().into(), asked).await?;
         let begin = Instant::now();
         let caller = (&approver, comity_core::canonical::Hex32([0; 32]));

@@ -68,8 +68,12 @@ impl Cluster {
         for (n, ceiling) in CEILINGS.into_iter().enumerate() {
             let people = PEOPLE.replace("TIER", TIERS[usize::from(ceiling)]);
             let test_node = &cluster.test_nodes[n];
-            let asked =
-                test_node.node().policies.ask_people(&test_node.officer, people.as_bytes(), None).await.unwrap();
+            let asked = test_node
+                .node()
+                .policies
+                .request_table_of_people(&test_node.officer, people.as_bytes(), None)
+                .await
+                .unwrap();
             test_node.approve(&asked).await;
         }
         cluster

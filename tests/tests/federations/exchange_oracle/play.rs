@@ -280,7 +280,8 @@ impl Play {
         let test_node = self.test_node(record.by);
         let codes = parties.iter().map(|party| code(*party)).collect();
         let wanted = vec![(id(&record.id), None)];
-        let asked = test_node.node().records.ask_share(&test_node.operator, wanted, codes, until.map(instant)).await;
+        let asked =
+            test_node.node().records.request_share(&test_node.operator, wanted, codes, until.map(instant)).await;
         if too_late(&asked, until) {
             return;
         }
@@ -294,7 +295,8 @@ impl Play {
         let file: Vec<_> = rules.iter().map(|rule| rule.written(ends, &records)).collect();
         let text: String = file.iter().map(|written| written.cedar(written.until.map(text_of))).collect();
         let test_node = self.test_node(by);
-        let asked = test_node.node().policies.ask_policy(&test_node.officer, code(party), text, None).await.unwrap();
+        let asked =
+            test_node.node().policies.request_policy(&test_node.officer, code(party), text, None).await.unwrap();
         test_node.approve(&asked).await;
         self.oracle.policies.insert((by, party), file);
     }
@@ -306,7 +308,7 @@ impl Play {
         let asked = test_node
             .node()
             .records
-            .ask_opinion(&test_node.operator, id(&about), Stance::Question, Some(text.into()))
+            .request_opinion(&test_node.operator, id(&about), Stance::Question, Some(text.into()))
             .await
             .unwrap();
         test_node.approve(&asked).await;
@@ -325,7 +327,7 @@ impl Play {
         let (records, kind, bytes) = (&test_node.node().records, DELISTING_REQUEST.parse().unwrap(), read.to_string());
         let row = records.create_record(&test_node.operator, kind, bytes.as_bytes(), None).await.unwrap();
         let asked =
-            records.ask_share(&test_node.operator, vec![(row.id, None)], vec![code(owner)], None).await.unwrap();
+            records.request_share(&test_node.operator, vec![(row.id, None)], vec![code(owner)], None).await.unwrap();
         test_node.approve(&asked).await;
         self.add_answer(by, &asked.action, DELISTING_REQUEST, marking, read, owner);
     }

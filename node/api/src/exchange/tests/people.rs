@@ -47,14 +47,15 @@ fn officer() -> SpiffeId {
 impl Desk {
     pub(super) async fn set_up(node: &Node) -> Self {
         let people = json!({"default": {"tier": "secret"}, "people": {"junior": {"tier": "official"}}});
-        decide(node, node.policies.ask_people(&officer(), people.to_string().as_bytes(), None).await).await;
+        decide(node, node.policies.request_table_of_people(&officer(), people.to_string().as_bytes(), None).await)
+            .await;
         let marking = json!({"tier": "confidential", "releasable_to": PARTIES});
         let proposal = json!({
             "title": "A case", "marking": marking, "statement_of_case": "The case.", "involvement": ["uses"],
             "subject": {"kind": "person", "names": [{"full": "DOE, Ada", "kind": "primary"}]},
         });
         let proposal = create(node, RecordKind::Proposal, &proposal).await;
-        adopt(node, node.ballots.ask_table(&operator(), proposal, None, None).await).await;
+        adopt(node, node.ballots.request_tabling(&operator(), proposal, None, None).await).await;
         let entry = node.agreed_list.consensus().read(|list| list.entries_after(None).last().unwrap().id.clone());
         let mut records = Vec::new();
         for record in 0..RECORDS {
@@ -93,7 +94,7 @@ impl Desk {
         let asked = match request {
             Request::Share((record, party), until) => {
                 let records = vec![(self.records[record], None)];
-                node.records.ask_share(author, records, vec![member(PARTIES[party])], time(until)).await?
+                node.records.request_share(author, records, vec![member(PARTIES[party])], time(until)).await?
             }
             Request::Grant((record, party), until) => {
                 let grant = NewGrant {
@@ -104,7 +105,7 @@ impl Desk {
                     until: time(until),
                     decision: GrantDecision::Granted,
                 };
-                node.onward.ask_grant(author, grant).await?
+                node.onward.request_grant(author, grant).await?
             }
             Request::Handover(record) => {
                 let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A", "to": "A", "hash_checked": false});
@@ -121,11 +122,11 @@ impl Desk {
             }
             Request::TakeBack((record, party)) => {
                 let chosen = Chosen::Records([self.records[record]].into());
-                node.recalls.ask_take_back(author, member(PARTIES[party]), chosen).await?
+                node.recalls.request_taking_back(author, member(PARTIES[party]), chosen).await?
             }
-            Request::Recall(record) => node.recalls.ask_recall(author, self.records[record], "Why.".into()).await?,
+            Request::Recall(record) => node.recalls.request_recall(author, self.records[record], "Why.".into()).await?,
             Request::Policy { party, policy, .. } => {
-                node.policies.ask_policy(&officer(), member(PARTIES[party]), self.cedar(policy), None).await?
+                node.policies.request_policy(&officer(), member(PARTIES[party]), self.cedar(policy), None).await?
             }
         };
         node.approvals.ask_by(&asked.author.clone().into(), asked).await.map(Some)
@@ -195,25 +196,25 @@ pub(super) fn refusal<T>(result: Result<T, AppError>) -> Result<T, String> {
 
 /// Returns whether the node has let two people erase the record.
 pub(super) async fn erase(node: &Node, record: RecordId) -> bool {
-    let asked = node.recalls.ask_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
+    let asked = node.recalls.request_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
     let Ok(asked) = refusal(asked) else { return false };
     let Ok(view) = refusal(node.approvals.ask_by(&operator().into(), asked).await) else { return false };
     approve(node, &view.approval.id, false).await.outcome.is_ok()
 }
 
 pub(super) async fn adopt_motion(node: &Node, motion: Value) {
-    adopt(node, node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await).await;
+    adopt(node, node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await).await;
 }
 
 pub(super) async fn declare_loss(node: &Node) {
     let admin = person("FR", "admin", "ops-1");
-    decide(node, node.confirmation.ask_declare_loss(&admin, "The disk failed.".into()).await).await;
+    decide(node, node.confirmation.request_loss_declaration(&admin, "The disk failed.".into()).await).await;
     node.policies.confirm_all().await.unwrap();
 }
 
 async fn adopt(node: &Node, asked: Result<ApprovalRequest, AppError>) {
     let Some(Outcome::Tabled { ballot }) = decide(node, asked).await else { panic!("nothing was tabled") };
-    decide(node, node.ballots.ask_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await).await;
+    decide(node, node.ballots.request_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await).await;
 }
 
 async fn decide(node: &Node, asked: Result<ApprovalRequest, AppError>) -> Option<Outcome> {

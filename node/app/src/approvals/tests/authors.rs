@@ -27,7 +27,7 @@ impl RevocationTest for RevokedAt {
 
 async fn request_share(node: &TestNode, chain: &str) -> ApprovalView {
     let record = node.draft().await.id;
-    let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
+    let asked = node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
     node.approvals.ask_by(&Author { id: operator(), chain: chain.to_owned() }, asked).await.unwrap()
 }
 
@@ -71,7 +71,7 @@ async fn a_request_without_a_chain_lapses_if_anything_was_revoked_since() {
 #[tokio::test]
 async fn a_request_that_may_have_taken_effect_outlasts_its_certificate() {
     let node = table::node().await;
-    let asked = node.ballots.ask_table(&operator(), node.draft().await.id, None, None).await.unwrap();
+    let asked = node.ballots.request_tabling(&operator(), node.draft().await.id, None, None).await.unwrap();
     let author = Author { id: operator(), chain: "stolen".to_owned() };
     let id = node.approvals.ask_by(&author, asked).await.unwrap().approval.id;
     node.ballots.quorum.lose();
@@ -89,7 +89,7 @@ async fn a_request_lapses_when_its_author_is_no_longer_cleared_for_it() {
 }
 
 async fn ask_policy_without_version(node: &TestNode, actions: &[&str]) -> ApprovalRequest {
-    node.policies.ask_policy(&policy_officer(), member("DE"), policy("DE", actions), None).await.unwrap()
+    node.policies.request_policy(&policy_officer(), member("DE"), policy("DE", actions), None).await.unwrap()
 }
 
 #[tokio::test]
@@ -113,7 +113,7 @@ async fn a_policy_lapses_with_a_newer_one_although_its_author_has_named_no_versi
 async fn a_table_of_people_lapses_with_a_newer_one_although_its_author_has_named_no_version() {
     let node = table::node().await;
     let table = br#"{"default": {"tier": "secret"}, "people": {"new": {"tier": "official"}}}"#;
-    let asked = node.policies.ask_people(&policy_officer(), table, None).await.unwrap();
+    let asked = node.policies.request_table_of_people(&policy_officer(), table, None).await.unwrap();
     let id = node.approvals.ask_by(&policy_officer().into(), asked).await.unwrap().approval.id;
     Event::LowerClearance.happen_to_all(&node).await;
     assert_lapsed(&node, &id, Reason::VersionChanged).await;

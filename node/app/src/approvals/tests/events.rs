@@ -9,11 +9,11 @@ use comity_core::{RecordId, Timestamp};
 use comity_store::records::{NewShare, StoredShare};
 use serde_json::json;
 
-use super::rows::{self, OFFICER_KEY, Row, Scene, adopt, approved, ask_motion};
+use super::rows::{self, OFFICER_KEY, Row, Scene, adopt, approved, request_motion};
 use crate::approvals::view::Decided;
 use crate::error::AppError;
 use crate::recalls::take_back::Chosen;
-use crate::recalls::take_back_tests::ask_policy;
+use crate::recalls::take_back_tests::request_policy;
 use crate::test_node::{TestNode, approver, operator, policy_officer};
 
 pub(super) const APPROVER_KEY: Hex32 = Hex32([2; 32]);
@@ -85,12 +85,14 @@ impl Event {
                 }
             }
             Self::Withdrawal => drop(node.records.withdraw_record(author, record, None).await?),
-            Self::Recall => drop(approved(node, node.recalls.ask_recall(author, record, "Why.".into()).await).await?),
+            Self::Recall => {
+                drop(approved(node, node.recalls.request_recall(author, record, "Why.".into()).await).await?)
+            }
             Self::TakeBack => {
                 share(node, record, None).await?;
                 for party in both {
                     let chosen = Chosen::Records([record].into());
-                    approved(node, node.recalls.ask_take_back(author, party, chosen).await).await?;
+                    approved(node, node.recalls.request_taking_back(author, party, chosen).await).await?;
                 }
             }
             Self::OtherTerms => share(node, record, "2080-01-01T00:00:00Z".parse().ok()).await?,
@@ -116,27 +118,27 @@ impl Event {
         match (self, scene) {
             (Self::Amendment, Scene { entry: Some(entry), .. }) => {
                 let amendment = rows::draft(node).await;
-                adopt(node, node.ballots.ask_table(author, amendment, None, Some(entry.clone())).await).await
+                adopt(node, node.ballots.request_tabling(author, amendment, None, Some(entry.clone())).await).await
             }
             (Self::Delisting, Scene { entry: Some(entry), .. }) => {
-                adopt(node, ask_motion(node, delist(entry, "death")).await).await
+                adopt(node, request_motion(node, delist(entry, "death")).await).await
             }
             (Self::Annulment, Scene { entry: Some(entry), .. }) => {
-                adopt(node, ask_motion(node, delist(entry, "mistaken_identity")).await).await
+                adopt(node, request_motion(node, delist(entry, "mistaken_identity")).await).await
             }
             (Self::Merger, Scene { entry: Some(entry), .. }) => {
                 let merger = json!({"merge": {"entry": entry, "into": rows::listed(node).await}});
-                adopt(node, ask_motion(node, merger).await).await
+                adopt(node, request_motion(node, merger).await).await
             }
             (Self::OtherBallot, Scene { entry: Some(entry), .. }) => {
-                approved(node, ask_motion(node, delist(entry, "criteria_no_longer_met")).await).await.map(drop)
+                approved(node, request_motion(node, delist(entry, "criteria_no_longer_met")).await).await.map(drop)
             }
             (Self::Vote, Scene { ballot: Some(ballot), .. }) => {
-                let vote = node.ballots.ask_vote(author, &ballot.to_string(), Choice::No, None, false).await;
+                let vote = node.ballots.request_vote(author, &ballot.to_string(), Choice::No, None, false).await;
                 approved(node, vote).await.map(drop)
             }
             (Self::BallotWithdrawn, Scene { ballot: Some(ballot), .. }) => {
-                approved(node, node.ballots.ask_withdraw(author, &ballot.to_string()).await).await.map(drop)
+                approved(node, node.ballots.request_withdrawal(author, &ballot.to_string()).await).await.map(drop)
             }
             (Self::PartnerEdits | Self::PartnerRetracts, Scene { copy: Some((id, document)), .. }) => {
                 let edited = document.replace("an inquiry", "another inquiry");
@@ -160,16 +162,17 @@ impl Event {
         match self {
             Self::NarrowerPolicies => {
                 for party in ["DE", "CA"] {
-                    node.approve(ask_policy(node, party, &["discover"]).await).await;
+                    node.approve(request_policy(node, party, &["discover"]).await).await;
                 }
             }
             Self::Suspension => {
-                adopt(node, ask_motion(node, json!({"suspend": {"target": "DE"}})).await).await.unwrap()
+                adopt(node, request_motion(node, json!({"suspend": {"target": "DE"}})).await).await.unwrap()
             }
             Self::LowerClearance => {
                 let people =
                     json!({"default": {"tier": "secret"}, "people": {operator().name(): {"tier": "official"}}});
-                let asked = node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), None).await;
+                let asked =
+                    node.policies.request_table_of_people(&policy_officer(), people.to_string().as_bytes(), None).await;
                 node.approve(asked.unwrap()).await;
             }
             Self::Pinning => {
@@ -192,5 +195,5 @@ impl Event {
 
 async fn share(node: &TestNode, record: RecordId, until: Option<Timestamp>) -> Result<(), AppError> {
     let both = vec![member("DE"), member("CA")];
-    approved(node, node.records.ask_share(&operator(), vec![(record, None)], both, until).await).await.map(drop)
+    approved(node, node.records.request_share(&operator(), vec![(record, None)], both, until).await).await.map(drop)
 }

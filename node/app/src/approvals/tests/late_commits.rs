@@ -36,15 +36,15 @@ impl Case {
     async fn new(is_in_set: bool) -> Self {
         let node = table::node().await;
         let row = node.draft().await;
-        let share = node.records.ask_share(&operator(), vec![(row.id, None)], vec![member("DE")], None).await;
+        let share = node.records.request_share(&operator(), vec![(row.id, None)], vec![member("DE")], None).await;
         node.approve(share.unwrap()).await;
         Partner::of(&node, "DE").fetch().await;
         let asked = match is_in_set {
             true => {
                 let proposals = vec![ProposalToTable { id: row.id, expected: None, amends: None }];
-                node.ballots.ask_table_all(&operator(), proposals).await.unwrap().asked.unwrap()
+                node.ballots.request_tablings(&operator(), proposals).await.unwrap().asked.unwrap()
             }
-            false => node.ballots.ask_table(&operator(), row.id, None, None).await.unwrap(),
+            false => node.ballots.request_tabling(&operator(), row.id, None, None).await.unwrap(),
         };
         let approval = node.approvals.ask(asked).await.unwrap().approval.id;
         Self { node, record: row.id, version: row.version, approval, held: Vec::new() }
@@ -89,13 +89,13 @@ impl Case {
         self.node.approve_with(&id, SetDecision::default()).await
     }
 
-    async fn ask_recall(&self) -> Result<ApprovalRequest, AppError> {
-        self.node.recalls.ask_recall(&operator(), self.record, "A mistake.".into()).await
+    async fn request_recall(&self) -> Result<ApprovalRequest, AppError> {
+        self.node.recalls.request_recall(&operator(), self.record, "A mistake.".into()).await
     }
 
     async fn erase(&self) -> Result<(), AppError> {
         let overruled = [member("DE")].into();
-        let asked = self.node.recalls.ask_erasure(&operator(), self.record, "A mistake.".into(), overruled).await;
+        let asked = self.node.recalls.request_erasure(&operator(), self.record, "A mistake.".into(), overruled).await;
         self.by_two_people(asked).await.map(drop)
     }
 
@@ -171,7 +171,7 @@ async fn take(mut case: Case, step: Step) -> Case {
         Step::Refuse => drop(case.refuse().await),
         Step::Edit => drop(case.edit().await),
         Step::Withdraw => drop(case.withdraw().await),
-        Step::Recall => drop(case.by_two_people(case.ask_recall().await).await),
+        Step::Recall => drop(case.by_two_people(case.request_recall().await).await),
         Step::Erase => drop(case.erase().await),
         Step::OthersCommit => case.commit_held().await,
         Step::OthersForget => case.held.clear(),
@@ -228,12 +228,12 @@ async fn while_a_tabling_may_commit_its_proposal_is_locked_and_only_a_recall_wor
     for is_in_set in [false, true] {
         let mut case = Case::new(is_in_set).await;
         assert!(matches!(case.approve_without_quorum().await, Err(AppError::Unsettled(_))));
-        let second = case.node.ballots.ask_table(&operator(), case.record, None, None).await.map(drop);
+        let second = case.node.ballots.request_tabling(&operator(), case.record, None, None).await.map(drop);
         for refused in [case.edit().await, case.withdraw().await, second] {
             assert!(matches!(refused, Err(AppError::OtherApproval { approval, .. }) if approval == case.approval));
         }
 
-        let recall = case.node.approvals.ask(case.ask_recall().await.unwrap()).await.unwrap();
+        let recall = case.node.approvals.ask(case.request_recall().await.unwrap()).await.unwrap();
         assert!(recall.warnings.cautions.contains(&CautionCode::BallotMayOpen { approval: case.approval.clone() }));
         let recalled = case.node.approve_with(&recall.approval.id, SetDecision::default()).await.unwrap();
         let outcome = Outcome::from_raw(&recalled.approval.outcome.unwrap().code.unwrap());
@@ -265,7 +265,7 @@ async fn a_refused_tabling_that_commits_gives_a_task_and_leaves_the_corrected_dr
         let remedy = Remedy::WithdrawBallot;
         let approval = case.approval.clone();
         assert_eq!(case.tasks().await, [TaskKind::UndoLateRequest { approval, remedy, ballot: Some(ballot.id) }]);
-        let withdrawal = case.node.ballots.ask_withdraw(&operator(), &ballot.id.to_string()).await;
+        let withdrawal = case.node.ballots.request_withdrawal(&operator(), &ballot.id.to_string()).await;
         case.by_two_people(withdrawal).await.unwrap();
         assert_eq!(case.tasks().await, []);
         assert_eq!(case.node.stored(case.record).await.state, RecordState::Draft);

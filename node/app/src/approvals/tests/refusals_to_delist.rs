@@ -9,7 +9,7 @@ use comity_store::records::{NewShare, StoredShare};
 use serde_json::json;
 
 use super::authors::assert_lapsed;
-use super::rows::{self, adopt, approved, ask_motion};
+use super::rows::{self, adopt, approved, request_motion};
 use super::table;
 use crate::action::ApprovalRequest;
 use crate::approvals::view::SetDecision;
@@ -100,7 +100,7 @@ async fn a_refusal_lapses_when_the_annulment_of_its_entry_is_tabled_or_the_entry
         let case = Case::new().await;
         let id = case.node.approvals.ask(case.refusal("It stays.").await).await.unwrap().approval.id;
         let ground = if is_adopted { "death" } else { "mistaken_identity" };
-        let motion = ask_motion(&case.node, json!({"delist": {"entry": case.entry, "ground": ground}})).await;
+        let motion = request_motion(&case.node, json!({"delist": {"entry": case.entry, "ground": ground}})).await;
         if is_adopted {
             adopt(&case.node, motion).await.unwrap();
         } else {

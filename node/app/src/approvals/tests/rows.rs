@@ -141,7 +141,8 @@ impl Scene {
             | Row::TakeBack => {
                 let record = evidence(node, proposal.map(LinkTarget::Record)).await;
                 let until = "2090-01-01T00:00:00Z".parse().ok();
-                let asked = node.records.ask_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
+                let asked =
+                    node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
                 approved(node, asked).await.unwrap();
                 scene.record = Some(record);
             }
@@ -152,14 +153,14 @@ impl Scene {
             Row::Listing | Row::Amendment | Row::Set => scene.record = Some(draft(node).await),
             Row::Vote | Row::Withdrawal | Row::Stale(_) => {
                 let record = draft(node).await;
-                approved(node, node.ballots.ask_table(&operator(), record, None, None).await).await.unwrap();
+                approved(node, node.ballots.request_tabling(&operator(), record, None, None).await).await.unwrap();
                 scene.record = Some(record);
                 scene.ballot = node.records.ballot_of(record);
             }
             Row::EndMeasure => drop(approved(node, ask(node, Row::AttachMeasure, &scene).await).await.unwrap()),
             Row::ErasureOfReasons => {
                 let entry = scene.reviewed.insert(listed(node).await).clone();
-                let asked = node.ballots.ask_review(&operator(), entry).await.unwrap();
+                let asked = node.ballots.request_review(&operator(), entry).await.unwrap();
                 let given =
                     NewReviewReasons { text: "It stays.".into(), tier: Tier::Official, compartments: [].into() };
                 let asked = node.approvals.with_reasons(asked, Some(given)).await.unwrap();
@@ -212,7 +213,9 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
     let copy = || scene.copy.as_ref().unwrap().0;
     match row {
         Row::Renewal => {
-            node.records.ask_share(author, vec![(record(), None)], vec![de], "2099-01-01T00:00:00Z".parse().ok()).await
+            node.records
+                .request_share(author, vec![(record(), None)], vec![de], "2099-01-01T00:00:00Z".parse().ok())
+                .await
         }
         Row::Grant | Row::Consent => answer_request(node, copy(), GrantDecision::Granted).await,
         Row::Refusal => answer_request(node, copy(), GrantDecision::Refused).await,
@@ -223,18 +226,20 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
             let asked = node.records.correct_record(author, row.id, row.version, document.as_bytes()).await?;
             asked.ok_or(AppError::NotFound("change"))
         }
-        Row::Answer => node.inquiries.ask_reply(author, (copy(), None), vec![(record(), None)]).await,
-        Row::Decline => node.inquiries.ask_reply(author, (copy(), None), Vec::new()).await,
-        Row::Dossier => node.dossiers.ask_dossier(author, dossier(entry())).await,
-        Row::Listing | Row::Amendment => node.ballots.ask_table(author, record(), None, scene.entry.clone()).await,
-        Row::Delisting => ask_motion(node, json!({"delist": {"entry": entry(), "ground": "death"}})).await,
-        Row::Vote => node.ballots.ask_vote(author, &ballot(), Choice::Yes, None, false).await,
-        Row::Withdrawal => node.ballots.ask_withdraw(author, &ballot()).await,
-        Row::AttachMeasure => node.ballots.ask_attach_measure(author, entry(), measure(&entry())).await,
-        Row::EndMeasure => {
-            node.ballots.ask_end_measure(author, entry(), measure(&entry()).id, "2021".parse().unwrap()).await
+        Row::Answer => node.inquiries.request_reply(author, (copy(), None), vec![(record(), None)]).await,
+        Row::Decline => node.inquiries.request_reply(author, (copy(), None), Vec::new()).await,
+        Row::Dossier => node.dossiers.request_dossier(author, dossier(entry())).await,
+        Row::Listing | Row::Amendment => {
+            node.ballots.request_tabling(author, record(), None, scene.entry.clone()).await
         }
-        Row::Review => node.ballots.ask_review(author, entry()).await,
+        Row::Delisting => request_motion(node, json!({"delist": {"entry": entry(), "ground": "death"}})).await,
+        Row::Vote => node.ballots.request_vote(author, &ballot(), Choice::Yes, None, false).await,
+        Row::Withdrawal => node.ballots.request_withdrawal(author, &ballot()).await,
+        Row::AttachMeasure => node.ballots.request_measure_attachment(author, entry(), measure(&entry())).await,
+        Row::EndMeasure => {
+            node.ballots.request_measure_end(author, entry(), measure(&entry()).id, "2021".parse().unwrap()).await
+        }
+        Row::Review => node.ballots.request_review(author, entry()).await,
         Row::Contact => {
             let command = Command::ChangeContact(ChangeContact {
                 federation: node.members.genesis().federation(),
@@ -243,30 +248,32 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
                 contact: serde_json::from_value(json!({"email": "desk@fr.example"})).unwrap(),
             });
             node.ballots
-                .ask_change_keys(author, command.payload_type().to_owned(), command.to_payload(), Vec::new())
+                .request_key_change(author, command.payload_type().to_owned(), command.to_payload(), Vec::new())
                 .await
         }
-        Row::Recall => node.recalls.ask_recall(author, record(), "A mistake.".into()).await,
-        Row::RecallLost => node.recalls.ask_recall_lost(author, scene.other, "It is lost.".into()).await,
-        Row::Retain => node.recalls.ask_hold_copy(author, copy(), Some("A court's order.".into())).await,
+        Row::Recall => node.recalls.request_recall(author, record(), "A mistake.".into()).await,
+        Row::RecallLost => node.recalls.request_recall_of_lost(author, scene.other, "It is lost.".into()).await,
+        Row::Retain => node.recalls.request_retention(author, copy(), Some("A court's order.".into())).await,
         Row::CannotComply => {
-            node.recalls.ask_cannot_comply(author, scene.other.unwrap(), "It is printed.".into()).await
+            node.recalls.request_cannot_comply_answer(author, scene.other.unwrap(), "It is printed.".into()).await
         }
-        Row::Erasure => node.recalls.ask_erasure(author, record(), "A mistake.".into(), [].into()).await,
-        Row::Erasures => node.recalls.ask_erasures(author, &[record()].into(), "A mistake.".into()).await,
-        Row::ErasureOfReasons => node.approvals.ask_erase_reasons(author, &scene.review, "A mistake.".into()).await,
-        Row::TakeBack => node.recalls.ask_take_back(author, de, Chosen::Records([record()].into())).await,
+        Row::Erasure => node.recalls.request_erasure(author, record(), "A mistake.".into(), [].into()).await,
+        Row::Erasures => node.recalls.request_erasures(author, &[record()].into(), "A mistake.".into()).await,
+        Row::ErasureOfReasons => {
+            node.approvals.request_erasure_of_reasons(author, &scene.review, "A mistake.".into()).await
+        }
+        Row::TakeBack => node.recalls.request_taking_back(author, de, Chosen::Records([record()].into())).await,
         Row::Policy => {
             let text = policy("DE", &["discover", "read", "read_sources"]);
-            node.policies.ask_policy(&policy_officer(), de, text, Some(1)).await
+            node.policies.request_policy(&policy_officer(), de, text, Some(1)).await
         }
         Row::Policies => {
             let text = r#"@id("all") permit(principal, action, resource);"#.to_owned();
-            node.policies.ask_policies(&policy_officer(), &["CA".parse().unwrap()], text).await
+            node.policies.request_policies(&policy_officer(), &["CA".parse().unwrap()], text).await
         }
         Row::People => {
             let people = json!({"default": {"tier": "secret"}, "people": {"new": {"tier": "official"}}});
-            node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), Some(1)).await
+            node.policies.request_table_of_people(&policy_officer(), people.to_string().as_bytes(), Some(1)).await
         }
         Row::Pins => {
             let pins = Pins { imports_only: ["robot".to_owned()].into(), ..Pins::default() };
@@ -274,7 +281,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
         }
         Row::Set => {
             let proposals = vec![ProposalToTable { id: record(), expected: None, amends: None }];
-            node.ballots.ask_table_all(author, proposals).await?.asked.ok_or(AppError::NotFound("item"))
+            node.ballots.request_tablings(author, proposals).await?.asked.ok_or(AppError::NotFound("item"))
         }
         Row::Stale(name) => {
             Ok(ApprovalRequest::new(author, stale(name, scene.ballot.unwrap())?, "stale".to_owned(), None))
@@ -307,12 +314,12 @@ pub(super) async fn approved(
 /// Tables a proposal or a motion, and adopts it.
 pub(super) async fn adopt(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<(), AppError> {
     let Some(Outcome::Tabled { ballot }) = approved(node, asked).await? else { panic!("it tables nothing") };
-    let vote = node.ballots.ask_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await;
+    let vote = node.ballots.request_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await;
     approved(node, vote).await.map(drop)
 }
 
-pub(super) async fn ask_motion(node: &TestNode, motion: serde_json::Value) -> Result<ApprovalRequest, AppError> {
-    node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await
+pub(super) async fn request_motion(node: &TestNode, motion: serde_json::Value) -> Result<ApprovalRequest, AppError> {
+    node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await
 }
 
 pub(super) async fn answer_request(
@@ -322,7 +329,7 @@ pub(super) async fn answer_request(
 ) -> Result<ApprovalRequest, AppError> {
     let purpose = (decision == GrantDecision::Refused).then(|| "A reason.".to_owned());
     let new = NewGrant { about, to: None, purpose, intended_use: None, until: None, decision };
-    node.onward.ask_grant(&operator(), new).await
+    node.onward.request_grant(&operator(), new).await
 }
 
 pub(super) async fn hand_over(node: &TestNode, record: RecordId) -> Result<Option<ApprovalRequest>, AppError> {
@@ -342,7 +349,7 @@ pub(super) async fn report_lost(node: &TestNode, record: RecordId) -> RecordId {
 
 pub(super) async fn listed(node: &TestNode) -> EntryId {
     let record = draft(node).await;
-    adopt(node, node.ballots.ask_table(&operator(), record, None, None).await).await.unwrap();
+    adopt(node, node.ballots.request_tabling(&operator(), record, None, None).await).await.unwrap();
     node.agreed_list.consensus().read(|list| list.entries_after(None).last().unwrap().id.clone())
 }
 

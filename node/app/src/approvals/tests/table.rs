@@ -18,7 +18,7 @@ use super::rows::{self, Row, Scene};
 use crate::approvals::set_items::ItemQuery;
 use crate::approvals::view::{Decided, SetDecision};
 use crate::confirmation::serving_state::ServingState;
-use crate::recalls::take_back_tests::{Partner, ask_policy};
+use crate::recalls::take_back_tests::{Partner, request_policy};
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, person, policy_officer};
 
@@ -119,9 +119,10 @@ async fn crash(node: &TestNode, id: &str) {
 pub(super) async fn node() -> TestNode {
     let node = TestNode::with_rules(3).await;
     let people = json!({"default": {"tier": "secret"}}).to_string();
-    node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people.as_bytes(), None).await.unwrap())
+        .await;
     for party in ["DE", "CA"] {
-        node.approve(ask_policy(&node, party, &["discover", "read"]).await).await;
+        node.approve(request_policy(&node, party, &["discover", "read"]).await).await;
     }
     node
 }
@@ -173,7 +174,7 @@ async fn a_loss_is_declared_once_although_a_crash_came_between() {
     for witness in ["DE", "CA"] {
         node.confirmation.note_witness_heads(member(witness), Vec::new()).await.unwrap();
     }
-    let asked = node.confirmation.ask_declare_loss(&person("admin", "ops-1"), "The disk failed.".into()).await;
+    let asked = node.confirmation.request_loss_declaration(&person("admin", "ops-1"), "The disk failed.".into()).await;
     let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
     crash(&node, &id).await;
 

@@ -20,7 +20,7 @@ async fn a_lasting_text_with_a_whole_name_is_refused_with_another_wording() {
     let own = table(&node, draft(&node, &["VERIK, Tolan"], None).await, None).await;
     let other = table(&node, draft(&node, &["RASHKO, Abu"], None).await, None).await;
     let tabled = draft(&node, &["ORSELL, Mira"], None).await;
-    node.approve(node.ballots.ask_table(&operator(), tabled, None, None).await.unwrap()).await;
+    node.approve(node.ballots.request_tabling(&operator(), tabled, None, None).await.unwrap()).await;
     let ballot = node.records.ballot_of(tabled).unwrap().to_string();
 
     let annul =
@@ -36,9 +36,11 @@ async fn a_lasting_text_with_a_whole_name_is_refused_with_another_wording() {
     }
     assert!(request(&node, annul("Mr Verik is a baker.").await).await.unwrap().contains(&CautionCode::NamesSubject));
 
-    let vote = node.ballots.ask_vote(&operator(), &ballot, Choice::No, Some("Not Mira Orsell.".into()), false).await;
+    let vote =
+        node.ballots.request_vote(&operator(), &ballot, Choice::No, Some("Not Mira Orsell.".into()), false).await;
     assert!(request(&node, vote).await.unwrap_err().contains("Not the subject."));
-    let attach = node.ballots.ask_attach_measure(&operator(), own, measure("M-1", "Order 7 on Tolan Verik")).await;
+    let attach =
+        node.ballots.request_measure_attachment(&operator(), own, measure("M-1", "Order 7 on Tolan Verik")).await;
     assert!(request(&node, attach).await.unwrap_err().contains("Order 7 on the subject"));
 }
 
@@ -47,7 +49,7 @@ async fn a_batch_leaves_out_the_measure_with_a_name() {
     let node = TestNode::with_rules(3).await;
     let entry = table(&node, draft(&node, &["VERIK, Tolan"], None).await, None).await;
     let measures = [measure("M-1", "Order on Tolan Verik"), measure("M-2", "Order 8")].map(|it| (entry.clone(), it));
-    let set = node.ballots.ask_attach_measures(&operator(), measures.into()).await.unwrap();
+    let set = node.ballots.request_measure_attachments(&operator(), measures.into()).await.unwrap();
     let (stored, left_out) = node.approvals.set_once(&operator().into(), None, set).await.unwrap();
     assert_eq!(stored.unwrap().action.commands().len(), 1);
     assert_eq!(left_out[0].problem, Some(FieldProblem::HasName { offered: "Order on the subject".into() }));

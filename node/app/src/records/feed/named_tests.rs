@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 use super::tests::encode;
 use super::*;
-use crate::approvals::marking_tests::ask_set;
+use crate::approvals::marking_tests::request_batch;
 use crate::approvals::view::SetDecision;
-use crate::recalls::take_back_tests::{self, Partner, ask_take_back, share};
+use crate::recalls::take_back_tests::{self, Partner, request_taking_back, share};
 use crate::test_node::{TestNode, operator, person, proposal};
 
 /// An operator who is cleared for RESTRICTED alone.
@@ -107,7 +107,7 @@ async fn play(steps: Vec<(Step, Index, bool)>) {
             Step::Share => share(&node, chosen).await,
             Step::TakeBack => {
                 // It is refused if Germany has nothing of the record.
-                if let Ok(asked) = ask_take_back(&node, &[chosen]).await {
+                if let Ok(asked) = request_taking_back(&node, &[chosen]).await {
                     node.approve(asked).await;
                 }
             }
@@ -140,7 +140,7 @@ async fn a_struck_draft_stops_naming_its_batch_when_another_draft_of_it_is_raise
     let struck = create(&node, RecordKind::Proposal, &proposal_of(false)).await;
     let other = create(&node, RecordKind::Proposal, &proposal_of(false)).await;
     let third = create(&node, RecordKind::Proposal, &proposal_of(false)).await;
-    let batch = ask_set(&node, &[struck, other, third]).await;
+    let batch = request_batch(&node, &[struck, other, third]).await;
     node.approve_with(&batch, SetDecision { struck: [1, 2].into(), ..SetDecision::default() }).await.unwrap();
     let mut feed = node.record_feed(&low(), "", encode).await.unwrap();
     catch_up(&mut feed).await;

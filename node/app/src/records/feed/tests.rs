@@ -28,7 +28,7 @@ async fn news(node: &TestNode, cursor: &mut String) -> Vec<String> {
 
 async fn clear_only_senior_for_secrets(node: &TestNode) -> SpiffeId {
     let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
-    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     person("operator", "senior")
 }
 

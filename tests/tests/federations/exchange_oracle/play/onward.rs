@@ -14,7 +14,7 @@ impl Play {
         let (purpose, until) = (format!("Purpose {}", self.serial), ends(end));
         let test_node = self.test_node(by);
         let until_then = until.map(instant);
-        let asked = test_node.node().onward.ask_request(
+        let asked = test_node.node().onward.request_onward_release(
             &test_node.operator,
             id(&about),
             code(to),
@@ -101,7 +101,7 @@ impl Play {
             decision,
         };
         let begin = now();
-        let asked = test_node.node().onward.ask_grant(&test_node.operator, new).await;
+        let asked = test_node.node().onward.request_grant(&test_node.operator, new).await;
         let moments = self.oracle.moments([begin, now()]);
         let goes = |at: &i64| self.oracle.views_on(&record, to, &terms, *at) > 0;
         if until.is_some_and(|until| until <= now()) && asked.is_err() {
@@ -159,7 +159,7 @@ impl Play {
         let asked = test_node
             .node()
             .recalls
-            .ask_recall(&test_node.operator, id(&record.id), "A source is at risk.".into())
+            .request_recall(&test_node.operator, id(&record.id), "A source is at risk.".into())
             .await;
         if record.went_to.is_empty() {
             assert!(matches!(asked, Err(AppError::Precondition { reason: Reason::NothingToRecall, .. })), "{asked:?}");
