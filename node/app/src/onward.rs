@@ -24,7 +24,7 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
 use crate::members::Members;
-use crate::plan::Occasion;
+use crate::plan::PlanContext;
 use crate::policies::Policies;
 use crate::policies::releases::{Inactive, Proposed};
 use crate::records::sharing::ensure_use_allowed;
@@ -195,7 +195,7 @@ impl OnwardReleases {
         let id = fresh::record(self.members.member(), RecordKind::Grant)?;
         let grant_version = fresh::version()?;
         let salts = [fresh::salt()?, fresh::salt()?];
-        self.plan(Occasion::Request(author), &grant, row.version, GrantRecord { id, version: grant_version, salts })
+        self.plan(PlanContext::Request(author), &grant, row.version, GrantRecord { id, version: grant_version, salts })
             .await?;
         // Policies can change at any time, so this is only advice: the approval's page says what would be seen.
         if is_granted {

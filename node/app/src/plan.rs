@@ -78,7 +78,7 @@ impl From<Refusal> for ActionObstacle {
 
 /// When a plan is made.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Occasion<'a> {
+pub(crate) enum PlanContext<'a> {
     /// This person requests the action.
     Request(&'a SpiffeId),
     /// Somebody reads its approval, which may be decided or expired.
@@ -87,7 +87,7 @@ pub(crate) enum Occasion<'a> {
     Decision(&'a Approval),
 }
 
-impl<'a> Occasion<'a> {
+impl<'a> PlanContext<'a> {
     pub(crate) const fn approval(self) -> Option<&'a Approval> {
         match self {
             Self::Request(_) => None,

@@ -40,7 +40,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::room::room;
 use crate::upkeep::Upkeep;
@@ -166,7 +166,7 @@ impl Policies {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
         let summary = format!("apply the policy for {party}: {}", counted(policy.ids().len(), "policy"));
         let action = PolicyAction::Policy { party, text, replaces: Some(self.or_in_force(replaces, party).await?) };
-        self.plan(Occasion::Request(author), &action).await?;
+        self.plan(PlanContext::Request(author), &action).await?;
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
@@ -177,7 +177,7 @@ impl Policies {
     }
 
     /// An action says all that it writes, so its plan is only that nothing prevents it. Its text is checked at the request.
-    pub(crate) async fn plan(&self, occasion: Occasion<'_>, action: &PolicyAction) -> Planned<()> {
+    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &PolicyAction) -> Planned<()> {
         let changed = self.replaced_unseen(occasion, action).await?;
         if !changed.is_empty() {
             let problem =
@@ -195,7 +195,7 @@ impl Policies {
     }
 
     /// The policies of which an action would undo a version that its author has not seen.
-    async fn replaced_unseen(&self, occasion: Occasion<'_>, action: &PolicyAction) -> Result<Vec<String>, AppError> {
+    async fn replaced_unseen(&self, occasion: PlanContext<'_>, action: &PolicyAction) -> Result<Vec<String>, AppError> {
         let (text, replaces): (_, Vec<(MemberId, Option<u64>)>) = match action {
             PolicyAction::Policy { party, text, replaces } => (text, vec![(*party, *replaces)]),
             PolicyAction::Policies(shared) => {
@@ -320,7 +320,7 @@ impl Policies {
         let document = String::from_utf8_lossy(&comity_core::canonical::to_vec(&people)).into_owned();
         let replaces = Some(self.or_in_force(replaces, self.members.member()).await?);
         let action = PolicyAction::People { document, replaces };
-        self.plan(Occasion::Request(author), &action).await?;
+        self.plan(PlanContext::Request(author), &action).await?;
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
@@ -414,7 +414,7 @@ impl Policies {
     /// Carries out an action. It is planned again under the lock, because another may have come first.
     pub(crate) async fn commit(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         action: &PolicyAction,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {

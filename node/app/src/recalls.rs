@@ -35,7 +35,7 @@ use crate::dossiers::given::Addressees;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
-use crate::plan::{Occasion, Planned};
+use crate::plan::{PlanContext, Planned};
 use crate::policies::Policies;
 use crate::records::Records;
 use crate::room::room;
@@ -152,7 +152,7 @@ impl Recalls {
             version: fresh::version()?,
             salts: [fresh::salt()?, fresh::salt()?],
         };
-        self.plan(Occasion::Request(author), &action).await?;
+        self.plan(PlanContext::Request(author), &action).await?;
         Ok(ApprovalRequest::new(author, action, summary, Some(row.version)))
     }
 
@@ -306,7 +306,7 @@ impl Recalls {
     /// These actions say all that they write, so their plan is only that nothing prevents it.
     ///
     /// INVARIANT: no share and no edit prevents a recall or a taking back.
-    pub(crate) async fn plan(&self, occasion: Occasion<'_>, action: &RecallAction) -> Planned<()> {
+    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &RecallAction) -> Planned<()> {
         match action {
             RecallAction::Recall { recall, id, .. } => self.plan_recall(recall.about, *id).await,
             RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(occasion, *record).await?),

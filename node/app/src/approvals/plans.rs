@@ -14,7 +14,7 @@ use crate::boxed::boxed;
 use crate::confirmation::restore::LossPlan;
 use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::records::plans::RecordPlan;
 
 impl Approvals {
@@ -26,7 +26,7 @@ impl Approvals {
         approval: &Approval,
         action: &Action,
     ) -> Result<Option<ActionObstacle>, AppError> {
-        let occasion = Occasion::Page { approval, reader };
+        let occasion = PlanContext::Page { approval, reader };
         let mut planned = self.plan(occasion, action).await;
         if planned.is_ok() && occasion.is_open() {
             planned = self.ensure_may_begin(approval, action).await.map_err(ActionObstacle::from);
@@ -88,7 +88,7 @@ impl Approvals {
         self.ensure_node_key_is_free(action).await
     }
 
-    async fn plan(&self, occasion: Occasion<'_>, action: &Action) -> Planned<()> {
+    async fn plan(&self, occasion: PlanContext<'_>, action: &Action) -> Planned<()> {
         match action {
             Action::Command(action) => self.ballots.plan(occasion, action).await.map(drop),
             Action::Record(action) => self.plan_on_records(occasion, action).await.map(drop),
@@ -102,7 +102,7 @@ impl Approvals {
         }
     }
 
-    async fn plan_on_records(&self, occasion: Occasion<'_>, action: &RecordAction) -> Planned<RecordPlan> {
+    async fn plan_on_records(&self, occasion: PlanContext<'_>, action: &RecordAction) -> Planned<RecordPlan> {
         match action {
             RecordAction::Share { records, parties, until } => {
                 let plan = self.records.plan_share(occasion, records, parties, *until).await?;
@@ -139,7 +139,7 @@ impl Approvals {
         approver: &SpiffeId,
         people: Vec<EnvelopeSignature>,
     ) -> Result<Outcome, AppError> {
-        let occasion = Occasion::Decision(&view.approval);
+        let occasion = PlanContext::Decision(&view.approval);
         let author = occasion.author();
         match &view.action {
             Action::Command(action) => {

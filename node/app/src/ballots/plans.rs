@@ -14,7 +14,7 @@ use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
 use crate::ballots::proposals::proposal_of;
 use crate::error::{AppError, InternalError};
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 
 /// What approving a command would do.
 pub(crate) enum CommandPlan {
@@ -46,11 +46,11 @@ impl Ballots {
         action: CommandAction,
         summary: String,
     ) -> Result<ApprovalRequest, AppError> {
-        self.plan(Occasion::Request(author), &action).await?;
+        self.plan(PlanContext::Request(author), &action).await?;
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
-    pub(crate) async fn plan(&self, occasion: Occasion<'_>, action: &CommandAction) -> Planned<CommandPlan> {
+    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &CommandAction) -> Planned<CommandPlan> {
         let mut row = None;
         let mut views = None;
         if let CommandAction::Table { proposal, .. } = action {

@@ -17,7 +17,7 @@ use crate::boxed::boxed;
 use crate::confirmation::serving_state::ServingState;
 use crate::confirmation::{Confirmation, check_reason, consensus_restored};
 use crate::error::{AppError, InternalError};
-use crate::plan::Occasion;
+use crate::plan::PlanContext;
 
 /// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
@@ -113,7 +113,7 @@ impl Confirmation {
     /// A declaration ends all other approvals that wait, so one that is newer than an open approval is its own.
     pub(crate) async fn plan_loss(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         lost: &[LostRange],
         reason: &str,
     ) -> Result<LossPlan, AppError> {

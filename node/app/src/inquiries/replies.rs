@@ -14,7 +14,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::releases::{Inactive, Proposed};
 use crate::records::plans::RecordPlan;
 use crate::records::sharing::ensure_use_allowed;
@@ -67,7 +67,7 @@ impl Inquiries {
             let part = if own.is_seen_by(asker) { &mut planned.shared_before } else { &mut planned.records };
             part.push(SharedVersion { record, version: own.row.version });
         }
-        self.plan_reply(Occasion::Request(author), &planned).await?;
+        self.plan_reply(PlanContext::Request(author), &planned).await?;
         let summary = match planned.all_records().count() {
             0 => format!("decline the request for assistance {about}"),
             count => format!("answer the request for assistance {about} with {}", counted(count, "record")),
@@ -76,7 +76,7 @@ impl Inquiries {
     }
 
     /// A reply is stored, and shared together with its records.
-    pub(crate) async fn plan_reply(&self, occasion: Occasion<'_>, planned: &PlannedReply) -> Planned<RecordPlan> {
+    pub(crate) async fn plan_reply(&self, occasion: PlanContext<'_>, planned: &PlannedReply) -> Planned<RecordPlan> {
         let &PlannedReply { id, version, salts, .. } = planned;
         if occasion.is_open() && self.store.records().get(id).await.map_err(InternalError::Store)?.is_some() {
             return Ok(RecordPlan::Nothing);
@@ -115,7 +115,7 @@ impl Inquiries {
     /// ones exist.
     async fn ensure_records_reach_asker(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         planned: &PlannedReply,
         rows: Vec<StoredRecord>,
     ) -> Result<(), AppError> {

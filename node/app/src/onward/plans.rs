@@ -8,7 +8,7 @@ use comity_store::records::{NewRecord, NewShare, Onward, StoredRecord, StoredSha
 
 use crate::error::{AppError, InternalError};
 use crate::onward::{GrantRecord, OnwardReleases};
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::terms::share_of;
 use crate::records::plans::RecordPlan;
 
@@ -16,7 +16,7 @@ impl OnwardReleases {
     /// `released` is the version of the record that the grant is about.
     pub(crate) async fn plan(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         grant: &Grant,
         released: VersionId,
         GrantRecord { id, version, salts }: GrantRecord,
@@ -55,7 +55,7 @@ impl OnwardReleases {
 
     async fn plan_release(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         grant: &Grant,
         id: RecordId,
         row: &StoredRecord,
@@ -121,7 +121,7 @@ impl OnwardReleases {
 
 /// The obstacle of an answer, if colleagues have given the opposite one since it was requested. `answers` begins with
 /// the newest.
-fn answered_otherwise(occasion: Occasion<'_>, grant: &Grant, answers: &[StoredRecord]) -> Option<ActionObstacle> {
+fn answered_otherwise(occasion: PlanContext<'_>, grant: &Grant, answers: &[StoredRecord]) -> Option<ActionObstacle> {
     let request = grant.request?;
     let newest = answers.first()?;
     let is_opposite = matches!(&newest.document, Document::Grant(other) if other.decision != grant.decision);

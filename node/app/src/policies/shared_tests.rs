@@ -95,12 +95,12 @@ async fn carrying_it_out_again_makes_no_new_version_and_writes_missing_copies() 
     let node = TestNode::new().await;
     let Action::Policy(action) = ask(&node, "CA,DE", READ).await.unwrap().action else { panic!("not a policy") };
     let first =
-        node.policies.commit(crate::plan::Occasion::Request(&policy_officer()), &action, &approver()).await.unwrap();
+        node.policies.commit(crate::plan::PlanContext::Request(&policy_officer()), &action, &approver()).await.unwrap();
     let copy = node.folder.path().join("policies/DE.cedar");
     std::fs::remove_file(&copy).unwrap();
     let again = node
         .policies
-        .commit(crate::plan::Occasion::Request(&policy_officer()), &action, &person("approver", "desk-3"))
+        .commit(crate::plan::PlanContext::Request(&policy_officer()), &action, &person("approver", "desk-3"))
         .await
         .unwrap();
     assert_eq!((again, versions(&node).await.as_str(), copy.exists()), (first, "CA 1, DE 1", true));

@@ -19,7 +19,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::holdings::reading::Candidates;
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};
 use crate::restored;
@@ -126,12 +126,12 @@ impl Recalls {
             summary = format!("{summary}, without an answer to its recall from {}", parties.join(", "));
         }
         let erasure = Erasure { record, version: row.version, reason, overruled };
-        self.plan_erasure(Occasion::Request(author), &erasure).await?;
+        self.plan_erasure(PlanContext::Request(author), &erasure).await?;
         Ok(ApprovalRequest::new(author, RecallAction::Erase(erasure), summary, Some(row.version)))
     }
 
     /// A person is told only of the uses that they may know, and the decision is made with all.
-    pub(super) async fn plan_erasure(&self, occasion: Occasion<'_>, erasure: &Erasure) -> Planned<()> {
+    pub(super) async fn plan_erasure(&self, occasion: PlanContext<'_>, erasure: &Erasure) -> Planned<()> {
         let row = self.store.records().get(erasure.record).await.map_err(InternalError::Store)?;
         // It is erased already.
         let Some(row) = row else { return Ok(()) };
@@ -140,9 +140,9 @@ impl Recalls {
         }
         let obstacles = |whom| self.obstacles(&row, &erasure.overruled, whom);
         match occasion {
-            Occasion::Request(author) => Ok(ensure_none(&obstacles(UsesFor::Requester(author)).await?)?),
-            Occasion::Page { .. } if !occasion.is_open() => Ok(()),
-            Occasion::Page { approval, reader } => {
+            PlanContext::Request(author) => Ok(ensure_none(&obstacles(UsesFor::Requester(author)).await?)?),
+            PlanContext::Page { .. } if !occasion.is_open() => Ok(()),
+            PlanContext::Page { approval, reader } => {
                 let found = obstacles(UsesFor::Approver(reader)).await?;
                 let Err(error) = ensure_none(&found) else { return Ok(()) };
                 // What its requester cannot see may have been there before.
@@ -150,9 +150,9 @@ impl Recalls {
                 let is_new = found.iter().any(|it| known.contains(it));
                 Err(if is_new { ActionObstacle::of_changed(row.id, error) } else { error.into() })
             }
-            Occasion::Decision(_) if obstacles(UsesFor::Node).await?.is_empty() => Ok(()),
+            PlanContext::Decision(_) if obstacles(UsesFor::Node).await?.is_empty() => Ok(()),
             // INVARIANT: this error is stored for all readers of the approval, so it names nothing.
-            Occasion::Decision(_) => {
+            PlanContext::Decision(_) => {
                 let problem = "the record is in use, and was not erased: request its erasure again to see why. If \
                                nothing is named, ask a colleague with a higher clearance";
                 Err(AppError::Precondition { reason: Reason::NotErasable, problem: problem.to_owned() }.into())

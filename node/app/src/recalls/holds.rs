@@ -12,7 +12,7 @@ use comity_store::recalls::{CopyHold, RetainedCopy};
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::plan::Occasion;
+use crate::plan::PlanContext;
 use crate::recalls::{RECALLS_MAX, Recalls};
 
 impl Recalls {
@@ -47,7 +47,7 @@ impl Recalls {
             None => return Err(AppError::NotFound("hold")),
         };
         let action = RecallAction::HoldCopy { record, because };
-        self.plan(Occasion::Request(author), &action).await?;
+        self.plan(PlanContext::Request(author), &action).await?;
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 

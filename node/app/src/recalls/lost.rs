@@ -18,7 +18,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::Occasion;
+use crate::plan::PlanContext;
 use crate::recalls::Recalls;
 use crate::records::ensure_not_taken_back;
 
@@ -163,12 +163,12 @@ impl Recalls {
         let about = record.unwrap_or(RecordId::new(self.members.member(), RecordKind::Recall, [0; 10]));
         Document::Recall(Recall { marking, about, reason: reason.clone() }).check()?;
         let action = RecallAction::RecallLost { record, until, reason, seed: fresh::salt()? };
-        self.plan(Occasion::Request(author), &action).await?;
+        self.plan(PlanContext::Request(author), &action).await?;
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
     /// Checks that a party holds the record, unless its recall is made already.
-    pub(super) async fn ensure_is_lost(&self, occasion: Occasion<'_>, record: RecordId) -> Result<(), AppError> {
+    pub(super) async fn ensure_is_lost(&self, occasion: PlanContext<'_>, record: RecordId) -> Result<(), AppError> {
         let parties = self.store.lost_records().parties(record).await.map_err(InternalError::Store)?;
         let is_recalled = self.store.recalls().get(record).await.map_err(InternalError::Store)?.is_some();
         if parties.is_empty() && !(is_recalled && occasion.is_open()) {

@@ -14,7 +14,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::Occasion;
+use crate::plan::PlanContext;
 use crate::recalls::Recalls;
 use crate::recalls::erasure::ensure_fit_reason;
 use crate::recalls::uses::UsesFor;
@@ -57,7 +57,7 @@ impl Recalls {
         let rows = self.chosen_rows(author, records).await?;
         rows.iter().try_for_each(|row| ensure_fit_reason(&reason, row))?;
         let erasures = Erasures { records: versions(&rows), reason, seed: fresh::salt()? };
-        self.plan_erasures(Occasion::Request(author), &erasures).await?;
+        self.plan_erasures(PlanContext::Request(author), &erasures).await?;
         let summary =
             format!("erase {} for good, and first recall those that have left", counted(rows.len(), "record"));
         Ok(ApprovalRequest::new(author, RecallAction::EraseMany(erasures), summary, None))
@@ -65,8 +65,8 @@ impl Recalls {
 
     /// Refuses the request if any record has an obstacle. After the request, an obstacle stops only the erasure of its
     /// own record.
-    pub(super) async fn plan_erasures(&self, occasion: Occasion<'_>, erasures: &Erasures) -> Result<(), AppError> {
-        let Occasion::Request(author) = occasion else { return Ok(()) };
+    pub(super) async fn plan_erasures(&self, occasion: PlanContext<'_>, erasures: &Erasures) -> Result<(), AppError> {
+        let PlanContext::Request(author) = occasion else { return Ok(()) };
         let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
         let mut problems = Vec::new();
         for record in &chosen {

@@ -13,7 +13,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::{Occasion, Planned};
+use crate::plan::{PlanContext, Planned};
 use crate::records::plans::{RecordPlan, holders};
 use crate::records::waiting_document::{document_of, waiting_document};
 use crate::records::{ROWS_PER_PAGE, Records, ensure_not_taken_back};
@@ -60,7 +60,7 @@ impl Records {
             version: fresh::version()?,
             salts: [fresh::salt()?, fresh::salt()?],
         };
-        let occasion = Occasion::Request(author);
+        let occasion = PlanContext::Request(author);
         let plan = self.plan_correction(occasion, &correction).await?;
         if correction.parties.is_empty() {
             return self.commit(occasion, plan).await.map(|()| None);
@@ -75,7 +75,11 @@ impl Records {
         )))
     }
 
-    pub(crate) async fn plan_correction(&self, occasion: Occasion<'_>, correction: &Correction) -> Planned<RecordPlan> {
+    pub(crate) async fn plan_correction(
+        &self,
+        occasion: PlanContext<'_>,
+        correction: &Correction,
+    ) -> Planned<RecordPlan> {
         let Correction { record, replaces, version, salts, .. } = *correction;
         let row = self.stored_row(record).await?;
         if self.store.records().version(record, version).await.map_err(InternalError::Store)?.is_some() {

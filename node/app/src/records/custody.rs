@@ -11,7 +11,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::records::Records;
 use crate::records::plans::{RecordPlan, holders};
 use crate::records::sharing::joined;
@@ -35,7 +35,7 @@ impl Records {
         let version = fresh::version()?;
         let salts = [fresh::salt()?, fresh::salt()?];
         let parties = holders(&row);
-        let occasion = Occasion::Request(author);
+        let occasion = PlanContext::Request(author);
         let plan = self.plan_handover(occasion, (id, version), &event, &parties, salts).await?;
         if parties.is_empty() {
             return self.commit(occasion, plan).await.map(|()| None);
@@ -50,7 +50,7 @@ impl Records {
     /// The event is added to the present version, so that several handovers can wait at once.
     pub(crate) async fn plan_handover(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         (record, version): (RecordId, VersionId),
         event: &CustodyEvent,
         parties: &[MemberId],

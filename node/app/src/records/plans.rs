@@ -8,7 +8,7 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
-use crate::plan::{ActionObstacle, Occasion, Planned};
+use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::terms::share_of;
 use crate::records::{ROWS_PER_PAGE, Records};
 
@@ -25,7 +25,7 @@ pub(crate) enum RecordPlan {
 impl Records {
     pub(crate) async fn plan_share(
         &self,
-        occasion: Occasion<'_>,
+        occasion: PlanContext<'_>,
         records: &[SharedVersion],
         parties: &[MemberId],
         until: Option<Timestamp>,
@@ -98,7 +98,7 @@ impl Records {
     }
 
     /// INVARIANT: an approval that was requested before a share was taken back, or got other terms, does not undo that.
-    pub(crate) async fn ensure_no_later_decision(&self, occasion: Occasion<'_>, share: &NewShare) -> Planned<()> {
+    pub(crate) async fn ensure_no_later_decision(&self, occasion: PlanContext<'_>, share: &NewShare) -> Planned<()> {
         let Some(approval) = occasion.approval().filter(|_| occasion.is_open()) else { return Ok(()) };
         let later = self.store.records().later_decisions(share, approval.position).await;
         let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.kind);
@@ -109,7 +109,7 @@ impl Records {
     }
 
     /// Writes a plan, unless a version or a share that it has read has changed since.
-    pub(crate) async fn commit(&self, occasion: Occasion<'_>, plan: RecordPlan) -> Result<(), AppError> {
+    pub(crate) async fn commit(&self, occasion: PlanContext<'_>, plan: RecordPlan) -> Result<(), AppError> {
         match plan {
             RecordPlan::Nothing => {}
             RecordPlan::Release { new, shares } => {

@@ -17,7 +17,7 @@ use comity_store::records::StoredRecord;
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
-use crate::plan::Occasion;
+use crate::plan::PlanContext;
 use crate::policies::releases::{Inactive, Proposed};
 use crate::records::{Records, ensure_not_taken_back};
 
@@ -57,7 +57,7 @@ impl Records {
             rows => (format!("share {} records with {}{end}", rows.len(), names.join(", ")), None),
         };
         let records: Vec<_> = seen.iter().map(|row| SharedVersion { record: row.id, version: row.version }).collect();
-        self.plan_share(Occasion::Request(author), &records, &parties, until).await?;
+        self.plan_share(PlanContext::Request(author), &records, &parties, until).await?;
         Ok(ApprovalRequest::new(author, RecordAction::Share { records, parties, until }, summary, version))
     }
 
