@@ -10,7 +10,7 @@ mod conditions;
 mod deadline;
 mod deciding;
 pub(crate) mod details;
-mod futility;
+mod ineffective;
 pub(crate) mod keys;
 mod lost_versions;
 mod node_key;

@@ -60,7 +60,7 @@ impl Approvals {
         let no_page = || FieldProblem::invalid(format!("the approval has {}", counted(pages.len(), "page")));
         let records = pages.get(index).ok_or_else(|| Violations::one("page", no_page()))?;
         let mut details = self.details(person, shown, records).await?;
-        view.futility.add_to_details(&mut details);
+        view.ineffective_reason.add_to_details(&mut details);
         let etag = if index == 0 { view.etag(&details) } else { self.approval_etag(person, view).await? };
         // Not part of the etag: records are shared all the time, which must not block the approval of a policy.
         match (&view.action, shown.closed) {
@@ -112,7 +112,7 @@ impl Approvals {
     pub(super) async fn approval_etag(&self, person: &SpiffeId, view: &ApprovalView) -> Result<String, AppError> {
         let first = pages(&view.action).into_iter().next().unwrap_or_default();
         let mut details = self.details(person, Shown::of(view), &first).await?;
-        view.futility.add_to_details(&mut details);
+        view.ineffective_reason.add_to_details(&mut details);
         Ok(view.etag(&details))
     }
 

@@ -7,7 +7,7 @@ use comity_core::reason::Reason;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 
-use crate::approvals::futility::Futility;
+use crate::approvals::ineffective::IneffectiveReason;
 use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, is_a_set};
 use crate::boxed::boxed;
@@ -72,9 +72,10 @@ impl Approvals {
         }
     }
 
-    pub(super) fn futility(&self, action: &Action, obstacle: Option<&ActionObstacle>) -> Futility {
+    pub(super) fn ineffective_reason(&self, action: &Action, obstacle: Option<&ActionObstacle>) -> IneffectiveReason {
         let member = self.members.member();
-        let of = |obstacle| self.agreed_list.consensus().read(|list| Futility::of(list, member, action, obstacle));
+        let of =
+            |obstacle| self.agreed_list.consensus().read(|list| IneffectiveReason::of(list, member, action, obstacle));
         obstacle.map(of).unwrap_or_default()
     }
 

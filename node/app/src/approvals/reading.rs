@@ -57,7 +57,7 @@ impl Approvals {
             Depth::Whole => self.lapse_by(&approval, &action, obstacle.as_ref()).await?,
             Depth::List | Depth::Decision => None,
         };
-        let futility = self.futility(&action, obstacle.as_ref());
+        let ineffective_reason = self.ineffective_reason(&action, obstacle.as_ref());
         let mut warnings = ApprovalWarnings::default();
         if whole && basis.closed.is_none() {
             if depth == Depth::Whole {
@@ -106,7 +106,7 @@ impl Approvals {
             if changes_releases(&action) {
                 warnings.cautions.extend(self.upkeep.caution_of_release().await);
             }
-            futility.add_to_cautions(&mut warnings.cautions);
+            ineffective_reason.add_to_cautions(&mut warnings.cautions);
         }
         warnings.markings.extend(of_dossiers);
         let set = self.set_view(&approval, &action).await?;
@@ -124,7 +124,7 @@ impl Approvals {
             set,
             basis,
             lapse,
-            futility,
+            ineffective_reason,
             named_ballots,
             ballot_due,
             due,
@@ -272,7 +272,7 @@ impl Approvals {
         if view.approval.state != ApprovalState::Pending {
             return Vec::new();
         }
-        match &view.futility.consequences {
+        match &view.ineffective_reason.consequences {
             Some(instead) => instead.clone(),
             None => self.ballots.consequences_of_action(&view.action).await,
         }

@@ -14,7 +14,7 @@ use comity_core::{FieldProblem, Marking, SpiffeId, Violations, canonical};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;
-use crate::approvals::futility::Futility;
+use crate::approvals::ineffective::IneffectiveReason;
 use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
@@ -219,13 +219,12 @@ impl Approvals {
         person: &SpiffeId,
         shown: Shown<'_>,
         item: &SetItem,
-    ) -> Result<Futility, AppError> {
+    ) -> Result<IneffectiveReason, AppError> {
         Ok(match &item.next {
-            Next::Fail(obstacle) => self.futility(shown.action, Some(obstacle)),
-            Next::Planned(_) => Futility::default(),
-            Next::Unconfirmed | Next::Nothing => {
-                self.futility(shown.action, self.obstacle(person, shown.approval, shown.action).await?.as_ref())
-            }
+            Next::Fail(obstacle) => self.ineffective_reason(shown.action, Some(obstacle)),
+            Next::Planned(_) => IneffectiveReason::default(),
+            Next::Unconfirmed | Next::Nothing => self
+                .ineffective_reason(shown.action, self.obstacle(person, shown.approval, shown.action).await?.as_ref()),
         })
     }
 }

@@ -14,7 +14,7 @@ use comity_core::task::Deadline;
 use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
 
-use crate::approvals::futility::Futility;
+use crate::approvals::ineffective::IneffectiveReason;
 use crate::ballots::Tabled;
 use crate::records::approval_basis::Basis;
 
@@ -34,7 +34,7 @@ pub struct ApprovalView {
     pub lapse: Option<Reason>,
     pub(crate) basis: Basis,
     /// The default in lists.
-    pub(crate) futility: Futility,
+    pub(crate) ineffective_reason: IneffectiveReason,
     /// The other ballots whose subjects its summary names.
     pub(crate) named_ballots: Vec<BallotId>,
     /// While it waits, the next deadline of the ballots that it answers.

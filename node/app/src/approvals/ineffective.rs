@@ -11,7 +11,7 @@ use crate::plan::ActionObstacle;
 
 /// An obstacle, as readers are told of it. The default is that of an action without one.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Futility {
+pub(crate) struct IneffectiveReason {
     changed_since: Vec<String>,
     ballot_closed: Option<String>,
     voted_since: Option<Choice>,
@@ -20,7 +20,7 @@ pub(crate) struct Futility {
     caution: Option<CautionCode>,
 }
 
-impl Futility {
+impl IneffectiveReason {
     pub(super) fn of(list: &ListState, member: MemberId, action: &Action, obstacle: &ActionObstacle) -> Self {
         let ActionObstacle { error, changed } = obstacle;
         let reason = error.reason();
