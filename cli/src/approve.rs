@@ -1,5 +1,8 @@
 //! `comity approve`: the second person's decision on a requested action.
 
+mod batch_decision;
+mod batch_page;
+mod batch_signing;
 mod calls;
 mod change;
 pub(crate) mod dossier;
@@ -7,9 +10,6 @@ mod item_page;
 mod list;
 mod outcome;
 mod seen;
-mod set_decision;
-mod set_page;
-mod set_signing;
 mod shown_items;
 mod staff;
 mod status;
@@ -32,11 +32,11 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, clean};
 
+use self::batch_page::Pages;
+pub(crate) use self::batch_signing::{deferred_set, deferred_set_with_texts};
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
-use self::set_page::Pages;
-pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
 use crate::client_errors::Explained as _;
 use crate::links;
 use crate::refusal::CallContext;
@@ -157,7 +157,7 @@ async fn read_and_show(session: &mut Session<'_>, node: &Node, id: &ApprovalId, 
     let approval = approval.map_err(refused)?.with_review_reasons(node).await.map_err(refused)?;
     if approval.set.is_some() {
         let node = session.node_for_long().await?;
-        return set_page::show(session, &node, &approval, pages).await;
+        return batch_page::show(session, &node, &approval, pages).await;
     }
     let approval = approval.with_omissions(node).await.map_err(refused)?;
     let request = DelistingRequest::refused_by(node, &approval).await.map_err(refused)?;
@@ -368,7 +368,7 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
     note_returning(session, &approval);
     if approval.set.is_some() {
         let node = session.node_for_long().await?;
-        return set_decision::approve(session, &node, &approval, strike, yes).await;
+        return batch_decision::approve(session, &node, &approval, strike, yes).await;
     }
     if !strike.is_empty() {
         let message = format!("approval {id} is not a set, so there is nothing to strike; nothing was approved");
@@ -389,7 +389,7 @@ async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Fa
     let approval = get(&node, id).await?;
     if approval.set.is_some() {
         let node = session.node_for_long().await?;
-        return set_signing::sign(session, &node, &approval, yes).await;
+        return batch_signing::sign(session, &node, &approval, yes).await;
     }
     let waiting = approval.to_sign(&node).explained()?.ok_or_else(|| status::nothing_to_sign(id))?;
     let signature = confirm_and_sign(session, &node, &waiting, yes)?;

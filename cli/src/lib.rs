@@ -9,6 +9,7 @@
 mod approve;
 mod audit;
 mod ballot;
+mod batches;
 mod changes;
 mod client_errors;
 mod command_line;
@@ -51,7 +52,6 @@ mod release;
 mod remains;
 mod selection;
 mod session;
-mod sets;
 mod short_ids;
 mod tabled_page;
 mod tasks;

@@ -1,9 +1,9 @@
 //! `comity match`: which records of official lists are about the same subject.
 
+mod batch;
 mod candidates;
 mod different;
 mod review;
-mod set;
 mod shown;
 mod transfer;
 
@@ -15,10 +15,10 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 use serde::Serialize;
 
+use self::batch::BatchOptions;
 pub(crate) use self::candidates::undecided;
 use self::candidates::{CandidateOptions, candidates, decided, refused};
 use self::different::{mixed_in_words, mixed_texts};
-use self::set::SetOptions;
 use self::transfer::ImportOptions;
 use crate::refusal::CallContext;
 use crate::selection::Limit;
@@ -60,10 +60,10 @@ pub(crate) enum MatchCommand {
     #[command(
         after_long_help = "Examples:\n  comity match accept --min-score 90 --reason 'same names and dates of birth'\n  comity match accept -f pairs.txt --reason 'checked against the legal acts'"
     )]
-    Accept(SetOptions),
+    Accept(BatchOptions),
     /// Show many pairs in one table, and decide that each is two subjects
     #[command(after_long_help = "Examples:\n  comity match reject --max-score 70 --reason 'namesakes'")]
-    Reject(SetOptions),
+    Reject(BatchOptions),
     /// Print the scope and the decisions on pairs, without their reasons, as a file for another member
     #[command(after_long_help = "Examples:\n  comity match export > decisions.json")]
     Export,
@@ -117,8 +117,8 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
         MatchCommand::Different { options: DecideOptions { a, b, reason, .. }, more } => {
             different::run(&[vec![a, b], more].concat(), &reason, session).await
         }
-        MatchCommand::Accept(options) => set::run(&options, true, session).await,
-        MatchCommand::Reject(options) => set::run(&options, false, session).await,
+        MatchCommand::Accept(options) => batch::run(&options, true, session).await,
+        MatchCommand::Reject(options) => batch::run(&options, false, session).await,
         MatchCommand::Export => transfer::export(session).await,
         MatchCommand::Import(options) => transfer::import(&options, session).await,
         MatchCommand::Show { record } => show(&record, session).await,

@@ -1,6 +1,6 @@
 //! One item of a set, with its whole text.
 
-use comity_client::answer::{ItemState, SetItem};
+use comity_client::answer::{BatchItem, ItemState};
 use comity_client::signing::ToSign;
 use comity_client::{Coded, Tabled, TabledText};
 use comity_core::action::CommandAction;
@@ -13,7 +13,7 @@ use serde_json::json;
 use super::{change, outcome};
 use crate::{consequences, documents, wire};
 
-pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&ToSign>) {
+pub(super) fn show(page: &mut Page, item: &BatchItem, of: usize, to_sign: Option<&ToSign>) {
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));
     page.field("id", &item.id);
     page.field("title", one_line(&item.title));
@@ -86,7 +86,7 @@ fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>,
 }
 
 /// What became of an item, in one line.
-pub(super) fn result(item: &SetItem) -> String {
+pub(super) fn result(item: &BatchItem) -> String {
     let words = item.outcome.as_ref().map(|outcome| match outcome {
         Coded { code: Some(Outcome::Tabled { ballot }), .. } => {
             format!("tabled as ballot {}", wire::digits(&ballot.to_string()))

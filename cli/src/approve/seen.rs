@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_client::Coded;
-use comity_client::answer::{Approval, SetItem};
+use comity_client::answer::{Approval, BatchItem};
 use comity_console::{Language, Warnings};
 use comity_core::approval::{ApprovalId, CautionCode, Details};
 use comity_core::canonical::Hex32;
@@ -129,14 +129,14 @@ pub(super) fn shown_items(session: &Session<'_>, id: &ApprovalId) -> ShownItems 
 }
 
 /// What the set's etag does not cover: the command to sign, which names its text, and details that this version cannot read.
-fn item_version(item: &SetItem) -> Option<String> {
+fn item_version(item: &BatchItem) -> Option<String> {
     let unknown = item.details_json.as_ref().filter(|_| item.has_unknown_details());
     let version = item.digest_to_sign() + &unknown.map(ToString::to_string).unwrap_or_default();
     (!version.is_empty()).then(|| Hex32(comity_core::sha256(version.as_bytes())).to_string())
 }
 
 /// Adds the `items` whose texts are shown now, and stores it all.
-pub(super) fn remember_items(session: &mut Session<'_>, id: &ApprovalId, mut shown: ShownItems, items: &[SetItem]) {
+pub(super) fn remember_items(session: &mut Session<'_>, id: &ApprovalId, mut shown: ShownItems, items: &[BatchItem]) {
     shown.warnings.note(items);
     for item in items {
         shown.note(item.number, item_version(item), item.is_prevented());
@@ -153,10 +153,10 @@ pub(super) fn ensure_items_shown<'a>(
     session: &Session<'_>,
     id: &ApprovalId,
     is_author: bool,
-    mut items: impl Iterator<Item = &'a SetItem>,
+    mut items: impl Iterator<Item = &'a BatchItem>,
 ) -> Result<(), Failure> {
     let mut shown = shown_items(session, id);
-    let check = |item: &SetItem| {
+    let check = |item: &BatchItem| {
         let changed = |how: &str| {
             let message = format!("approval {id}: item {} {how}; nothing was approved", item.number);
             Err(Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged))

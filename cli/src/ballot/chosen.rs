@@ -9,7 +9,7 @@ use comity_core::tabled_together::BallotClass;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::{id_file, sets, typed};
+use crate::{batches, id_file, typed};
 
 /// The fewest digits that name a ballot, and the digits of a whole id.
 const DIGITS_MIN: usize = 4;
@@ -124,7 +124,7 @@ impl Chosen {
             return Err(Failure::usage(message).next("comity ballot list --open"));
         }
         let before = ids.len();
-        let fits = |count| sets::ensure_fits(count, "ballots", "choose fewer with --from, --except or --file");
+        let fits = |count| batches::ensure_fits(count, "ballots", "choose fewer with --from, --except or --file");
         if fits(before).is_err() {
             ids.retain(|id| !open.find(id).is_some_and(|it| it.class() != Some(self.class) || is_needless(it)));
         }

@@ -6,13 +6,13 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::Entry;
 use comity_core::MemberId;
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_core::list::EntryId;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
+use crate::batches::{ensure_fits, set_refused};
 use crate::session::Session;
-use crate::sets::{ensure_fits, set_refused};
 use crate::{id_file, typed};
 
 /// The command's filters are in the group `which`, too.
@@ -62,9 +62,9 @@ impl ChosenEntries {
         let found =
             found.filter(|it| (self.from.is_empty() || self.from.contains(&it.proposer)) && is_taken(it, session));
         let mut entries = Vec::from_iter(found.map(|entry| entry.id));
-        if let more @ 1.. = entries.len().saturating_sub(SetAction::ITEMS_MAX) {
+        if let more @ 1.. = entries.len().saturating_sub(BatchAction::ITEMS_MAX) {
             session.output.note(&format!("{more} more do not fit into the set: repeat this once it is approved"));
-            entries.truncate(SetAction::ITEMS_MAX);
+            entries.truncate(BatchAction::ITEMS_MAX);
         }
         ensure_any(entries)
     }

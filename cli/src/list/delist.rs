@@ -9,8 +9,8 @@ use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
+use crate::batches::set_refused;
 use crate::session::Session;
-use crate::sets::set_refused;
 use crate::{approve, motions};
 
 #[derive(Debug, Clone, Args)]

@@ -11,9 +11,9 @@ use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
 use crate::approve;
+use crate::batches::set_refused;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::sets::set_refused;
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("which").required(true)))]

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer;
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
 use comity_offline::exit::Exit;
@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 
 use super::dropped;
 use crate::session::Session;
-use crate::{approve, id_file, sets, typed};
+use crate::{approve, batches, id_file, typed};
 
 pub(super) async fn attach(
     session: &mut Session<'_>,
@@ -23,7 +23,7 @@ pub(super) async fn attach(
     let node = session.node_for_long().await?;
     session.output.working("checking the measures");
     let requested = answer::measure::attach_all(&node, &measures).await;
-    let requested = requested.map_err(|error| sets::set_refused("measures", error))?;
+    let requested = requested.map_err(|error| batches::set_refused("measures", error))?;
     let is_asked =
         |c: &Command| matches!(c, Command::AttachMeasure(it) if measures.get(&it.entry) == Some(&it.measure));
     approve::deferred_set(session, &node, requested, is_asked).await
@@ -37,7 +37,7 @@ pub(super) async fn end(
     ended: Option<PartialDate>,
 ) -> Result<(), Failure> {
     let (is_all, entries) = (entries.is_empty() && file.is_none(), Vec::from_iter(named(entries, file)?));
-    let (node, refused) = (session.node_for_long().await?, |error| sets::set_refused("measures", error));
+    let (node, refused) = (session.node_for_long().await?, |error| batches::set_refused("measures", error));
     session.output.working("checking the measures");
     let found = if is_all {
         answer::Entry::with_own_measure(&node).await
@@ -61,7 +61,7 @@ pub(super) async fn end(
             entry.measures_of(node.member()).filter(is_meant).map(|it| (entry.id.clone(), it.id.clone(), ended)),
         );
     }
-    sets::ensure_fits(measures.len(), "measures", "name fewer entries, with --file")?;
+    batches::ensure_fits(measures.len(), "measures", "name fewer entries, with --file")?;
     for entry in entries.iter().filter(|entry| measures.iter().all(|(with, ..)| with != *entry)) {
         session.output.note(&format!("left out: {entry}: this member has no such measure to end on it"));
     }
@@ -98,8 +98,8 @@ fn for_each(entries: BTreeSet<EntryId>, measure: &Measure) -> Result<BTreeMap<En
             Failure::usage(message).next("leave it out, or take each reference from the list:  comity gaps draft")
         );
     }
-    if !(1..=SetAction::ITEMS_MAX).contains(&entries.len()) {
-        let message = format!("{} entries: expected 1 to {}; nothing was sent", entries.len(), SetAction::ITEMS_MAX);
+    if !(1..=BatchAction::ITEMS_MAX).contains(&entries.len()) {
+        let message = format!("{} entries: expected 1 to {}; nothing was sent", entries.len(), BatchAction::ITEMS_MAX);
         return Err(Failure::usage(message).next("comity measure attach --help"));
     }
     let with_id = |entry: EntryId| {

@@ -10,8 +10,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::ensure_kind;
+use crate::batches::set_refused;
 use crate::session::Session;
-use crate::sets::set_refused;
 use crate::short_ids::{is_short_for, short_form};
 use crate::{id_file, typed};
 

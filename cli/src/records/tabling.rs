@@ -14,8 +14,8 @@ use comity_offline::page::one_line;
 
 use super::chosen::{ChosenProposals, Named};
 use super::{asked, get};
+use crate::batches::{ensure_fits, set_refused};
 use crate::session::Session;
-use crate::sets::{ensure_fits, set_refused};
 use crate::{approve, filtered_drafts};
 
 /// Which proposals are tabled.

@@ -1,6 +1,7 @@
 //! Converts to and from wire types. Parse errors name the field. No prost type leaves this crate.
 
 mod ballots;
+mod batches;
 mod codes;
 mod fields;
 mod gaps;
@@ -13,9 +14,9 @@ mod policies;
 mod records;
 mod reviews;
 pub(crate) mod screening;
-mod sets;
 
 pub(crate) use self::ballots::{ballot, ballot_state, consequences, from_choice, with_consequences};
+pub(crate) use self::batches::{approval_item, item_signatures, left_out, set_decision, with_attention};
 pub(crate) use self::codes::{cautions, code, raw_code};
 pub(crate) use self::fields::{
     access_record, approval, deadline, from_time, limit, page_size, parse, parse_optional, policy, policy_version,
@@ -35,4 +36,3 @@ pub(crate) use self::records::{
     record_because, retained_copy, standing, withheld_share,
 };
 pub(crate) use self::reviews::{from_review_reasons, review_reasons};
-pub(crate) use self::sets::{approval_item, item_signatures, left_out, set_decision, with_attention};

@@ -5,6 +5,10 @@ mod after_annulment;
 pub(crate) mod annulled;
 mod attempt;
 mod author;
+mod batch_decision;
+pub(crate) mod batch_items;
+mod batch_signing;
+mod batch_view;
 mod change;
 mod conditions;
 mod deadline;
@@ -20,10 +24,6 @@ mod reading;
 mod repeated;
 mod requesting;
 pub(crate) mod review_reasons;
-mod set_decision;
-pub(crate) mod set_items;
-mod set_signing;
-mod set_view;
 mod settling;
 mod shown;
 mod signing;
@@ -152,6 +152,8 @@ impl From<ApprovalError> for AppError {
 }
 
 #[cfg(test)]
+mod batch_tests;
+#[cfg(test)]
 mod decided_tests;
 #[cfg(test)]
 pub(crate) mod dossier_tests;
@@ -161,7 +163,5 @@ mod erasure_tests;
 pub(crate) mod link_tests;
 #[cfg(test)]
 pub(crate) mod marking_tests;
-#[cfg(test)]
-mod set_tests;
 #[cfg(test)]
 mod tests;

@@ -4,6 +4,14 @@
 
 pub(crate) mod acknowledgements;
 mod batch_cautions;
+mod batch_comparison;
+mod batch_corrections;
+mod batch_entries;
+#[cfg(test)]
+mod batch_entries_tests;
+pub(crate) mod batch_items;
+pub(crate) mod batch_requests;
+mod batch_submission;
 mod carried_out;
 pub(crate) mod cases;
 mod cautions;
@@ -29,14 +37,6 @@ mod order;
 pub(crate) mod plans;
 mod preconditions;
 pub(crate) mod proposals;
-mod set_comparison;
-mod set_corrections;
-mod set_entries;
-#[cfg(test)]
-mod set_entries_tests;
-pub(crate) mod set_items;
-pub(crate) mod set_requests;
-mod set_submission;
 mod signers;
 mod silence;
 pub(crate) mod tabling;

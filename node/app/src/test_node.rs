@@ -26,7 +26,7 @@ use comity_store::{KeyFile, NationalStore, StoreLocation};
 use tempfile::TempDir;
 
 use crate::action::ApprovalRequest;
-use crate::approvals::view::{ApprovalView, Decided, SetDecision};
+use crate::approvals::view::{ApprovalView, BatchDecision, Decided};
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::members::Keys;
@@ -161,12 +161,12 @@ impl TestNode {
     #[boxed]
     pub(crate) async fn approve(&self, asked: ApprovalRequest) {
         let id = self.approvals.ask(asked).await.unwrap().approval.id;
-        self.approve_with(&id, SetDecision::default()).await.unwrap();
+        self.approve_with(&id, BatchDecision::default()).await.unwrap();
     }
 
     /// Lets [`approver`] approve, and waits until it is carried out.
     #[boxed]
-    pub(crate) async fn approve_with(&self, id: &str, decision: SetDecision) -> Result<ApprovalView, AppError> {
+    pub(crate) async fn approve_with(&self, id: &str, decision: BatchDecision) -> Result<ApprovalView, AppError> {
         let mut view = self.approvals.decide(&approver(), id, Decided::YesToSet(decision)).await?;
         while view.approval.state == ApprovalState::Running {
             tokio::time::sleep(Duration::from_millis(50)).await;

@@ -10,6 +10,8 @@ mod applicant_copy;
 mod approval;
 mod attack;
 mod ballot;
+mod batch;
+mod batch_item;
 mod case;
 mod compared_measures;
 mod consequences;
@@ -51,8 +53,6 @@ mod release;
 mod review_reasons;
 mod revocations;
 mod screening;
-mod set;
-mod set_item;
 mod shown_warnings;
 mod task;
 mod text_history;
@@ -69,6 +69,8 @@ pub use self::ballot::{
     Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
     WrongBallot,
 };
+pub use self::batch::{LeftOut, RequestedSet};
+pub use self::batch_item::{BatchItem, ItemState};
 pub use self::case::CaseOutline;
 pub use self::compared_measures::{ComparedMeasure, MeasureParts};
 pub use self::consequences::Consequences;
@@ -124,8 +126,6 @@ pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseT
 pub use self::review_reasons::{ExaminedEntry, NewReviewReasons, ReviewReasons};
 pub use self::revocations::{RevocationListInfo, RevocationStatus, SubmittedRevocationList};
 pub use self::screening::{NotChecked, Screening, ScreeningHit};
-pub use self::set::{LeftOut, RequestedSet};
-pub use self::set_item::{ItemState, SetItem};
 pub use self::shown_warnings::ShownWarnings;
 pub use self::task::{Task, TaskFilter, Tasks};
 pub use self::text_history::TextHistory;

@@ -5,7 +5,7 @@ mod keys;
 use comity_client::answer::{Approval, Titles};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
-use comity_core::action::{Act, ActKind, SetKind};
+use comity_core::action::{Act, ActKind, BatchKind};
 use comity_core::document::{GrantDecision, Stance, Title};
 use comity_core::list::{Choice, Command, Measure, Motion};
 use comity_core::{MemberId, RecordId, RecordKind};
@@ -272,19 +272,19 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::Policies => fill(words.policies, &[&act.parties.len().to_string(), parties]),
         ActKind::Set(kind) => {
             let text = match kind {
-                SetKind::Table => words.set_table,
-                SetKind::Vote(Choice::Yes) => words.set_yes,
-                SetKind::Vote(Choice::No) => words.set_no,
-                SetKind::Vote(Choice::Abstain) => words.set_abstain,
-                SetKind::Measure => words.set_measures,
-                SetKind::Withdraw => words.set_withdraw,
-                SetKind::EndMeasure => words.set_end_measures,
-                SetKind::Review => words.set_review,
-                SetKind::Delist => words.set_delist,
-                SetKind::DelistingVote(Choice::Yes) => words.set_delisting_yes,
-                SetKind::DelistingVote(Choice::No) => words.set_delisting_no,
-                SetKind::DelistingVote(Choice::Abstain) => words.set_delisting_abstain,
-                SetKind::Object => words.set_object,
+                BatchKind::Table => words.set_table,
+                BatchKind::Vote(Choice::Yes) => words.set_yes,
+                BatchKind::Vote(Choice::No) => words.set_no,
+                BatchKind::Vote(Choice::Abstain) => words.set_abstain,
+                BatchKind::Measure => words.set_measures,
+                BatchKind::Withdraw => words.set_withdraw,
+                BatchKind::EndMeasure => words.set_end_measures,
+                BatchKind::Review => words.set_review,
+                BatchKind::Delist => words.set_delist,
+                BatchKind::DelistingVote(Choice::Yes) => words.set_delisting_yes,
+                BatchKind::DelistingVote(Choice::No) => words.set_delisting_no,
+                BatchKind::DelistingVote(Choice::Abstain) => words.set_delisting_abstain,
+                BatchKind::Object => words.set_object,
             };
             fill(text, &[&act.records.to_string()])
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Approval, Ballot, BallotState};
-use comity_core::action::{ActKind, SetKind};
+use comity_core::action::{ActKind, BatchKind};
 use comity_core::marking::{Caveat, Handling, Marking, Tier};
 use serde_json::Value;
 
@@ -53,7 +53,7 @@ impl HighestMarking {
     pub(crate) fn of_approvals<'a>(approvals: impl IntoIterator<Item = &'a Approval>) -> Self {
         approvals.into_iter().fold(Self::default(), |all, approval| {
             let is_about_ballots = approval.act.as_ref().is_some_and(|act| match act.kind {
-                ActKind::Set(kind) => !matches!(kind, SetKind::Measure | SetKind::EndMeasure | SetKind::Review),
+                ActKind::Set(kind) => !matches!(kind, BatchKind::Measure | BatchKind::EndMeasure | BatchKind::Review),
                 _ => act.motion.is_some(),
             });
             all.and(&Self::of([approval.banner.as_str()])).and(&Self::not_public(is_about_ballots))

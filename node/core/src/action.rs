@@ -8,13 +8,13 @@
 mod about;
 mod access_log;
 mod act;
+mod batch;
+mod batch_kind;
 mod commands;
 mod pins;
 mod policies;
 mod recalls;
 mod records;
-mod set;
-mod set_kind;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,13 +23,13 @@ use serde::{Deserialize, Serialize};
 pub use self::about::About;
 pub use self::access_log::LogAction;
 pub use self::act::{Act, ActKind};
+pub use self::batch::{BatchAction, InvalidSet};
+pub use self::batch_kind::BatchKind;
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
 pub use self::recalls::{Erasure, Erasures, RecallAction, TakeBack};
 pub use self::records::{Correction, PlannedReply, RecordAction, SharedVersion};
-pub use self::set::{InvalidSet, SetAction};
-pub use self::set_kind::SetKind;
 use crate::{Marking, RecordId, RecordKind, VersionId};
 
 /// An action that needs two people. Ids and salts are generated when it is requested, so that repeating it after a
@@ -50,7 +50,7 @@ pub enum Action {
     /// Concerns this node's access log.
     Log(LogAction),
     /// Becomes a command for each of its items.
-    Set(SetAction),
+    Set(BatchAction),
 }
 
 impl From<CommandAction> for Action {
@@ -89,8 +89,8 @@ impl From<LogAction> for Action {
     }
 }
 
-impl From<SetAction> for Action {
-    fn from(action: SetAction) -> Self {
+impl From<BatchAction> for Action {
+    fn from(action: BatchAction) -> Self {
         Self::Set(action)
     }
 }

@@ -11,7 +11,7 @@ use serde::Serialize;
 
 pub use self::caution::CautionCode;
 pub use self::details::{Change, Details, RecordDetails};
-pub use self::items::{InvalidItemState, ItemState, LeftOut, SetCounts};
+pub use self::items::{BatchCounts, InvalidItemState, ItemState, LeftOut};
 pub use crate::approval_kind::ApprovalKind;
 use crate::member::MemberId;
 

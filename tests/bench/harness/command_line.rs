@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::RangedU64ValueParser;
 use clap::{Args, Parser, Subcommand};
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_tests::federation::FORTY;
 
 /// Measures comity. Use a release build.
@@ -203,8 +203,8 @@ pub struct BatchOptions {
     #[arg(
         long,
         value_name = "N",
-        default_value_t = SetAction::ITEMS_MAX,
-        value_parser = RangedU64ValueParser::<usize>::new().range(2..=SetAction::ITEMS_MAX as u64)
+        default_value_t = BatchAction::ITEMS_MAX,
+        value_parser = RangedU64ValueParser::<usize>::new().range(2..=BatchAction::ITEMS_MAX as u64)
     )]
     pub items: usize,
     /// How many members take part, 2 to 40

@@ -2,10 +2,10 @@
 
 use std::str::FromStr;
 
-use comity_app::{ApprovalView, PolicyView, SetView, Tabled, ToSign};
+use comity_app::{ApprovalView, BatchView, PolicyView, Tabled, ToSign};
 use comity_core::access::{AccessRecord, ArchivedSegment};
 use comity_core::action::Act;
-use comity_core::approval::SetCounts;
+use comity_core::approval::BatchCounts;
 use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
@@ -149,8 +149,8 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
     }
 }
 
-fn set(SetView { counts, resources, .. }: SetView) -> v1::ApprovalSet {
-    let SetCounts { items, done, not_done, struck } = counts;
+fn set(BatchView { counts, resources, .. }: BatchView) -> v1::ApprovalSet {
+    let BatchCounts { items, done, not_done, struck } = counts;
     v1::ApprovalSet {
         items: item_count(items),
         attention: 0,

@@ -10,11 +10,11 @@ use crate::action::ApprovalRequest;
 use crate::approvals::details::ApprovalDetails;
 use crate::approvals::link_tests::table;
 use crate::approvals::marking_tests::ask;
-use crate::approvals::view::SetDecision;
+use crate::approvals::view::BatchDecision;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
 async fn approved(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> String {
-    node.approve_with(&ask(node, asked).await, SetDecision::default()).await.unwrap().approval.id
+    node.approve_with(&ask(node, asked).await, BatchDecision::default()).await.unwrap().approval.id
 }
 
 async fn page(node: &TestNode, id: &str, page: usize) -> Result<ApprovalDetails, AppError> {

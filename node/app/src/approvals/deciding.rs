@@ -10,7 +10,7 @@ use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{ApprovalError, ApprovalState};
 
 use crate::approvals::attempt::{Ending, ending_after};
-use crate::approvals::view::{ApprovalView, Decided, Depth, SetDecision};
+use crate::approvals::view::{ApprovalView, BatchDecision, Decided, Depth};
 use crate::approvals::{Approvals, is_a_set};
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -81,7 +81,7 @@ impl Approvals {
             (Action::Set(set), Some(decision)) => return self.approve_set(approver, &waiting, set, decision).await,
             // INVARIANT: a client that cannot show the items does not approve them.
             (Action::Set(_) | Action::Policy(PolicyAction::Policies(_)), None) => return Err(is_a_set(id)),
-            (_, Some(decision)) if decision != SetDecision::default() => {
+            (_, Some(decision)) if decision != BatchDecision::default() => {
                 return Err(Violations::one(
                     "set",
                     FieldProblem::NotAllowed.explained("this approval has no items to strike or sign"),

@@ -1,7 +1,7 @@
 //! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
 use comity_core::access::Touched;
-use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, SetKind};
+use comity_core::action::{Action, BatchKind, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approval::Details;
 use comity_core::document::Document;
 use comity_core::list::Statement;
@@ -213,7 +213,7 @@ impl Approvals {
             Action::Command(CommandAction::Table { .. } | CommandAction::Motion { .. }) => {
                 self.members.others_with_list()
             }
-            Action::Set(set) if matches!(set.kind(), SetKind::Table | SetKind::Delist) => {
+            Action::Set(set) if matches!(set.kind(), BatchKind::Table | BatchKind::Delist) => {
                 self.members.others_with_list()
             }
             _ => Vec::new(),

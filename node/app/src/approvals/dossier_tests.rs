@@ -16,7 +16,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
 use serde_json::json;
 
 use super::link_tests::{adopt, table};
-use super::view::{Decided, SetDecision};
+use super::view::{BatchDecision, Decided};
 use crate::ballots::undoing_tests::delist;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
 use crate::{Enclosures, NewDossier, Origin};
@@ -50,7 +50,7 @@ async fn ask_adding(node: &TestNode, entry: &EntryId, add: &[RecordId]) -> Resul
 }
 
 pub(crate) async fn approve(node: &TestNode, id: &str) -> Result<(), Reason> {
-    node.approve_with(id, SetDecision::default()).await.map(drop).map_err(|error| error.reason())
+    node.approve_with(id, BatchDecision::default()).await.map(drop).map_err(|error| error.reason())
 }
 
 /// Returns the index.

@@ -7,8 +7,8 @@ use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
 
 use crate::action::ApprovalRequest;
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::ballots::proposals::proposal_of;
-use crate::ballots::set_requests::ProposalToTable;
 use crate::test_node::{TestNode, operator, proposal};
 
 async fn draft(node: &TestNode, name: &str, statement: &str, links: Value) -> RecordId {

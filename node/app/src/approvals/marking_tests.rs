@@ -9,9 +9,9 @@ use serde_json::json;
 use super::*;
 use crate::NewGrant;
 use crate::action::ApprovalRequest;
-use crate::approvals::set_items::ItemQuery;
-use crate::approvals::view::{Decided, SetDecision};
-use crate::ballots::set_requests::ProposalToTable;
+use crate::approvals::batch_items::ItemQuery;
+use crate::approvals::view::{BatchDecision, Decided};
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 const TIGER: &str = r#""secret","compartments":["TIGER"]"#;
@@ -151,7 +151,7 @@ async fn each_version_is_shown_only_to_those_who_are_cleared_for_it() {
 async fn a_struck_draft_does_not_name_a_hidden_set() {
     let (node, [_, high, _]) = (node().await, readers());
     let ids = [draft(&node, RESTRICTED).await, draft(&node, TIGER).await];
-    let striking = SetDecision { struck: [1].into(), ..SetDecision::default() };
+    let striking = BatchDecision { struck: [1].into(), ..BatchDecision::default() };
     node.approve_with(&request_batch(&node, &ids).await, striking).await.unwrap();
     let struck = node.facts_of_draft(&high, ids[0]).await;
     assert_eq!((struck.is_struck, struck.struck_from), (true, None));

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, SetAction};
+use comity_core::action::{Action, BatchAction};
 use comity_core::reason::Reason;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::approvals::{Approval, ApprovalState, NewApproval};
@@ -12,8 +12,8 @@ use crate::action::{ApprovalRequest, Author};
 use crate::approvals::keys::RequestKey;
 use crate::approvals::view::{ApprovalView, Depth};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
-use crate::ballots::set_items::Next;
-use crate::ballots::set_requests::AskedSet;
+use crate::ballots::batch_items::Next;
+use crate::ballots::batch_requests::AskedSet;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -145,7 +145,7 @@ impl Approvals {
     async fn keys_of_live_items(
         &self,
         approval: &Approval,
-        set: &SetAction,
+        set: &BatchAction,
         numbers: &[usize],
     ) -> Result<Vec<RequestKey>, AppError> {
         let mut items = self.ballots.set_items(set, &self.item_states(&approval.id).await?, numbers, |_| true).await?;

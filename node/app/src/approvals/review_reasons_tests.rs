@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::*;
 use crate::approvals::link_tests::table;
-use crate::approvals::view::{Decided, SetDecision};
+use crate::approvals::view::{BatchDecision, Decided};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 const REASONS: &str = "The witness Quenzal Orrim has confirmed it.";
@@ -95,7 +95,9 @@ async fn a_batch_has_one_text_which_is_in_the_history_of_each_entry_that_was_not
     let asked = node.approvals.with_reasons(asked, given(Tier::Official)).await.unwrap();
     let view = node.approvals.ask(asked).await.unwrap();
     assert_eq!(view.action, action);
-    node.approve_with(&view.approval.id, SetDecision { struck: [2].into(), ..SetDecision::default() }).await.unwrap();
+    node.approve_with(&view.approval.id, BatchDecision { struck: [2].into(), ..BatchDecision::default() })
+        .await
+        .unwrap();
 
     let history = node.approvals.reasons_of_entry(&operator(), &kept).await.unwrap();
     assert_eq!(Vec::from_iter(history[0].reasons.entries.keys()), [&kept]);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::Touched;
 use comity_core::action::{Act, Action, RecallAction, RecordAction};
-use comity_core::approval::{CautionCode, SetCounts};
+use comity_core::approval::{BatchCounts, CautionCode};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::reason::Reason;
@@ -29,7 +29,7 @@ pub struct ApprovalView {
     pub signing: Option<Signing>,
     /// Empty in lists, and after the decision.
     pub warnings: ApprovalWarnings,
-    pub set: Option<SetView>,
+    pub set: Option<BatchView>,
     /// Why it can no longer be approved, although it is pending.
     pub lapse: Option<Reason>,
     pub(crate) basis: Basis,
@@ -122,8 +122,8 @@ pub(crate) struct Undecided {
 
 /// How far a set is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SetView {
-    pub counts: SetCounts,
+pub struct BatchView {
+    pub counts: BatchCounts,
     /// The numbers of the struck items.
     pub struck: BTreeSet<usize>,
     /// The ids of what its open items are about. Empty unless it waits or runs.
@@ -132,7 +132,7 @@ pub struct SetView {
 
 /// How a set is approved.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct SetDecision {
+pub struct BatchDecision {
     /// The numbers of the items that are not to be done.
     pub struck: BTreeSet<usize>,
     /// The approver's signatures by the numbers of their items, if this member requires them.
@@ -163,7 +163,7 @@ pub enum Decided {
     /// Approved, with the approver's signature if this member requires it.
     Yes(Option<EnvelopeSignature>),
     /// Approved with a client that shows the items of a set.
-    YesToSet(SetDecision),
+    YesToSet(BatchDecision),
     /// Refused, with the reason.
     No(String),
 }

@@ -11,8 +11,8 @@ use comity_core::subject::Link;
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
+use crate::ballots::batch_items::ROWS_PER_STEP;
 use crate::ballots::proposals::proposal_of;
-use crate::ballots::set_items::ROWS_PER_STEP;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {

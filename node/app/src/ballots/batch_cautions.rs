@@ -10,12 +10,12 @@ use comity_core::reason::Reason;
 use comity_core::usual_marking::UsualMarking;
 
 use crate::ballots::Ballots;
+use crate::ballots::batch_comparison::is_listing;
+use crate::ballots::batch_items::{BatchItem, Next};
 use crate::ballots::cautions::secret_words;
 use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::last_comparison::Comparison;
 use crate::ballots::plans::CommandPlan;
-use crate::ballots::set_comparison::is_listing;
-use crate::ballots::set_items::{Next, SetItem};
 use crate::error::AppError;
 use crate::records::notes::{JoinedByName, LeftOut, Struck};
 
@@ -31,7 +31,7 @@ impl Ballots {
     pub(crate) async fn attention(
         &self,
         (reader, requester): (&SpiffeId, &SpiffeId),
-        items: &[SetItem],
+        items: &[BatchItem],
         Comparison { duplicates, usual }: &Comparison,
         gaps: &GapsOfEntries,
     ) -> Result<BTreeMap<usize, Vec<CautionCode>>, AppError> {
@@ -70,7 +70,7 @@ impl Ballots {
         Ok(found)
     }
 
-    fn why_it_fails(&self, item: &SetItem, error: &AppError) -> CautionCode {
+    fn why_it_fails(&self, item: &BatchItem, error: &AppError) -> CautionCode {
         let (reason, ballot) = (error.reason(), item.ballot.as_ref());
         let outcome = ballot.and_then(|ballot| ballot.state.outcome());
         match (reason, outcome, ballot.and_then(|ballot| ballot.votes.get(&self.members.member()))) {
@@ -81,7 +81,7 @@ impl Ballots {
         }
     }
 
-    async fn draft_notes(&self, items: &[SetItem]) -> Result<DraftNotes, AppError> {
+    async fn draft_notes(&self, items: &[BatchItem]) -> Result<DraftNotes, AppError> {
         let submitted = items.iter().filter(|item| matches!(item.next, Next::Planned(CommandPlan::Submit(_))));
         let drafts = Vec::from_iter(submitted.filter_map(|item| tabled_draft(&item.action)));
         Ok(DraftNotes {
@@ -92,7 +92,7 @@ impl Ballots {
     }
 
     /// What this node remembers of the draft that an item tables, or of the measure that it attaches.
-    async fn notes_on(&self, item: &SetItem, notes: &mut DraftNotes) -> Result<Vec<CautionCode>, AppError> {
+    async fn notes_on(&self, item: &BatchItem, notes: &mut DraftNotes) -> Result<Vec<CautionCode>, AppError> {
         let (CommandAction::Table { proposal, version, .. }, Some(part)) = (&item.action, &item.part) else {
             return Ok(self
                 .typed_date(&item.action)
@@ -126,14 +126,14 @@ fn tabled_draft(action: &CommandAction) -> Option<String> {
 }
 
 /// The signs that a filter has taken a draft along.
-fn taken_along(item: &SetItem, requester: &SpiffeId, usual: &UsualMarking) -> Vec<CautionCode> {
+fn taken_along(item: &BatchItem, requester: &SpiffeId, usual: &UsualMarking) -> Vec<CautionCode> {
     let marking = item.proposal.as_ref().map(|proposal| &proposal.marking).filter(|it| usual.is_exceeded_by(it));
     let author = item.author.as_ref().filter(|author| *author != requester);
     let higher = marking.map(|marking| CautionCode::HigherMarking { marking: marking.to_string() });
     higher.into_iter().chain(author.map(|author| CautionCode::OtherAuthor { author: author.to_string() })).collect()
 }
 
-fn no_own_reasons(item: &SetItem) -> Option<CautionCode> {
+fn no_own_reasons(item: &BatchItem) -> Option<CautionCode> {
     let part = item.part.as_ref().filter(|part| is_listing(item) && part.incidents.is_empty())?;
     has_only_common_grounds(&part.statement_of_case).then_some(CautionCode::NoOwnReasons)
 }

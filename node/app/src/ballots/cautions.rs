@@ -17,10 +17,10 @@ use comity_core::subject::SourceRecord;
 use comity_core::whole_text::Amendment;
 use comity_core::{RecordId, SpiffeId};
 
+use crate::ballots::batch_items::text_digests;
+use crate::ballots::batch_requests::AskedSet;
 use crate::ballots::listed_already::record;
 use crate::ballots::proposals::{proposal_of, tabled_by};
-use crate::ballots::set_items::text_digests;
-use crate::ballots::set_requests::AskedSet;
 use crate::ballots::wording::names_in_wording;
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;

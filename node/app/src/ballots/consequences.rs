@@ -1,6 +1,6 @@
 //! What the rules would do with this member's answers and motions. It is computed at each reading and never stored.
 
-use comity_core::action::{Action, CommandAction, SetKind};
+use comity_core::action::{Action, BatchKind, CommandAction};
 use comity_core::list::{Ballot, BallotAnswer, Choice, Consequence, Hypothesis};
 
 use crate::ballots::Ballots;
@@ -65,11 +65,11 @@ impl Ballots {
             // A set of 1,000 must not block the runtime.
             tokio::task::yield_now().await;
         }
-        let is_counted = |kind| matches!(kind, SetKind::Vote(_) | SetKind::DelistingVote(_) | SetKind::Object);
+        let is_counted = |kind| matches!(kind, BatchKind::Vote(_) | BatchKind::DelistingVote(_) | BatchKind::Object);
         if matches!(action, Action::Set(set) if is_counted(set.kind())) {
             return vec![Consequence::of_votes(each.iter().filter_map(|found| found.first()))];
         }
-        if matches!(action, Action::Set(set) if set.kind() == SetKind::Delist) {
+        if matches!(action, Action::Set(set) if set.kind() == BatchKind::Delist) {
             return vec![Consequence::of_delistings(&each)];
         }
         each.dedup();

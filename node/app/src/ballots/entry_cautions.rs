@@ -10,7 +10,7 @@ use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
 use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
-use crate::ballots::set_items::entry_of;
+use crate::ballots::batch_items::entry_of;
 use crate::delistings::DelistingState;
 use crate::error::AppError;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_core::approval::LeftOut;
 use comity_core::list::Ballot;
 use comity_core::reason::Reason;
@@ -22,8 +22,8 @@ const ID_MAX_CHARS: usize = 64;
 pub(super) fn distinct<T, K: Ord>(field: &str, mut items: Vec<T>, key: impl Fn(&T) -> K) -> Result<Vec<T>, Violations> {
     let mut seen = BTreeSet::new();
     items.retain(|item| seen.insert(key(item)));
-    if !(1..=SetAction::ITEMS_MAX).contains(&items.len()) {
-        return Err(Violations::one(field, FieldProblem::none_or_too_many(items.len(), SetAction::ITEMS_MAX)));
+    if !(1..=BatchAction::ITEMS_MAX).contains(&items.len()) {
+        return Err(Violations::one(field, FieldProblem::none_or_too_many(items.len(), BatchAction::ITEMS_MAX)));
     }
     Ok(items)
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::Decided;
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{merge, table};
-use crate::ballots::set_requests::ProposalToTable;
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::test_node::{TestNode, approver, operator, proposal};
 

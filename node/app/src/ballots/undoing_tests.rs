@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::view::Decided;
-use crate::ballots::set_requests::ProposalToTable;
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::official_lists::ImportOptions;
 use crate::official_lists::gap_drafts::Drafting;

@@ -7,7 +7,7 @@ use comity_core::approval::ApprovalKind;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::ballots::Ballots;
-use crate::ballots::set_items::ROWS_PER_STEP;
+use crate::ballots::batch_items::ROWS_PER_STEP;
 use crate::error::{AppError, InternalError};
 
 impl Ballots {

@@ -10,7 +10,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{KnownNames, Mention, NameForms};
 use comity_core::{FieldProblem, Violations};
 
-use crate::ballots::set_items::text_digests;
+use crate::ballots::batch_items::text_digests;
 use crate::ballots::{Ballots, short};
 use crate::error::{AppError, InternalError};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, CommandAction, SetAction};
+use comity_core::action::{Action, BatchAction, CommandAction};
 use comity_core::gaps::{Gap, GivenParts, ListedMeasure};
 use comity_core::list::{CommandId, EntryId, Measure, MeasureId};
 
@@ -29,7 +29,7 @@ impl OfficialLists {
         done: &mut GapDrafts,
     ) -> Result<(), AppError> {
         let (member, nothing) = (self.members.member(), GivenParts::default());
-        let max = if together.is_some() { SetAction::ITEMS_MAX } else { SINGLY_MAX };
+        let max = if together.is_some() { BatchAction::ITEMS_MAX } else { SINGLY_MAX };
         let (mut items, mut typed, mut ids) = (Vec::new(), Vec::new(), BTreeSet::new());
         for gap in gaps {
             if ids.len() >= max {

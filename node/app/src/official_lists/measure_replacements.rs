@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{CommandAction, SetAction};
+use comity_core::action::{BatchAction, CommandAction};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, History, MissingParts, Move, Pairing, cites};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
@@ -89,7 +89,7 @@ impl OfficialLists {
                 done.drafted_before += 1;
                 continue;
             }
-            if replaced.len() + unfinished.len() >= SetAction::ITEMS_MAX {
+            if replaced.len() + unfinished.len() >= BatchAction::ITEMS_MAX {
                 (done.more, done.left) = (done.more + 1, done.left + 1);
                 continue;
             }

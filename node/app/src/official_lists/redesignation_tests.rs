@@ -14,8 +14,8 @@ use super::every_change_tests::{
 };
 use super::following_tests::{drafted, gaps};
 use crate::action::ApprovalRequest;
+use crate::approvals::batch_items::ItemQuery;
 use crate::approvals::link_tests::merge;
-use crate::approvals::set_items::ItemQuery;
 use crate::official_lists::gap_drafts::Drafting;
 use crate::test_node::{TestNode, operator};
 

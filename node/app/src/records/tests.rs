@@ -4,7 +4,7 @@ use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Timestamp};
 
 use crate::action::ApprovalRequest;
-use crate::approvals::view::{Decided, SetDecision};
+use crate::approvals::view::{BatchDecision, Decided};
 use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
@@ -109,7 +109,7 @@ async fn a_handover_of_a_shared_reference_waits_for_approval_and_keeps_the_share
     node.approve(second).await;
     // As after a crash between the action and the note that it is done.
     let again = node.approvals.ask(first).await.unwrap().approval.id;
-    node.approve_with(&again, SetDecision::default()).await.unwrap();
+    node.approve_with(&again, BatchDecision::default()).await.unwrap();
 
     assert_eq!(receivers(&node, id).await, ["The service", "A courier", "The court"]);
     let after = node.stored(id).await;
@@ -161,7 +161,7 @@ async fn a_grant_that_the_policy_stops_is_not_called_released() {
     let waiting = node.approvals.ask(grant_to_ca(&node, record, None).await.unwrap()).await.unwrap();
     let nothing = r#"@id("none") forbid(principal, action, resource);"#.to_owned();
     node.approve(node.policies.request_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
-    let done = node.approve_with(&waiting.approval.id, SetDecision::default()).await.unwrap();
+    let done = node.approve_with(&waiting.approval.id, BatchDecision::default()).await.unwrap();
     let outcome = done.approval.outcome.unwrap().english;
     assert!(outcome.ends_with(&format!("CA gets nothing of {record} now: no policy for it allows that")), "{outcome}");
 }

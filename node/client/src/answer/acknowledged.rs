@@ -6,8 +6,8 @@ use comity_proto::v1;
 use serde::Serialize;
 
 use crate::answer::ballot::WrongBallot;
+use crate::answer::batch::LeftOut;
 use crate::answer::open_ballots::OpenBallots;
-use crate::answer::set::LeftOut;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::signing::{self, NoRandomBytes, SigningKeyFile};

@@ -7,7 +7,7 @@ use comity_core::list::{self, EntryId, MeasureId, ShownMeasure};
 use comity_proto::v1;
 
 use super::approval::Approval;
-use super::set::RequestedSet;
+use super::batch::RequestedSet;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{parse, parse_all, parse_optional, text_or_empty};

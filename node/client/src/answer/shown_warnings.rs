@@ -6,7 +6,7 @@ use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use serde::{Deserialize, Serialize};
 
-use crate::answer::set_item::SetItem;
+use crate::answer::batch_item::BatchItem;
 use crate::coded::Coded;
 
 /// Each is the number of an item, and a hash of the warning.
@@ -15,12 +15,12 @@ pub struct ShownWarnings(BTreeSet<(usize, Hex32)>);
 
 impl ShownWarnings {
     /// Notes that the warnings of these items were shown.
-    pub fn note(&mut self, items: &[SetItem]) {
+    pub fn note(&mut self, items: &[BatchItem]) {
         self.0.extend(items.iter().flat_map(|item| keys(item.number, &item.attention)));
     }
 
     /// Whether the item has a warning that must be shown, and was not.
-    pub fn lacks_one_of(&self, item: &SetItem) -> bool {
+    pub fn lacks_one_of(&self, item: &BatchItem) -> bool {
         keys(item.number, &item.attention).any(|key| !self.0.contains(&key))
     }
 }

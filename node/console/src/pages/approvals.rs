@@ -1,6 +1,8 @@
 //! Requests that need the approval of a second person.
 
 mod about;
+mod batch;
+mod batch_decision;
 pub(crate) mod cautions;
 mod consequence;
 mod content;
@@ -17,8 +19,6 @@ pub(super) mod outcome;
 mod policies;
 mod questions;
 mod recall;
-mod set;
-mod set_decision;
 mod show;
 mod stated;
 pub(super) mod status;

@@ -29,7 +29,7 @@ pub(super) static SUBJECTS: &[&[Page]] = &[
     super::tasks::PAGES,
     super::incidents::PAGES,
     super::handover::PAGES,
-    super::sets::PAGES,
+    super::batches::PAGES,
     super::staff::PAGES,
     audit::PAGES,
 ];

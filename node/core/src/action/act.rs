@@ -1,6 +1,6 @@
 //! The fields from which a client describes an action in any language.
 
-use crate::action::set_kind::SetKind;
+use crate::action::batch_kind::BatchKind;
 use crate::action_name::ActionName;
 use crate::document::{GrantDecision, IntendedUse, Title};
 use crate::list::{Choice, EntryId, MeasureId, Motion};
@@ -90,7 +90,7 @@ pub enum ActKind {
     People,
     Pins,
     DeclareLoss,
-    Set(SetKind),
+    Set(BatchKind),
 }
 
 impl ActKind {
@@ -183,7 +183,7 @@ impl ActKind {
             ActionName::People => vec![Self::People],
             ActionName::Pins => vec![Self::Pins],
             ActionName::DeclareLoss => vec![Self::DeclareLoss],
-            ActionName::Set => SetKind::ALL.map(Self::Set).into(),
+            ActionName::Set => BatchKind::ALL.map(Self::Set).into(),
         };
         candidates.into_iter().find(|kind| kind.word() == word)
     }

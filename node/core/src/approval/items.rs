@@ -66,7 +66,7 @@ impl FromStr for ItemState {
 
 /// How many items a set has, and how many of them have ended in each way.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct SetCounts {
+pub struct BatchCounts {
     pub items: usize,
     pub done: usize,
     pub not_done: usize,

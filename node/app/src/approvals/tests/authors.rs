@@ -9,7 +9,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 use super::events::Event;
 use super::table;
 use crate::action::{ApprovalRequest, Author, RevocationTest};
-use crate::approvals::view::{ApprovalView, SetDecision};
+use crate::approvals::view::{ApprovalView, BatchDecision};
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer};
 
 /// The chain "stolen" was revoked at this time.
@@ -37,7 +37,7 @@ pub(super) async fn assert_lapsed(node: &TestNode, id: &str, reason: Reason) {
     assert_eq!((page.approval.state, page.lapse), (ApprovalState::Pending, Some(reason)));
     let undecided = node.approvals.undecided(&approver(), comity_system::now()).await.unwrap();
     assert_eq!(undecided.iter().find(|listed| listed.approval.id == id).unwrap().lapse, Some(reason));
-    assert_eq!(node.approve_with(id, SetDecision::default()).await.unwrap_err().reason(), reason);
+    assert_eq!(node.approve_with(id, BatchDecision::default()).await.unwrap_err().reason(), reason);
 }
 
 async fn lapse_of(node: &TestNode, approval: &Approval, action: &Action) -> Option<Reason> {
@@ -53,7 +53,7 @@ async fn a_request_lapses_with_its_own_certificate_and_not_with_another_of_the_s
 
     assert_lapsed(&node, &stolen.approval.id, Reason::AuthorRevoked).await;
     assert!(node.stored(stolen.action.records()[0]).await.shares.is_empty());
-    node.approve_with(&renewed.approval.id, SetDecision::default()).await.unwrap();
+    node.approve_with(&renewed.approval.id, BatchDecision::default()).await.unwrap();
 }
 
 #[tokio::test]
@@ -75,7 +75,7 @@ async fn a_request_that_may_have_taken_effect_outlasts_its_certificate() {
     let author = Author { id: operator(), chain: "stolen".to_owned() };
     let id = node.approvals.ask_by(&author, asked).await.unwrap().approval.id;
     node.ballots.quorum.lose();
-    node.approve_with(&id, SetDecision::default()).await.unwrap_err();
+    node.approve_with(&id, BatchDecision::default()).await.unwrap_err();
     node.approvals.judge_authors_by(Box::new(RevokedAt(comity_system::now())));
     assert_eq!(node.approvals.approval(&approver(), &id).await.unwrap().lapse, None);
 }

@@ -14,8 +14,8 @@ use proptest::prelude::*;
 
 use super::table;
 use crate::action::ApprovalRequest;
-use crate::approvals::view::{ApprovalView, Decided, SetDecision};
-use crate::ballots::set_requests::ProposalToTable;
+use crate::approvals::view::{ApprovalView, BatchDecision, Decided};
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::recalls::take_back_tests::Partner;
 use crate::tasks::TaskFilter;
@@ -51,7 +51,7 @@ impl Case {
     }
 
     async fn approve(&self) -> Result<ApprovalView, AppError> {
-        self.node.approve_with(&self.approval, SetDecision::default()).await
+        self.node.approve_with(&self.approval, BatchDecision::default()).await
     }
 
     async fn approve_without_quorum(&mut self) -> Result<ApprovalView, AppError> {
@@ -86,7 +86,7 @@ impl Case {
 
     async fn by_two_people(&self, asked: Result<ApprovalRequest, AppError>) -> Result<ApprovalView, AppError> {
         let id = self.node.approvals.ask(asked?).await?.approval.id;
-        self.node.approve_with(&id, SetDecision::default()).await
+        self.node.approve_with(&id, BatchDecision::default()).await
     }
 
     async fn request_recall(&self) -> Result<ApprovalRequest, AppError> {
@@ -235,7 +235,7 @@ async fn while_a_tabling_may_commit_its_proposal_is_locked_and_only_a_recall_wor
 
         let recall = case.node.approvals.ask(case.request_recall().await.unwrap()).await.unwrap();
         assert!(recall.warnings.cautions.contains(&CautionCode::BallotMayOpen { approval: case.approval.clone() }));
-        let recalled = case.node.approve_with(&recall.approval.id, SetDecision::default()).await.unwrap();
+        let recalled = case.node.approve_with(&recall.approval.id, BatchDecision::default()).await.unwrap();
         let outcome = Outcome::from_raw(&recalled.approval.outcome.unwrap().code.unwrap());
         assert!(matches!(outcome, Some(Outcome::Recalled { tabling: Some(_), .. })), "{outcome:?}");
         let erasure = case.erase().await.unwrap_err();

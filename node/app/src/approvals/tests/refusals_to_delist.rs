@@ -12,7 +12,7 @@ use super::authors::assert_lapsed;
 use super::rows::{self, adopt, approved, request_motion};
 use super::table;
 use crate::action::ApprovalRequest;
-use crate::approvals::view::SetDecision;
+use crate::approvals::view::BatchDecision;
 use crate::delistings::{DelistingOutcome, DelistingState, DelistingView};
 use crate::fresh;
 use crate::test_node::{TestNode, operator};
@@ -61,7 +61,7 @@ async fn of_two_waiting_refusals_one_lapses_when_the_other_is_sent() {
     let case = Case::new().await;
     let first = case.node.approvals.ask(case.refusal("It stais.").await).await.unwrap().approval.id;
     let second = case.node.approvals.ask(case.refusal("It stays.").await).await.unwrap().approval.id;
-    case.node.approve_with(&second, SetDecision::default()).await.unwrap();
+    case.node.approve_with(&second, BatchDecision::default()).await.unwrap();
     assert_lapsed(&case.node, &first, Reason::AlreadyAnswered).await;
     assert_eq!(case.view_of(case.request).await.state, DelistingState::Refused("It stays.".to_owned()));
 }

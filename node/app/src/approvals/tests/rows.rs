@@ -15,8 +15,8 @@ use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
 use crate::action::ApprovalRequest;
-use crate::approvals::view::SetDecision;
-use crate::ballots::set_requests::ProposalToTable;
+use crate::approvals::view::BatchDecision;
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::recalls::take_back::Chosen;
 use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
@@ -165,7 +165,7 @@ impl Scene {
                     NewReviewReasons { text: "It stays.".into(), tier: Tier::Official, compartments: [].into() };
                 let asked = node.approvals.with_reasons(asked, Some(given)).await.unwrap();
                 scene.review = node.approvals.ask(asked).await.unwrap().approval.id;
-                node.approve_with(&scene.review, SetDecision::default()).await.unwrap();
+                node.approve_with(&scene.review, BatchDecision::default()).await.unwrap();
             }
             Row::RecallLost => scene.other = Some(report_lost(node, own_id(RecordKind::Proposal)).await),
             _ => {}
@@ -307,7 +307,7 @@ pub(super) async fn approved(
     asked: Result<ApprovalRequest, AppError>,
 ) -> Result<Option<Outcome>, AppError> {
     let id = node.approvals.ask(asked?).await?.approval.id;
-    let done = node.approve_with(&id, SetDecision::default()).await?;
+    let done = node.approve_with(&id, BatchDecision::default()).await?;
     Ok(done.approval.outcome.and_then(|outcome| Outcome::from_raw(&outcome.code?)))
 }
 

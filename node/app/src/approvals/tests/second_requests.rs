@@ -9,8 +9,8 @@ use serde_json::json;
 use super::rows::{self, Row, Scene};
 use super::table;
 use crate::action::ApprovalRequest;
-use crate::approvals::view::SetDecision;
-use crate::ballots::set_requests::ProposalToTable;
+use crate::approvals::view::BatchDecision;
+use crate::ballots::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::fresh;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
@@ -106,6 +106,6 @@ async fn a_hidden_request_blocks_nothing_and_lapses_when_the_other_is_carried_ou
     let batch = request(&node, Ok(batch)).await.unwrap();
 
     let single = request_tabling(&node, &person("operator", "trainee"), open).await.unwrap();
-    node.approve_with(&batch, SetDecision::default()).await.unwrap();
+    node.approve_with(&batch, BatchDecision::default()).await.unwrap();
     assert!(node.approvals.approval(&approver(), &single).await.unwrap().lapse.is_some());
 }

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::tests::encode;
 use super::*;
 use crate::approvals::marking_tests::request_batch;
-use crate::approvals::view::SetDecision;
+use crate::approvals::view::BatchDecision;
 use crate::recalls::take_back_tests::{self, Partner, request_taking_back, share};
 use crate::test_node::{TestNode, operator, person, proposal};
 
@@ -141,7 +141,7 @@ async fn a_struck_draft_stops_naming_its_batch_when_another_draft_of_it_is_raise
     let other = create(&node, RecordKind::Proposal, &proposal_of(false)).await;
     let third = create(&node, RecordKind::Proposal, &proposal_of(false)).await;
     let batch = request_batch(&node, &[struck, other, third]).await;
-    node.approve_with(&batch, SetDecision { struck: [1, 2].into(), ..SetDecision::default() }).await.unwrap();
+    node.approve_with(&batch, BatchDecision { struck: [1, 2].into(), ..BatchDecision::default() }).await.unwrap();
     let mut feed = node.record_feed(&low(), "", encode).await.unwrap();
     catch_up(&mut feed).await;
     let before = feed.mirror.shown()[&struck];

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::action::{ActKind, SetKind};
+use comity_core::action::{ActKind, BatchKind};
 use comity_core::approval::Details;
 use comity_core::reached::Reached;
 
@@ -114,13 +114,13 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Recall | ActKind::RecallLost => words.recall.to_owned(),
         ActKind::Policy => fill(words.policy, &[&language.the_states(codes(&act.parties))]),
         ActKind::Policies => fill(words.policies, &[&language.the_states(codes(&act.parties))]),
-        ActKind::Set(SetKind::Table | SetKind::Delist) => words.set_table.to_owned(),
-        ActKind::Set(SetKind::Review) => words.set_review.to_owned(),
-        ActKind::Set(SetKind::Object) => words.set_object.to_owned(),
-        ActKind::Set(SetKind::Vote(_) | SetKind::DelistingVote(_)) => words.set_vote.to_owned(),
-        ActKind::Set(SetKind::Measure) => words.set_measures.to_owned(),
-        ActKind::Set(SetKind::Withdraw) => words.set_withdraw.to_owned(),
-        ActKind::Set(SetKind::EndMeasure) => words.set_end_measures.to_owned(),
+        ActKind::Set(BatchKind::Table | BatchKind::Delist) => words.set_table.to_owned(),
+        ActKind::Set(BatchKind::Review) => words.set_review.to_owned(),
+        ActKind::Set(BatchKind::Object) => words.set_object.to_owned(),
+        ActKind::Set(BatchKind::Vote(_) | BatchKind::DelistingVote(_)) => words.set_vote.to_owned(),
+        ActKind::Set(BatchKind::Measure) => words.set_measures.to_owned(),
+        ActKind::Set(BatchKind::Withdraw) => words.set_withdraw.to_owned(),
+        ActKind::Set(BatchKind::EndMeasure) => words.set_end_measures.to_owned(),
         ActKind::People => words.people.to_owned(),
         ActKind::Pins => words.pins.to_owned(),
         ActKind::Keys => words.keys.to_owned(),

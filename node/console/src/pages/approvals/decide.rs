@@ -5,7 +5,7 @@ use comity_core::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 
-use super::{endings, set_decision};
+use super::{batch_decision, endings};
 use crate::page::Done;
 use crate::problem::Problem;
 use crate::signatures;
@@ -56,7 +56,7 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
     let id: ApprovalId = visit.parsed_id("id")?;
     let approval = match approve {
         // Only the form of a set has this field.
-        true if visit.typed.raw("struck").is_some() => set_decision::approve(visit, &id).await?,
+        true if visit.typed.raw("struck").is_some() => batch_decision::approve(visit, &id).await?,
         true => {
             if !visit.typed(endings::FIELD).is_empty() {
                 endings::ensure_as_shown(visit, &Approval::get(visit.node(), &id).await?)?;

@@ -1,6 +1,6 @@
 //! An item of a set in words: its name and its result.
 
-use comity_client::answer::{ItemState, SetItem};
+use comity_client::answer::{BatchItem, ItemState};
 use comity_core::RecordId;
 use comity_core::list::{BallotId, EntryId};
 use comity_core::outcome::Outcome;
@@ -22,7 +22,7 @@ texts! { struct Words {
     unknown_state: "Unknown to this console", "Inconnu de cette console";
 } }
 
-pub(super) fn name(language: Language, item: &SetItem) -> String {
+pub(super) fn name(language: Language, item: &BatchItem) -> String {
     let name = if item.name.is_empty() { &item.id } else { &item.name };
     numbered(language, &item.number, name)
 }
@@ -32,7 +32,7 @@ pub(super) fn numbered(language: Language, number: &impl ToString, name: &str) -
 }
 
 /// Its name, as a link to its proposal, ballot or entry.
-pub(super) fn link(language: Language, item: &SetItem) -> Cell {
+pub(super) fn link(language: Language, item: &BatchItem) -> Cell {
     Cell::link(name(language, item), address_of(&item.id))
 }
 
@@ -47,7 +47,7 @@ pub(in crate::pages) fn address_of(id: &str) -> String {
 }
 
 /// Its status, with what it did or why it was not done. `has_ended` is about the set.
-pub(super) fn result(language: Language, item: &SetItem, has_ended: bool) -> Cell {
+pub(super) fn result(language: Language, item: &BatchItem, has_ended: bool) -> Cell {
     let words = Words::of(language);
     if item.outcome.as_ref().is_some_and(|outcome| outcome.code == Some(Outcome::Submitted)) {
         return Cell::tag(words.unconfirmed, Tone::Alarm);

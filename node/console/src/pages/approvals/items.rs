@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
+use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
 use comity_core::Role;
 use comity_core::approval::{ApprovalId, Details};
 use comity_core::list::EntryId;
@@ -98,11 +98,11 @@ async fn order(visit: &Visit, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
     if !known.is_empty() {
         return Ok(known);
     }
-    Ok(keep_order(visit, id, &SetItem::without_texts(visit.node(), id).await?))
+    Ok(keep_order(visit, id, &BatchItem::without_texts(visit.node(), id).await?))
 }
 
 /// The order stays that of the first reading.
-pub(super) fn keep_order(visit: &Visit, id: &ApprovalId, all: &[SetItem]) -> Vec<usize> {
+pub(super) fn keep_order(visit: &Visit, id: &ApprovalId, all: &[BatchItem]) -> Vec<usize> {
     visit.review(id, |review| {
         if review.order.is_empty() {
             review.order = all.iter().map(|item| item.number).collect();
@@ -123,7 +123,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let asked = [visit.typed(NextPage::TOKEN), visit.asked(NextPage::TOKEN)].into_iter().find_map(|it| it.parse().ok());
     let page: usize = asked.unwrap_or(1);
     let numbers = page.checked_sub(1).and_then(|index| order.chunks(PAGE_SIZE).nth(index)).ok_or(Problem::Missing)?;
-    let mut items = SetItem::numbered(visit.node(), id, numbers).await?;
+    let mut items = BatchItem::numbered(visit.node(), id, numbers).await?;
     items.sort_by_key(|item| numbers.iter().position(|number| *number == item.number));
 
     // A form that could not be accepted is shown again with its ticks.
@@ -164,7 +164,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(visit.approval(&approval).await, marking, &content)
 }
 
-fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<usize>) -> Result<ItemText, Problem> {
+fn text(visit: &Visit, approval: &Approval, item: &BatchItem, struck: &BTreeSet<usize>) -> Result<ItemText, Problem> {
     let (language, to_sign) = (visit.language, item.to_sign(visit.node())?);
     let source = Source {
         details: item.details.as_ref(),

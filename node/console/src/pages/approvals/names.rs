@@ -1,6 +1,6 @@
 //! The table with which a set begins: every name, with what needs attention.
 
-use comity_client::answer::SetItem;
+use comity_client::answer::BatchItem;
 use comity_core::approval::ApprovalId;
 
 use super::measures::MeasureColumns;
@@ -21,13 +21,13 @@ texts! { struct Words {
 pub(super) fn table(
     visit: &Visit,
     id: &ApprovalId,
-    all: &[SetItem],
+    all: &[BatchItem],
     order: &[usize],
     measures: &MeasureColumns,
 ) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let has_drafts = all.iter().any(|item| !item.banner.is_empty());
-    let row = |item: &SetItem| {
+    let row = |item: &BatchItem| {
         let place = order.iter().position(|number| *number == item.number).unwrap_or_default();
         let name =
             Cell::link(item_words::name(language, item), format!("{}#item-{}", items::address(id, place), item.number));

@@ -9,7 +9,7 @@ use super::about::about;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::widening::Widening;
-use super::{dossier, policies, questions, recall, set};
+use super::{batch, dossier, policies, questions, recall};
 use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
@@ -56,7 +56,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let number = visit.asked(NextPage::TOKEN).parse().unwrap_or(1).max(1);
     let approval = Approval::get_page(visit.node(), &visit.parsed_id("id")?, number).await?;
     if approval.set.is_some() {
-        return Ok(set::show(visit, &approval).await?.warning_of_approval(language, &approval));
+        return Ok(batch::show(visit, &approval).await?.warning_of_approval(language, &approval));
     }
     let (to_sign, title) = (approval.to_sign(visit.node())?, visit.approval(&approval).await);
     let source = Source {

@@ -1,13 +1,13 @@
 //! Approves a set, without the items that the person has struck.
 
-use comity_client::answer::{Approval, ApprovalState, SetItem};
+use comity_client::answer::{Approval, ApprovalState, BatchItem};
 use comity_client::signing::ItemSignature;
 use comity_core::approval::ApprovalId;
 
 use super::endings;
+use crate::batch_signatures;
 use crate::problem::Problem;
 use crate::reviews::Review;
-use crate::set_signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -36,10 +36,10 @@ pub(super) async fn approve(visit: &Visit, id: &ApprovalId) -> Result<Approval, 
     // INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone, nor
     // one with a warning that came after the page of the decision.
     if approval.state == ApprovalState::Pending && !review.order.is_empty() {
-        let items = SetItem::without_texts(visit.node(), id).await?;
+        let items = BatchItem::without_texts(visit.node(), id).await?;
         let mut possible = items.iter().filter(|item| item.is_open() && !item.is_prevented());
         let has_new_warning =
-            |item: &SetItem| !review.struck.contains(&item.number) && review.warnings.lacks_one_of(item);
+            |item: &BatchItem| !review.struck.contains(&item.number) && review.warnings.lacks_one_of(item);
         if let Some(item) = possible.find(|item| review.was_shown_prevented(item.number) || has_new_warning(item)) {
             return Err(Problem::field("approve", fill(words.changed, &[&item.number.to_string()])));
         }
@@ -57,12 +57,12 @@ async fn signatures(visit: &Visit, approval: &Approval, review: &Review) -> Resu
     {
         return Ok(Vec::new());
     }
-    let items = SetItem::all(visit.node(), &approval.id).await?;
+    let items = BatchItem::all(visit.node(), &approval.id).await?;
     // INVARIANT: nothing is signed that differs from what the person was shown.
     let mut signed = items.iter().filter(|item| !review.struck.contains(&item.number));
     if let Some(item) = signed.find(|item| review.was_shown_otherwise(item.number, &item.digest_to_sign())) {
         return Err(Problem::field("approve", fill(Words::of(visit.language).changed, &[&item.number.to_string()])));
     }
-    let to_sign = set_signatures::check(visit, approval, items, review.struck.clone()).await?;
-    set_signatures::sign(visit, to_sign).await
+    let to_sign = batch_signatures::check(visit, approval, items, review.struck.clone()).await?;
+    batch_signatures::sign(visit, to_sign).await
 }

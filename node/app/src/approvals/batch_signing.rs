@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{Action, SetAction};
+use comity_core::action::{Action, BatchAction};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::ApprovalSignature;
 
 use crate::approvals::Approvals;
-use crate::approvals::view::{ApprovalView, SetDecision};
-use crate::ballots::set_items::SetItem;
+use crate::approvals::view::{ApprovalView, BatchDecision};
+use crate::ballots::batch_items::BatchItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
@@ -46,8 +46,8 @@ impl Approvals {
         &self,
         approver: &SpiffeId,
         waiting: &ApprovalView,
-        set: &SetAction,
-        decision: &SetDecision,
+        set: &BatchAction,
+        decision: &BatchDecision,
     ) -> Result<BTreeMap<usize, Vec<EnvelopeSignature>>, AppError> {
         let mut people = BTreeMap::new();
         if !self.ballots.needs_personal_signatures() {
@@ -59,7 +59,7 @@ impl Approvals {
         self.keep_item_signatures(approver, id, &items, &decision.signatures).await?;
         let kept = self.store.approvals().item_signatures(id).await.map_err(InternalError::Store)?;
         let enrolled = self.enrolled_keys();
-        for SetItem { number, .. } in items {
+        for BatchItem { number, .. } in items {
             let kept = kept.get(&number).map(Vec::as_slice).unwrap_or_default();
             let both =
                 self.signatures_of([&waiting.approval.author, approver], kept, &enrolled, &format!(" item {number}"))?;
@@ -73,7 +73,7 @@ impl Approvals {
         &self,
         who: &SpiffeId,
         id: &str,
-        items: &[SetItem],
+        items: &[BatchItem],
         signatures: &BTreeMap<usize, EnvelopeSignature>,
     ) -> Result<(), AppError> {
         let (mut kept, at) = (BTreeMap::new(), comity_system::now());
@@ -89,7 +89,7 @@ impl Approvals {
 
 pub(super) fn ensure_items_exist<'a>(
     field: &str,
-    set: &SetAction,
+    set: &BatchAction,
     mut numbers: impl Iterator<Item = &'a usize>,
 ) -> Result<(), Violations> {
     if numbers.all(|number| set.item(*number).is_some()) {

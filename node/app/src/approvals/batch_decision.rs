@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use comity_core::action::{CommandAction, SetAction};
+use comity_core::action::{BatchAction, CommandAction};
 use comity_core::approval::ItemState;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
@@ -13,8 +13,8 @@ use comity_store::restriction_lines::Restriction;
 
 use crate::approvals::Approvals;
 use crate::approvals::attempt::{Attempt, Ending};
-use crate::approvals::set_signing::ensure_items_exist;
-use crate::approvals::view::{ApprovalView, SetDecision};
+use crate::approvals::batch_signing::ensure_items_exist;
+use crate::approvals::view::{ApprovalView, BatchDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::{Note as _, Struck};
@@ -29,8 +29,8 @@ impl Approvals {
         &self,
         approver: &SpiffeId,
         waiting: &ApprovalView,
-        set: &SetAction,
-        decision: SetDecision,
+        set: &BatchAction,
+        decision: BatchDecision,
     ) -> Result<ApprovalView, AppError> {
         let Approval { id, state, decided_by, outcome, .. } = &waiting.approval;
         if *state != ApprovalState::Pending {
@@ -64,7 +64,7 @@ impl Approvals {
     }
 
     /// Keeps a set pending if nothing of it can be done now, but something later. Otherwise it would fail for good.
-    async fn ensure_not_too_early(&self, set: &SetAction, decision: &SetDecision) -> Result<(), AppError> {
+    async fn ensure_not_too_early(&self, set: &BatchAction, decision: &BatchDecision) -> Result<(), AppError> {
         let kept = Vec::from_iter((1..=set.items().len()).filter(|number| !decision.struck.contains(number)));
         let obstacles = self.ballots.obstacles_to_all(set, &kept).await?.unwrap_or_default();
         let Some(error) = obstacles.into_iter().find(|error| error.reason().will_pass()) else { return Ok(()) };
@@ -78,7 +78,7 @@ impl Approvals {
         attempt: Attempt,
         approver: SpiffeId,
         id: String,
-        set: SetAction,
+        set: BatchAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
         let carried_out = self.carry_out_set(&approver, &id, &set, people).await;
@@ -100,7 +100,7 @@ impl Approvals {
         &self,
         approver: &SpiffeId,
         id: &str,
-        set: &SetAction,
+        set: &BatchAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(Outcome, usize), AppError> {
         self.mark_struck_drafts(approver, id, set).await?;
@@ -108,7 +108,7 @@ impl Approvals {
         self.outcome_of_set(id, set).await
     }
 
-    async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &SetAction) -> Result<(), AppError> {
+    async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &BatchAction) -> Result<(), AppError> {
         let struck = self.item_states(id).await?.into_iter().filter(|(_, state)| *state == ItemState::Struck);
         let mut notes = Vec::new();
         let mut restrictions = Vec::new();

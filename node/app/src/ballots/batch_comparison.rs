@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use comity_core::action::{CommandAction, SetAction};
+use comity_core::action::{BatchAction, CommandAction};
 use comity_core::approval::{CautionCode, ItemState};
 use comity_core::canonical::{self, Hex32};
 use comity_core::list::{Ballot, BallotId, EntryId, ListState, Motion};
@@ -14,10 +14,10 @@ use comity_core::{RecordId, VersionId, sha256};
 
 use crate::agreed_list::EntriesAmong;
 use crate::ballots::Ballots;
+use crate::ballots::batch_items::BatchItem;
 use crate::ballots::duplicates::{Duplicates, duplicates};
 use crate::ballots::last_comparison::Comparison;
 use crate::ballots::listed_already::record;
-use crate::ballots::set_items::SetItem;
 use crate::error::{AppError, InternalError};
 
 /// The listed entries and the open ballots on new ones, each with the digest of its text.
@@ -43,11 +43,11 @@ impl Ballots {
     /// something has changed since the last comparison. `versions` are the newest of the set's records.
     pub(crate) async fn compared_items(
         &self,
-        set: &SetAction,
+        set: &BatchAction,
         states: &BTreeMap<usize, ItemState>,
         versions: &BTreeMap<RecordId, VersionId>,
         asked: &BTreeSet<usize>,
-    ) -> Result<(Vec<SetItem>, Arc<Comparison>), AppError> {
+    ) -> Result<(Vec<BatchItem>, Arc<Comparison>), AppError> {
         let listings = self.consensus.read(Listings::of);
         let ended: Vec<usize> =
             states.iter().filter(|(_, state)| !state.is_open()).map(|(number, _)| *number).collect();
@@ -70,8 +70,8 @@ impl Ballots {
     }
 
     /// The second listings among the items that would list a subject, and whether every text was there to compare.
-    async fn duplicates_among(&self, items: &[SetItem], others: Listings) -> Result<(Duplicates, bool), AppError> {
-        let listings: Vec<&SetItem> = items.iter().filter(|item| is_listing(item)).collect();
+    async fn duplicates_among(&self, items: &[BatchItem], others: Listings) -> Result<(Duplicates, bool), AppError> {
+        let listings: Vec<&BatchItem> = items.iter().filter(|item| is_listing(item)).collect();
         if listings.is_empty() {
             return Ok((Duplicates::new(), true));
         }
@@ -114,7 +114,7 @@ impl Ballots {
 }
 
 /// It does not depend on `next`, so that a page of a few items has the same answer as all of them.
-pub(super) fn is_listing(item: &SetItem) -> bool {
+pub(super) fn is_listing(item: &BatchItem) -> bool {
     let is_open_listing =
         |ballot: &Ballot| matches!(ballot.motion, Motion::List { .. }) && ballot.state.outcome().is_none();
     let lists = (matches!(item.action, CommandAction::Vote { .. })

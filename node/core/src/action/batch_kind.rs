@@ -5,7 +5,7 @@ use crate::list::Choice;
 
 /// What all items of a set do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SetKind {
+pub enum BatchKind {
     Table,
     Vote(Choice),
     Measure,
@@ -19,7 +19,7 @@ pub enum SetKind {
     Object,
 }
 
-impl SetKind {
+impl BatchKind {
     pub const ALL: [Self; 13] = [
         Self::Table,
         Self::Vote(Choice::Yes),

@@ -7,14 +7,14 @@ use comity_core::approval::Details;
 use comity_core::list::{Command, EntryId, Ground, Motion};
 use comity_core::tabled_together::BallotClass;
 
-use crate::answer::{Approval, SetItem};
+use crate::answer::{Approval, BatchItem};
 use crate::connection::Node;
 use crate::signing::{self, InvalidToSign, ItemSignature, SigningKeyFile, ToSign, WrongCommand};
 use crate::tabled::{Tabled, TabledText};
 
 /// The checked commands of a set, with the numbers of their items.
 #[derive(Debug, Clone)]
-pub struct SetToSign(Vec<(usize, ToSign)>);
+pub struct BatchToSign(Vec<(usize, ToSign)>);
 
 impl ToSign {
     /// Whether the command depends on a statement of reasons that is not the one in the details.
@@ -36,7 +36,7 @@ impl ToSign {
     }
 }
 
-impl SetToSign {
+impl BatchToSign {
     /// Checks the command of each item that is open and not `struck`. `items` are all items, with their texts.
     ///
     /// INVARIANT: each command is the item that the approval names, and is about the text that the item's details show.
@@ -46,7 +46,7 @@ impl SetToSign {
     pub fn check(
         node: &Node,
         approval: &Approval,
-        items: &[SetItem],
+        items: &[BatchItem],
         struck: &BTreeSet<usize>,
     ) -> Result<Self, InvalidToSign> {
         let Some(Details { action: Action::Set(set), .. }) = &approval.details else {

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use comity_client::SetToSign;
-use comity_client::answer::{Approval, SetItem};
+use comity_client::BatchToSign;
+use comity_client::answer::{Approval, BatchItem};
 use comity_client::signing::ItemSignature;
 use tokio::task::spawn_blocking;
 
@@ -16,15 +16,15 @@ use crate::visit::Visit;
 pub(crate) async fn check(
     visit: &Visit,
     approval: &Approval,
-    items: Vec<SetItem>,
+    items: Vec<BatchItem>,
     struck: BTreeSet<usize>,
-) -> Result<SetToSign, Problem> {
+) -> Result<BatchToSign, Problem> {
     let (node, approval) = (Arc::clone(&visit.node), Box::new(approval.clone()));
-    let checked = spawn_blocking(move || SetToSign::check(&node, &approval, &items, &struck).map_err(Problem::from));
+    let checked = spawn_blocking(move || BatchToSign::check(&node, &approval, &items, &struck).map_err(Problem::from));
     checked.await.map_err(|_| Problem::NotMade)?
 }
 
-pub(crate) async fn sign(visit: &Visit, to_sign: SetToSign) -> Result<Vec<ItemSignature>, Problem> {
+pub(crate) async fn sign(visit: &Visit, to_sign: BatchToSign) -> Result<Vec<ItemSignature>, Problem> {
     let key = signatures::key(visit)?;
     spawn_blocking(move || to_sign.sign(&key)).await.map_err(|_| Problem::NotMade)
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
 use comity_core::FieldProblem;
 use comity_core::access::{NOTHING_SHOWN, Touched};
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::tabled_together::BallotClass;
@@ -24,7 +24,7 @@ use crate::typed_id::is_id;
 service!(Sets);
 
 /// An item with texts is up to two resources in the access record.
-const PAGE_MAX_ITEMS_WITH_TEXTS: usize = SetAction::ITEMS_MAX / 2;
+const PAGE_MAX_ITEMS_WITH_TEXTS: usize = BatchAction::ITEMS_MAX / 2;
 
 impl Sets {
     /// Stores the set, and notes it and everything that was named for the access record.
@@ -222,7 +222,7 @@ impl v1::set_service_server::SetService for Sets {
     ) -> Result<Response<v1::ListApprovalItemsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::ListApprovalItemsRequest { id, page_size, page_token, without_texts, numbers } = request.into_inner();
-        let most = if without_texts { SetAction::ITEMS_MAX } else { PAGE_MAX_ITEMS_WITH_TEXTS };
+        let most = if without_texts { BatchAction::ITEMS_MAX } else { PAGE_MAX_ITEMS_WITH_TEXTS };
         let mut query = ItemQuery {
             gaps: Default::default(),
             size: convert::limit("page_size", page_size, 50, most)?,

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::CommandAction;
-use comity_core::approval::{CautionCode, Details, ItemState, SetCounts};
+use comity_core::approval::{BatchCounts, CautionCode, Details, ItemState};
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
@@ -16,10 +16,10 @@ use comity_store::records::RecordState;
 use comity_store::request_id::RequestId;
 
 use super::*;
-use crate::approvals::set_items::{ItemQuery, ItemView};
-use crate::approvals::view::{Decided, SetDecision};
+use crate::approvals::batch_items::{ItemQuery, ItemView};
+use crate::approvals::view::{BatchDecision, Decided};
 use crate::ballots::acknowledgements::BallotToAcknowledge;
-use crate::ballots::set_requests::{AskedSet, ProposalToTable};
+use crate::ballots::batch_requests::{AskedSet, ProposalToTable};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 const NAMES: [&str; 4] = ["ORLANTE, Mira", "DAHAN, Karim", "SEFTON, Tarek", "QUIBELL, Yusuf"];
@@ -70,8 +70,8 @@ async fn edit(node: &TestNode, id: RecordId) {
     node.edit(id, &document("ZELLWEGER, Ida")).await;
 }
 
-fn striking(numbers: &[usize]) -> SetDecision {
-    SetDecision { struck: numbers.iter().copied().collect(), ..SetDecision::default() }
+fn striking(numbers: &[usize]) -> BatchDecision {
+    BatchDecision { struck: numbers.iter().copied().collect(), ..BatchDecision::default() }
 }
 
 fn reasons(set: &AskedSet) -> Vec<Reason> {
@@ -99,7 +99,7 @@ async fn a_changed_draft_fails_alone_and_a_struck_one_is_not_tabled() {
     assert_eq!(node.approvals.approval_etag(&approver(), &view().await).await.unwrap(), etag);
 
     let done = node.approve_with(&id, striking(&[2])).await.unwrap();
-    assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 2, not_done: 1, struck: 1 });
+    assert_eq!(done.set.unwrap().counts, BatchCounts { items: 4, done: 2, not_done: 1, struck: 1 });
     let ended = items(&node, &id).await;
     let states: Vec<_> = ended.iter().map(|item| item.state).collect();
     assert_eq!(states, [ItemState::Done, ItemState::Struck, ItemState::NotDone, ItemState::Done]);
@@ -231,8 +231,8 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     let said = node.ballots.consequences_of_action(&action).await;
     assert_eq!(said, [Consequence::Votes { adopted: 2, rejected: 0, open: 0, refused: 1 }]);
 
-    let done = node.approve_with(&id, SetDecision::default()).await.unwrap();
-    assert_eq!(done.set.unwrap().counts, SetCounts { items: 3, done: 2, not_done: 1, struck: 0 });
+    let done = node.approve_with(&id, BatchDecision::default()).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, BatchCounts { items: 3, done: 2, not_done: 1, struck: 0 });
     assert_eq!(failure(&items(&node, &id).await[1]), Some(Reason::BallotClosed));
     assert_eq!(node.agreed_list.listed_count(), 2);
 }
@@ -260,8 +260,8 @@ async fn a_measure_id_is_used_once_in_a_set() {
     let measures = vec![measure(0, "m-1"), measure(0, "m-1"), measure(1, "m-1"), measure(1, "m-2")];
     let set = node.ballots.request_measure_attachments(&author, measures).await.unwrap();
     assert_eq!(reasons(&set), [Reason::MeasureIdUsed]);
-    let done = node.approve_with(&store(&node, set).await, SetDecision::default()).await.unwrap();
-    assert_eq!(done.set.unwrap().counts, SetCounts { items: 2, done: 2, not_done: 0, struck: 0 });
+    let done = node.approve_with(&store(&node, set).await, BatchDecision::default()).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, BatchCounts { items: 2, done: 2, not_done: 0, struck: 0 });
 }
 
 #[tokio::test]
@@ -279,8 +279,8 @@ async fn after_a_crash_the_rest_is_done_once_and_submitted_items_cannot_be_struc
     edit(&node, ids[0]).await;
 
     assert_eq!(node.approve_with(&id, striking(&[2])).await.unwrap_err().reason(), Reason::ApprovalUnderway);
-    let done = node.approve_with(&id, SetDecision::default()).await.unwrap();
-    assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 3, not_done: 0, struck: 1 });
+    let done = node.approve_with(&id, BatchDecision::default()).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, BatchCounts { items: 4, done: 3, not_done: 0, struck: 1 });
     assert_eq!(node.ballots.ballots(false, None, 10).await.unwrap().len(), 3);
 }
 
@@ -297,7 +297,7 @@ async fn a_set_stays_pending_while_an_item_that_cannot_be_submitted_again_may_st
 
     let view = node.approve_with(&id, striking(&[2])).await.unwrap();
     assert_eq!(view.approval.state, ApprovalState::Pending);
-    assert_eq!(view.set.unwrap().counts, SetCounts { items: 3, done: 1, not_done: 0, struck: 1 });
+    assert_eq!(view.set.unwrap().counts, BatchCounts { items: 3, done: 1, not_done: 0, struck: 1 });
     assert_eq!(items(&node, &id).await[0].state, ItemState::Submitted);
 }
 
@@ -356,7 +356,7 @@ async fn a_repeated_request_gets_the_same_set_even_after_it_was_carried_out() {
         (view.unwrap().approval.id, left_out)
     };
     let first = request().await;
-    node.approve_with(&first.0, SetDecision::default()).await.unwrap();
+    node.approve_with(&first.0, BatchDecision::default()).await.unwrap();
     assert_eq!(request().await, first);
 }
 
@@ -387,7 +387,7 @@ async fn a_set_of_several_steps_is_carried_out_whole() {
     let node = TestNode::new().await;
     let ids = drafts(&node, &[NAMES[0]; 130]).await;
     let done = node.approve_with(&waiting_tablings(&node, &ids).await, striking(&[130])).await.unwrap();
-    assert_eq!(done.set.unwrap().counts, SetCounts { items: 130, done: 129, not_done: 0, struck: 1 });
+    assert_eq!(done.set.unwrap().counts, BatchCounts { items: 130, done: 129, not_done: 0, struck: 1 });
     assert_eq!(node.ballots.ballots(true, None, 200).await.unwrap().len(), 129);
 }
 

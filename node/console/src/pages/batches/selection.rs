@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashSet};
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_core::approval::ApprovalKind;
 
 use crate::fields::address;
@@ -82,8 +82,8 @@ impl<'a> Selection<'a> {
         let words = Words::of(language);
         match self.ticked.len() {
             0 => Err(Problem::field(IDS, words.none)),
-            1..=SetAction::ITEMS_MAX => Ok(()),
-            _ => Err(Problem::field(IDS, fill(words.too_many, &[&SetAction::ITEMS_MAX.to_string()]))),
+            1..=BatchAction::ITEMS_MAX => Ok(()),
+            _ => Err(Problem::field(IDS, fill(words.too_many, &[&BatchAction::ITEMS_MAX.to_string()]))),
         }
     }
 
@@ -135,7 +135,7 @@ impl Choose {
         }
         let words = Words::of(visit.language);
         let listing = visit.listing(table);
-        let all: Vec<&str> = listing.matching.iter().take(SetAction::ITEMS_MAX).map(String::as_str).collect();
+        let all: Vec<&str> = listing.matching.iter().take(BatchAction::ITEMS_MAX).map(String::as_str).collect();
         let button = if all.len() < listing.matching.len() { words.first } else { words.all };
         let (all_button, all) = (fill(button, &[&all.len().to_string()]), all.join(","));
         // After an error, the page has the same filter.

@@ -7,9 +7,9 @@ use comity_core::tabled_together::BallotClass;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::Ballots;
+use crate::ballots::batch_items::ROWS_PER_STEP;
+use crate::ballots::batch_requests::AskedSet;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
-use crate::ballots::set_items::ROWS_PER_STEP;
-use crate::ballots::set_requests::AskedSet;
 use crate::boxed::boxed;
 use crate::error::AppError;
 

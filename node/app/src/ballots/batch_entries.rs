@@ -6,8 +6,8 @@ use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
 
 use crate::ballots::Ballots;
+use crate::ballots::batch_requests::AskedSet;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
-use crate::ballots::set_requests::AskedSet;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;

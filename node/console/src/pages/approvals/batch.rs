@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
-use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
+use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
 
 use super::about::about;
 use super::content::{Content, Source};
@@ -61,13 +61,13 @@ struct Summary {
 
 pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageContent, Problem> {
     let (language, words, id) = (visit.language, Words::of(visit.language), &approval.id);
-    let (items, title) = (SetItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
+    let (items, title) = (BatchItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
     let can_strike = can_strike(visit, approval);
     let is_pending = approval.state == ApprovalState::Pending;
     let measures = Box::pin(MeasureColumns::of(visit, approval)).await?;
     let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items), &measures));
     let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
-    let open: Vec<&SetItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
+    let open: Vec<&BatchItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
     let to_do = if approval.has_lapsed() { 0 } else { open.iter().filter(|item| !item.is_prevented()).count() };
     let of_all = |count: usize| fill(words.of, &[&count.to_string(), &items.len().to_string()]);
 
@@ -127,7 +127,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
 }
 
 /// Items that another approver has submitted meanwhile are no longer struck.
-fn review(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Review {
+fn review(visit: &Visit, approval: &Approval, items: &[BatchItem]) -> Review {
     let waiting: BTreeSet<usize> =
         items.iter().filter(|it| it.state == ItemState::Waiting).map(|it| it.number).collect();
     visit.review(&approval.id, |review| {
@@ -138,7 +138,7 @@ fn review(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Review {
 }
 
 /// How many items need attention, for each reason.
-fn attention_summary(language: Language, items: &[&SetItem]) -> Fact {
+fn attention_summary(language: Language, items: &[&BatchItem]) -> Fact {
     let words = Words::of(language);
     let mut numbers: BTreeMap<&str, BTreeSet<usize>> = BTreeMap::new();
     for item in items {
@@ -150,7 +150,7 @@ fn attention_summary(language: Language, items: &[&SetItem]) -> Fact {
     Fact::several(words.attention, counts).unwrap_or_else(|| Fact::new(words.attention, words.none))
 }
 
-fn struck_table(language: Language, items: &[SetItem], review: &Review) -> Option<Table> {
+fn struck_table(language: Language, items: &[BatchItem], review: &Review) -> Option<Table> {
     let words = Words::of(language);
     let struck = items.iter().filter(|item| review.struck.contains(&item.number));
     let rows: Vec<_> = struck.map(|item| vec![item_words::link(language, item)]).collect();
@@ -158,15 +158,15 @@ fn struck_table(language: Language, items: &[SetItem], review: &Review) -> Optio
 }
 
 /// `None` as long as no item was approved.
-fn results(visit: &Visit, approval: &Approval, items: &[SetItem], measures: &MeasureColumns) -> Option<Listing> {
+fn results(visit: &Visit, approval: &Approval, items: &[BatchItem], measures: &MeasureColumns) -> Option<Listing> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if items.iter().all(|item| item.state == ItemState::Waiting) {
         return None;
     }
-    let mut items: Vec<&SetItem> = items.iter().collect();
+    let mut items: Vec<&BatchItem> = items.iter().collect();
     items.sort_by_key(|item| (item.state != ItemState::NotDone, item.state == ItemState::Done, item.number));
 
-    let row = |item: &SetItem| {
+    let row = |item: &BatchItem| {
         let cells = [item_words::link(language, item), item_words::result(language, item, has_ended(approval))];
         cells.into_iter().chain(measures.cells(item.number)).collect()
     };

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
 use crate::action::act::{Act, ActKind};
+use crate::action::batch_kind::BatchKind;
 use crate::action::commands::CommandAction;
-use crate::action::set_kind::SetKind;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::tabled_together::BallotClass;
@@ -15,8 +15,8 @@ use crate::tabled_together::BallotClass;
 /// INVARIANT: it has 1 to [`Self::ITEMS_MAX`] items, all of one kind. It is fixed when it is requested.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Stored", into = "Stored")]
-pub struct SetAction {
-    kind: SetKind,
+pub struct BatchAction {
+    kind: BatchKind,
     class: BallotClass,
     items: Vec<CommandAction>,
     entry_texts: BTreeMap<EntryId, Hex32>,
@@ -38,11 +38,11 @@ enum Stored {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "expected 1 to {} items of one kind, votes with one choice, and delistings on one ground",
-    SetAction::ITEMS_MAX
+    BatchAction::ITEMS_MAX
 )]
 pub struct InvalidSet;
 
-impl SetAction {
+impl BatchAction {
     pub const ITEMS_MAX: usize = 1_000;
     /// The limit of its JSON, which must fit into one message.
     pub const MAX_BYTES: usize = 3 * 1024 * 1024;
@@ -51,7 +51,7 @@ impl SetAction {
     /// ballots that the items table or answer.
     ///
     /// # Errors
-    /// There are no items or too many, or they are not of one [`SetKind`].
+    /// There are no items or too many, or they are not of one [`BatchKind`].
     pub fn new(
         items: Vec<CommandAction>,
         entry_texts: BTreeMap<EntryId, Hex32>,
@@ -73,7 +73,7 @@ impl SetAction {
         self.class
     }
 
-    pub const fn kind(&self) -> SetKind {
+    pub const fn kind(&self) -> BatchKind {
         self.kind
     }
 
@@ -110,25 +110,25 @@ impl SetAction {
     }
 }
 
-fn kind_of(item: &CommandAction, class: BallotClass) -> Option<SetKind> {
+fn kind_of(item: &CommandAction, class: BallotClass) -> Option<BatchKind> {
     use BallotClass::{Delistings, Listings};
     match (item, class) {
-        (CommandAction::Table { .. }, Listings) => Some(SetKind::Table),
-        (CommandAction::Vote { choice, .. }, Listings) => Some(SetKind::Vote(*choice)),
-        (CommandAction::AttachMeasure { .. }, Listings) => Some(SetKind::Measure),
-        (CommandAction::EndMeasure { .. }, Listings) => Some(SetKind::EndMeasure),
-        (CommandAction::Review { .. }, Listings) => Some(SetKind::Review),
-        (CommandAction::Withdraw { .. }, _) => Some(SetKind::Withdraw),
+        (CommandAction::Table { .. }, Listings) => Some(BatchKind::Table),
+        (CommandAction::Vote { choice, .. }, Listings) => Some(BatchKind::Vote(*choice)),
+        (CommandAction::AttachMeasure { .. }, Listings) => Some(BatchKind::Measure),
+        (CommandAction::EndMeasure { .. }, Listings) => Some(BatchKind::EndMeasure),
+        (CommandAction::Review { .. }, Listings) => Some(BatchKind::Review),
+        (CommandAction::Withdraw { .. }, _) => Some(BatchKind::Withdraw),
         (CommandAction::Motion { motion, .. }, Delistings) if BallotClass::of(motion) == Some(class) => {
-            Some(SetKind::Delist)
+            Some(BatchKind::Delist)
         }
-        (CommandAction::Vote { choice, .. }, Delistings) => Some(SetKind::DelistingVote(*choice)),
-        (CommandAction::Object { .. }, Delistings) => Some(SetKind::Object),
+        (CommandAction::Vote { choice, .. }, Delistings) => Some(BatchKind::DelistingVote(*choice)),
+        (CommandAction::Object { .. }, Delistings) => Some(BatchKind::Object),
         _ => None,
     }
 }
 
-impl TryFrom<Stored> for SetAction {
+impl TryFrom<Stored> for BatchAction {
     type Error = InvalidSet;
 
     fn try_from(Stored::Set { items, entry_texts, about_delistings }: Stored) -> Result<Self, InvalidSet> {
@@ -136,8 +136,8 @@ impl TryFrom<Stored> for SetAction {
     }
 }
 
-impl From<SetAction> for Stored {
-    fn from(SetAction { items, entry_texts, class, .. }: SetAction) -> Self {
+impl From<BatchAction> for Stored {
+    fn from(BatchAction { items, entry_texts, class, .. }: BatchAction) -> Self {
         Self::Set { items, entry_texts, about_delistings: class == BallotClass::Delistings }
     }
 }
@@ -155,14 +155,14 @@ mod tests {
 
     #[test]
     fn a_set_has_up_to_a_thousand_items_of_one_kind() {
-        let set = |items| SetAction::new(items, BTreeMap::new(), BallotClass::Listings);
+        let set = |items| BatchAction::new(items, BTreeMap::new(), BallotClass::Listings);
         let full = set(vec![vote(Choice::Yes); 1_000]).unwrap();
-        assert_eq!(canonical::from_slice::<SetAction>(&canonical::to_vec(&full)).unwrap(), full);
+        assert_eq!(canonical::from_slice::<BatchAction>(&canonical::to_vec(&full)).unwrap(), full);
         assert_eq!((full.item(0), full.item(1_000), full.item(1_001)), (None, Some(&vote(Choice::Yes)), None));
         let lift = CommandAction::LiftHold { ballot: Hex32([1; 32]), command_id: command_id(1) };
         for items in [vec![], vec![vote(Choice::Yes); 1_001], vec![vote(Choice::Yes), vote(Choice::No)], vec![lift]] {
             let stored = canonical::to_vec(&serde_json::json!({ "set": { "items": items } }));
-            assert!(canonical::from_slice::<SetAction>(&stored).is_err());
+            assert!(canonical::from_slice::<BatchAction>(&stored).is_err());
             assert_eq!(set(items), Err(InvalidSet));
         }
     }
@@ -178,10 +178,10 @@ mod tests {
                 salt: Hex32([1; 32]),
             }
         };
-        let set = |items| SetAction::new(items, BTreeMap::new(), BallotClass::Delistings);
+        let set = |items| BatchAction::new(items, BTreeMap::new(), BallotClass::Delistings);
         for items in [vec![delist(Ground::Death); 2], vec![vote(Choice::No)]] {
             let set = set(items).unwrap();
-            assert_eq!(canonical::from_slice::<SetAction>(&canonical::to_vec(&set)).unwrap(), set);
+            assert_eq!(canonical::from_slice::<BatchAction>(&canonical::to_vec(&set)).unwrap(), set);
         }
         for grounds in [[Ground::Death, Ground::Other], [Ground::CourtAnnulment; 2], [Ground::MistakenIdentity; 2]] {
             assert_eq!(set(grounds.map(delist).into()), Err(InvalidSet));

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::Touched;
-use comity_core::action::{Action, SetAction};
+use comity_core::action::{Action, BatchAction};
 use comity_core::approval::{CautionCode, ItemState};
 use comity_core::document::Document;
 use comity_core::list::{Consequence, Motion};
@@ -14,12 +14,12 @@ use comity_core::{FieldProblem, Marking, SpiffeId, Violations, canonical};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;
+use crate::approvals::batch_signing::ensure_items_exist;
 use crate::approvals::ineffective::IneffectiveReason;
-use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
+use crate::ballots::batch_items::{BatchItem, Next};
 use crate::ballots::entry_cautions::GapsOfEntries;
-use crate::ballots::set_items::{Next, SetItem};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::VisibleSets;
@@ -72,13 +72,13 @@ struct Place {
 }
 
 impl Place {
-    fn start(set: &SetAction, attention: &BTreeMap<usize, Vec<CautionCode>>) -> Self {
+    fn start(set: &BatchAction, attention: &BTreeMap<usize, Vec<CautionCode>>) -> Self {
         let byte =
             |index: usize| (0..8).filter(|bit| attention.contains_key(&(index * 8 + bit))).map(|bit| 1_u8 << bit).sum();
         Self { first: (0..=set.items().len() / 8).map(byte).collect(), offset: 0 }
     }
 
-    fn from_token(set: &SetAction, token: &str) -> Option<Self> {
+    fn from_token(set: &BatchAction, token: &str) -> Option<Self> {
         let (offset, first) = token.split_once('-')?;
         let first = hex::decode(first).ok().filter(|first| first.len() == set.items().len() / 8 + 1)?;
         Some(Self { first, offset: offset.parse().ok()? })
@@ -218,7 +218,7 @@ impl Approvals {
         &self,
         person: &SpiffeId,
         shown: Shown<'_>,
-        item: &SetItem,
+        item: &BatchItem,
     ) -> Result<IneffectiveReason, AppError> {
         Ok(match &item.next {
             Next::Fail(obstacle) => self.ineffective_reason(shown.action, Some(obstacle)),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use comity_client::CallError;
 use comity_client::answer::LeftOut;
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 
@@ -17,10 +17,10 @@ const SAME_MESSAGE_MIN: usize = 3;
 
 /// Refuses too many items before anything is requested. `what` is a plural, and `next` says how to choose fewer.
 pub(crate) fn ensure_fits(count: usize, what: &str, next: &str) -> Result<(), Failure> {
-    if count <= SetAction::ITEMS_MAX {
+    if count <= BatchAction::ITEMS_MAX {
         return Ok(());
     }
-    let message = format!("{count} {what}: a set has at most {}; nothing was done", SetAction::ITEMS_MAX);
+    let message = format!("{count} {what}: a set has at most {}; nothing was done", BatchAction::ITEMS_MAX);
     Err(Failure::error(message).next(next))
 }
 

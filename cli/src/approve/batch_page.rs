@@ -2,7 +2,7 @@
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
+use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
 use comity_core::counted;
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::joined;
@@ -12,10 +12,10 @@ use serde::Serialize;
 
 use super::calls::about;
 use super::{change, item_page, seen, status};
+use crate::batches::{id_in_cell, name_in_cell};
 use crate::client_errors::Explained as _;
 use crate::links;
 use crate::session::Session;
-use crate::sets::{id_in_cell, name_in_cell};
 
 const PAGE_ITEMS: usize = 20;
 
@@ -40,10 +40,10 @@ impl Pages {
 }
 
 #[derive(Debug, Serialize)]
-pub(super) struct SetView<'a> {
+pub(super) struct BatchView<'a> {
     #[serde(flatten)]
     pub(super) approval: &'a Approval,
-    pub(super) items: &'a [SetItem],
+    pub(super) items: &'a [BatchItem],
 }
 
 pub(super) async fn show(
@@ -59,10 +59,10 @@ pub(super) async fn show(
     session.output.working("reading the items");
     let mut read = seen::shown_items(session, id);
     let all = match (is_all, number) {
-        (true, _) => SetItem::all(node, id).await.map_err(refused)?,
+        (true, _) => BatchItem::all(node, id).await.map_err(refused)?,
         // Only the first page has the summary.
         (false, 2..) if !read.order.is_empty() => Vec::new(),
-        (false, _) => SetItem::without_texts(node, id).await.map_err(refused)?,
+        (false, _) => BatchItem::without_texts(node, id).await.map_err(refused)?,
     };
     read.begin(all.iter().map(|item| item.number));
     let count = read.order.len();
@@ -75,7 +75,7 @@ pub(super) async fn show(
             let message = format!("approval {id}: there is no page {number}: it has {}", counted(last, "page"));
             return Err(Failure::usage(message).next(format!("comity approve show {id}")));
         };
-        one_page = SetItem::numbered(node, id, numbers).await.map_err(refused)?;
+        one_page = BatchItem::numbered(node, id, numbers).await.map_err(refused)?;
         one_page.sort_by_key(|item| numbers.iter().position(|number| *number == item.number));
         &one_page
     };
@@ -86,7 +86,7 @@ pub(super) async fn show(
         read.prevented.extend(all.iter().filter(|item| item.is_prevented()).map(|item| item.number));
     }
     seen::remember_items(session, id, read, shown);
-    session.output.show(&SetView { approval, items: shown }, |style| {
+    session.output.show(&BatchView { approval, items: shown }, |style| {
         let mut page = Page::new(style);
         for (item, to_sign) in shown.iter().zip(&to_sign) {
             item_page::show(&mut page, item, count, to_sign.as_ref());
@@ -114,12 +114,12 @@ pub(super) async fn show(
 }
 
 /// The approval, and the items that need attention or were not done.
-fn summary(style: &Style, approval: &Approval, items: &[SetItem]) -> String {
+fn summary(style: &Style, approval: &Approval, items: &[BatchItem]) -> String {
     let mut page = Page::new(style);
     status::show(&mut page, approval);
     page.field("marking", &approval.banner);
-    let attention = |item: &SetItem| super::warnings::paragraphs(&item.attention).collect::<Vec<_>>().join(" ");
-    let to_note = |item: &SetItem| match item.state {
+    let attention = |item: &BatchItem| super::warnings::paragraphs(&item.attention).collect::<Vec<_>>().join(" ");
+    let to_note = |item: &BatchItem| match item.state {
         ItemState::Waiting => attention(item),
         ItemState::Submitted if !item.attention.is_empty() => attention(item),
         ItemState::Done => String::new(),
@@ -142,8 +142,8 @@ fn summary(style: &Style, approval: &Approval, items: &[SetItem]) -> String {
     }
 }
 
-pub(super) fn items_table(style: &Style, heading: &str, rows: Vec<(&SetItem, String)>) -> String {
-    let row = |(item, text): (&SetItem, String)| {
+pub(super) fn items_table(style: &Style, heading: &str, rows: Vec<(&BatchItem, String)>) -> String {
+    let row = |(item, text): (&BatchItem, String)| {
         vec![name_in_cell(&item.name), item.number.to_string(), id_in_cell(&item.id), one_line(&text)]
     };
     table(style, &["NAME", "ITEM", "ID", heading], rows.into_iter().map(row).collect())

@@ -1,6 +1,6 @@
 //! One item of a set: its text, its command to sign, and its result.
 
-use comity_core::action::SetAction;
+use comity_core::action::BatchAction;
 use comity_core::approval::{ApprovalId, CautionCode, Details};
 use comity_core::canonical::Hex32;
 use comity_core::outcome::Outcome;
@@ -29,7 +29,7 @@ states! {
 }
 
 #[derive(Debug, Clone, Serialize)]
-pub struct SetItem {
+pub struct BatchItem {
     /// From 1.
     pub number: usize,
     /// The subject's name.
@@ -71,7 +71,7 @@ pub struct SetItem {
 }
 
 /// The node sends first the items that need attention, and then the others.
-impl SetItem {
+impl BatchItem {
     /// All items, with their texts.
     pub async fn all(node: &Node, id: &ApprovalId) -> Result<Vec<Self>, CallError> {
         Self::numbered(node, id, &[]).await
@@ -157,10 +157,10 @@ fn request(id: &ApprovalId) -> v1::ListApprovalItemsRequest {
     v1::ListApprovalItemsRequest { id: id.to_string(), ..Default::default() }
 }
 
-async fn list(node: &Node, request: &v1::ListApprovalItemsRequest) -> Result<Vec<SetItem>, CallError> {
+async fn list(node: &Node, request: &v1::ListApprovalItemsRequest) -> Result<Vec<BatchItem>, CallError> {
     // The largest pages, because the node looks at the whole set for each.
     let size = if request.without_texts { 1_000 } else { 500 };
-    Ok(collect(SetAction::ITEMS_MAX, |_, token| list_once(node, request, size, token)).await?.0)
+    Ok(collect(BatchAction::ITEMS_MAX, |_, token| list_once(node, request, size, token)).await?.0)
 }
 
 async fn list_once(
@@ -168,10 +168,10 @@ async fn list_once(
     request: &v1::ListApprovalItemsRequest,
     page_size: i32,
     page_token: String,
-) -> Result<(Vec<SetItem>, String), CallError> {
+) -> Result<(Vec<BatchItem>, String), CallError> {
     let request = v1::ListApprovalItemsRequest { page_size, page_token, ..request.clone() };
     let page = node.sets().list_approval_items(request).await?.into_inner();
-    Ok((page.items.into_iter().map(SetItem::read).collect(), page.next_page_token))
+    Ok((page.items.into_iter().map(BatchItem::read).collect(), page.next_page_token))
 }
 
 fn english_or_empty<S: Serializer>(outcome: &Option<Coded<Outcome>>, serializer: S) -> Result<S::Ok, S::Error> {

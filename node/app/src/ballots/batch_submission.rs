@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{CommandAction, SetAction};
+use comity_core::action::{BatchAction, CommandAction};
 use comity_core::approval::ItemState;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;
+use crate::ballots::batch_items::{BatchItem, Next, may_still_commit};
 use crate::ballots::carried_out::tabling;
 use crate::ballots::plans::{CommandPlan, InLog};
-use crate::ballots::set_items::{Next, SetItem, may_still_commit};
 use crate::error::{AppError, InternalError};
 
 /// How many items are checked, recorded, submitted and stored together.
@@ -25,7 +25,7 @@ impl Ballots {
     pub(crate) async fn carry_out_set(
         &self,
         approval: &str,
-        set: &SetAction,
+        set: &BatchAction,
         mut people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
         let states = self.store.approvals().item_states(approval).await.map_err(InternalError::Store)?;
@@ -41,7 +41,7 @@ impl Ballots {
     async fn carry_out_items(
         &self,
         approval: &str,
-        mut items: Vec<SetItem>,
+        mut items: Vec<BatchItem>,
         people: &mut BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
         let commands: Vec<_> = items.iter().filter_map(|item| Some(&item.prepared()?.command)).collect();
@@ -59,7 +59,7 @@ impl Ballots {
         let mut to_submit = Vec::new();
         let mut committed = Vec::new();
         let mut failed = Vec::new();
-        for SetItem { number, action, state, next, .. } in items {
+        for BatchItem { number, action, state, next, .. } in items {
             match next {
                 Next::Planned(CommandPlan::Submit(prepared)) => {
                     let signatures = people.remove(&number).unwrap_or_default();
@@ -86,7 +86,7 @@ impl Ballots {
     }
 
     /// Stores the results of the submitted items that the log has by now.
-    pub(crate) async fn settle_items(&self, approval: &str, set: &SetAction) -> Result<(), AppError> {
+    pub(crate) async fn settle_items(&self, approval: &str, set: &BatchAction) -> Result<(), AppError> {
         let states = self.store.approvals().item_states(approval).await.map_err(InternalError::Store)?;
         let mut committed = Vec::new();
         for (number, action) in set.numbered() {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_app::{ItemView, SetDecision, ToSign};
+use comity_app::{BatchDecision, ItemView, ToSign};
 use comity_core::FieldProblem;
 use comity_core::approval::{CautionCode, ItemState, LeftOut};
 use comity_core::code::RawCode;
@@ -66,8 +66,8 @@ pub(crate) fn approval_item(item: ItemView, scope: &AccessScope) -> v1::Approval
     }
 }
 
-pub(crate) fn set_decision(decision: v1::SetDecision) -> Result<SetDecision, Status> {
-    Ok(SetDecision {
+pub(crate) fn set_decision(decision: v1::SetDecision) -> Result<BatchDecision, Status> {
+    Ok(BatchDecision {
         struck: decision.struck.into_iter().map(|number| number as usize).collect(),
         signatures: item_signatures("set.signatures", decision.signatures)?,
     })

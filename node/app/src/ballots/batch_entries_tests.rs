@@ -1,7 +1,7 @@
 //! Sets of reviews and of delistings.
 
 use comity_core::RecordKind;
-use comity_core::approval::{CautionCode, ItemState, SetCounts};
+use comity_core::approval::{BatchCounts, CautionCode, ItemState};
 use comity_core::canonical::Hex32;
 use comity_core::list::{Choice, Consequence, EntryId, Ground, Measure, Motion};
 use comity_core::proposal::{Proposal, PublicPart};
@@ -10,10 +10,10 @@ use comity_core::sha256;
 use comity_core::tabled_together::BallotClass;
 use serde_json::json;
 
+use crate::approvals::batch_items::{ItemQuery, ItemView};
 use crate::approvals::link_tests::{adopt, table};
-use crate::approvals::set_items::{ItemQuery, ItemView};
-use crate::approvals::view::SetDecision;
-use crate::ballots::set_requests::AskedSet;
+use crate::approvals::view::BatchDecision;
+use crate::ballots::batch_requests::AskedSet;
 use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::test_node::{TestNode, approver, operator, proposal};
 
@@ -65,7 +65,7 @@ async fn a_review_fails_alone_if_its_entry_has_changed_or_left() {
     assert_eq!(Vec::from_iter(shown.iter().map(|item| item.number)), [2, 3, 4, 1]);
     assert_eq!([&shown[0].attention, &shown[2].attention], [&[CautionCode::Changed], &[CautionCode::NoMeasureLeft]]);
 
-    node.approve_with(&id, SetDecision { struck: [4].into(), ..SetDecision::default() }).await.unwrap();
+    node.approve_with(&id, BatchDecision { struck: [4].into(), ..BatchDecision::default() }).await.unwrap();
     let states = Vec::from_iter(items(&node, &id).await.iter().map(|item| item.state));
     assert_eq!(states, [ItemState::Done, ItemState::NotDone, ItemState::NotDone, ItemState::Struck]);
     assert_eq!(node.ballots.request_reviews(&operator(), entries).await.unwrap().left_out.len(), 1);
@@ -81,8 +81,8 @@ async fn delistings_are_tabled_and_answered_together_and_never_with_listings() {
     let own = &items(&node, &id).await[1];
     assert_eq!((own.number, &own.attention), (4, &vec![CautionCode::OwnMeasure { legal_act: "Act 7".into() }]));
     assert!(own.consequences.contains(&Consequence::Delisted { entry: entries[3].clone() }), "{own:?}");
-    let done = node.approve_with(&id, SetDecision { struck: [2].into(), ..SetDecision::default() }).await.unwrap();
-    assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 2, not_done: 1, struck: 1 });
+    let done = node.approve_with(&id, BatchDecision { struck: [2].into(), ..BatchDecision::default() }).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, BatchCounts { items: 4, done: 2, not_done: 1, struck: 1 });
 
     let annul = Motion::Delist { entry: entries[1].clone(), ground: Ground::CourtAnnulment };
     let annul = comity_core::canonical::to_vec(&annul);

@@ -3,27 +3,27 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
-use comity_core::action::{Action, SetAction};
-use comity_core::approval::{CautionCode, ItemState, SetCounts};
+use comity_core::action::{Action, BatchAction};
+use comity_core::approval::{BatchCounts, CautionCode, ItemState};
 use comity_core::outcome::Outcome;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
-use crate::approvals::view::{ApprovalView, SetView};
+use crate::approvals::view::{ApprovalView, BatchView};
+use crate::ballots::batch_items::BatchItem;
 use crate::ballots::entry_cautions::GapsOfEntries;
-use crate::ballots::set_items::SetItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
     /// `None` if the action is not a set. No text is read for it.
-    pub(super) async fn set_view(&self, approval: &Approval, action: &Action) -> Result<Option<SetView>, AppError> {
+    pub(super) async fn set_view(&self, approval: &Approval, action: &Action) -> Result<Option<BatchView>, AppError> {
         let Action::Set(set) = action else { return Ok(None) };
         let states = self.item_states(&approval.id).await?;
         let is_open = matches!(approval.state, ApprovalState::Pending | ApprovalState::Running);
         let open =
             set.numbered().filter(|(number, _)| is_open && states.get(number).is_none_or(|state| state.is_open()));
-        Ok(Some(SetView {
+        Ok(Some(BatchView {
             counts: counts(set, &states),
             struck: states
                 .iter()
@@ -55,10 +55,10 @@ impl Approvals {
         &self,
         person: &SpiffeId,
         view: &ApprovalView,
-        set: &SetAction,
+        set: &BatchAction,
         asked: &BTreeSet<usize>,
         gaps: &GapsOfEntries,
-    ) -> Result<(Vec<SetItem>, BTreeMap<usize, Vec<CautionCode>>), AppError> {
+    ) -> Result<(Vec<BatchItem>, BTreeMap<usize, Vec<CautionCode>>), AppError> {
         let states = self.item_states(&view.approval.id).await?;
         let (items, comparison) = self.ballots.compared_items(set, &states, &view.basis.newest, asked).await?;
         let attention = self.ballots.attention((person, &view.approval.author), &items, &comparison, gaps).await?;
@@ -66,8 +66,8 @@ impl Approvals {
     }
 
     /// What has become of the items so far, and how many have no result yet.
-    pub(super) async fn outcome_of_set(&self, id: &str, set: &SetAction) -> Result<(Outcome, usize), AppError> {
-        let SetCounts { items, done, not_done, struck } = counts(set, &self.item_states(id).await?);
+    pub(super) async fn outcome_of_set(&self, id: &str, set: &BatchAction) -> Result<(Outcome, usize), AppError> {
+        let BatchCounts { items, done, not_done, struck } = counts(set, &self.item_states(id).await?);
         Ok((Outcome::SetCarriedOut { done, not_done, struck }, items.saturating_sub(done + not_done + struck)))
     }
 
@@ -76,15 +76,15 @@ impl Approvals {
     }
 
     /// In the order of their numbers.
-    pub(super) async fn all_items(&self, id: &str, set: &SetAction) -> Result<Vec<SetItem>, AppError> {
+    pub(super) async fn all_items(&self, id: &str, set: &BatchAction) -> Result<Vec<BatchItem>, AppError> {
         let numbers: Vec<usize> = (1..=set.items().len()).collect();
         self.ballots.set_items(set, &self.item_states(id).await?, &numbers, |_| true).await
     }
 }
 
-pub(super) fn counts(set: &SetAction, states: &BTreeMap<usize, ItemState>) -> SetCounts {
+pub(super) fn counts(set: &BatchAction, states: &BTreeMap<usize, ItemState>) -> BatchCounts {
     let count = |wanted| states.values().filter(|state| **state == wanted).count();
-    SetCounts {
+    BatchCounts {
         items: set.items().len(),
         done: count(ItemState::Done),
         not_done: count(ItemState::NotDone),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use comity_core::action::{CommandAction, SetAction};
+use comity_core::action::{BatchAction, CommandAction};
 use comity_core::approval::ItemState;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, Entry, EntryId, ListState, PublicText};
@@ -22,7 +22,7 @@ use crate::plan::{ActionObstacle, Planned};
 /// How many records or texts are read in one step.
 pub(crate) const ROWS_PER_STEP: usize = 200;
 
-pub(crate) struct SetItem {
+pub(crate) struct BatchItem {
     pub(crate) number: usize,
     pub(crate) action: CommandAction,
     pub(crate) state: ItemState,
@@ -49,7 +49,7 @@ pub(crate) enum Next {
     Nothing,
 }
 
-impl SetItem {
+impl BatchItem {
     pub(crate) fn name(&self) -> &str {
         self.part.as_ref().map_or("", |part| part.subject.primary_name())
     }
@@ -80,11 +80,11 @@ impl Ballots {
     /// are checked and get their command.
     pub(crate) async fn set_items(
         &self,
-        set: &SetAction,
+        set: &BatchAction,
         states: &BTreeMap<usize, ItemState>,
         numbers: &[usize],
         is_asked: impl Fn(usize) -> bool + Send,
-    ) -> Result<Vec<SetItem>, AppError> {
+    ) -> Result<Vec<BatchItem>, AppError> {
         let mut items = Vec::with_capacity(numbers.len());
         for step in numbers.chunks(ROWS_PER_STEP) {
             let step: Vec<_> = step.iter().filter_map(|&number| Some((number, set.item(number)?))).collect();
@@ -103,7 +103,7 @@ impl Ballots {
                 });
                 let is_edited = matches!(action, CommandAction::Table { proposal, version, .. } if loaded.rows.get(proposal).is_none_or(|row| row.version != *version));
                 let has_changed = is_edited || self.changed_entry(set, action).is_some();
-                let mut item = SetItem {
+                let mut item = BatchItem {
                     number,
                     action: action.clone(),
                     state,
@@ -141,7 +141,7 @@ impl Ballots {
     }
 
     /// INVARIANT: an item is submitted only with the texts that it had at the request, which are those that the approver was shown.
-    async fn plan_item(&self, set: &SetAction, item: &SetItem, draft: Draft<'_>) -> Planned<CommandPlan> {
+    async fn plan_item(&self, set: &BatchAction, item: &BatchItem, draft: Draft<'_>) -> Planned<CommandPlan> {
         let planned = self.plan_open(&item.action, draft).await;
         // A command that was submitted may take effect anyway, so the rules must decide it.
         let entry = self.changed_entry(set, &item.action).filter(|_| item.state == ItemState::Waiting);
@@ -158,7 +158,7 @@ impl Ballots {
     }
 
     /// If no item of a set that was never begun can be done any more, the reason of the first.
-    pub(crate) async fn why_no_item_is_left(&self, set: &SetAction) -> Result<Option<Reason>, AppError> {
+    pub(crate) async fn why_no_item_is_left(&self, set: &BatchAction) -> Result<Option<Reason>, AppError> {
         let obstacles = self.obstacles_to_all(set, &Vec::from_iter(1..=set.items().len())).await?.unwrap_or_default();
         let may_pass = obstacles.iter().any(|error| error.reason().will_pass());
         Ok(obstacles.first().filter(|_| !may_pass).map(AppError::reason))
@@ -168,7 +168,7 @@ impl Ballots {
     /// first item is read.
     pub(crate) async fn obstacles_to_all(
         &self,
-        set: &SetAction,
+        set: &BatchAction,
         numbers: &[usize],
     ) -> Result<Option<Vec<AppError>>, AppError> {
         let mut obstacles = Vec::new();
@@ -182,7 +182,7 @@ impl Ballots {
         Ok(Some(obstacles))
     }
 
-    fn changed_entry(&self, set: &SetAction, action: &CommandAction) -> Option<EntryId> {
+    fn changed_entry(&self, set: &BatchAction, action: &CommandAction) -> Option<EntryId> {
         self.consensus.read(|list| {
             let entry = entry_of(list, action)?;
             (set.entry_text(&entry.id) != Some(entry.public_part)).then(|| entry.id.clone())

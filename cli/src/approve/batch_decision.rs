@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use comity_client::answer::{Approval, ApprovalSet, ApprovalState, ItemState, SetItem};
-use comity_client::{CallError, Node, SetToSign};
+use comity_client::answer::{Approval, ApprovalSet, ApprovalState, BatchItem, ItemState};
+use comity_client::{BatchToSign, CallError, Node};
 use comity_core::counted;
 use comity_core::reason::Reason;
 use comity_offline::exit::Exit;
@@ -11,9 +11,9 @@ use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 use indicatif::{ProgressBar, ProgressStyle};
 
+use super::batch_page::{BatchView, items_table};
 use super::calls::{about, not_approved};
-use super::set_page::{SetView, items_table};
-use super::{item_page, outcome, seen, set_signing, strike, summary};
+use super::{batch_signing, item_page, outcome, seen, strike, summary};
 use crate::client_errors::Explained as _;
 use crate::session::Session;
 
@@ -45,7 +45,7 @@ async fn decide(
 ) -> Result<Approval, Failure> {
     let id = &approval.id;
     session.output.working("reading the items");
-    let items = SetItem::all(node, id).await.map_err(|error| about(id).refused(error))?;
+    let items = BatchItem::all(node, id).await.map_err(|error| about(id).refused(error))?;
     let ids: Vec<_> = items.iter().map(|item| (item.number, item.id.as_str())).collect();
     let struck = strike::numbers(strike, &ids).map_err(|problem| {
         Failure::usage(format!("--strike: {problem}; nothing was approved")).next(format!("comity approve show {id}"))
@@ -58,9 +58,9 @@ async fn decide(
     }
     let mut signatures = Vec::new();
     if approval.needs_signature() {
-        let to_sign = SetToSign::check(node, approval, &items, &struck).explained()?;
+        let to_sign = BatchToSign::check(node, approval, &items, &struck).explained()?;
         if !to_sign.commands().is_empty() {
-            signatures = set_signing::confirm_and_sign(session, node, &to_sign, yes)?;
+            signatures = batch_signing::confirm_and_sign(session, node, &to_sign, yes)?;
         }
     }
     session.output.working("approving");
@@ -112,13 +112,13 @@ async fn report(session: &mut Session<'_>, node: &Node, approval: &Approval) -> 
         seen::forget(session, id);
     }
     // INVARIANT: the exit code says what became of the set, whether or not its items can be read afterwards.
-    let mut items = SetItem::without_texts(node, id).await.unwrap_or_else(|error| {
+    let mut items = BatchItem::without_texts(node, id).await.unwrap_or_else(|error| {
         session.output.note(&format!("warning: the items are not shown: {error}. See  comity approve show {id}"));
         Vec::new()
     });
     items.sort_by_key(|item| item.number);
     let words = outcome::in_words(approval);
-    session.output.show(&SetView { approval, items: &items }, |style| {
+    session.output.show(&BatchView { approval, items: &items }, |style| {
         // What was not done comes last, where it stays on the screen.
         let mut rows: Vec<_> = items.iter().map(|item| (item, item_page::result(item))).collect();
         rows.sort_by_key(|(item, _)| (item.state != ItemState::Done, item.state != ItemState::Struck));

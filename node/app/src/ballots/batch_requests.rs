@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, CommandAction, SetAction, SetKind};
+use comity_core::action::{Action, BatchAction, BatchKind, CommandAction};
 use comity_core::approval::LeftOut;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
 use comity_core::reason::Reason;
@@ -12,9 +12,9 @@ use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canon
 use comity_store::records::StoredRecord;
 
 use crate::action::ApprovalRequest;
+use crate::ballots::batch_items::{BatchItem, ROWS_PER_STEP, entry_of};
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::proposals::{proposal_of, tabled_by};
-use crate::ballots::set_items::{ROWS_PER_STEP, SetItem, entry_of};
 use crate::ballots::{Ballots, subject_name, text_missing};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -60,23 +60,23 @@ impl Ballots {
             entries.map(|entry| (entry.id.clone(), entry.public_part)).collect()
         });
         let class = items.first().and_then(|item| self.class_of(item)).unwrap_or(BallotClass::Listings);
-        let set = SetAction::new(items, entry_texts, class);
+        let set = BatchAction::new(items, entry_texts, class);
         let set = set.map_err(|error| Violations::one("items", FieldProblem::invalid(error.to_string())))?;
         let bytes = canonical::to_vec(&set).len();
-        if bytes > SetAction::MAX_BYTES {
-            return Err(Violations::one("items", FieldProblem::TooLarge { bytes, max: SetAction::MAX_BYTES }).into());
+        if bytes > BatchAction::MAX_BYTES {
+            return Err(Violations::one("items", FieldProblem::TooLarge { bytes, max: BatchAction::MAX_BYTES }).into());
         }
         let count = set.items().len();
         let ballots = counted(count, if class == BallotClass::Delistings { "delisting" } else { "ballot" });
         let summary = match set.kind() {
-            SetKind::Table => format!("table {}", counted(count, "proposal")),
-            SetKind::Vote(choice) | SetKind::DelistingVote(choice) => format!("vote {choice} on {ballots}"),
-            SetKind::Object => format!("object to {ballots}"),
-            SetKind::Delist => format!("table {ballots}"),
-            SetKind::Review => format!("record {}", counted(count, "review")),
-            SetKind::Measure => format!("attach {}", counted(count, "measure")),
-            SetKind::Withdraw => format!("withdraw {ballots}"),
-            SetKind::EndMeasure => format!("end {}", counted(count, "measure")),
+            BatchKind::Table => format!("table {}", counted(count, "proposal")),
+            BatchKind::Vote(choice) | BatchKind::DelistingVote(choice) => format!("vote {choice} on {ballots}"),
+            BatchKind::Object => format!("object to {ballots}"),
+            BatchKind::Delist => format!("table {ballots}"),
+            BatchKind::Review => format!("record {}", counted(count, "review")),
+            BatchKind::Measure => format!("attach {}", counted(count, "measure")),
+            BatchKind::Withdraw => format!("withdraw {ballots}"),
+            BatchKind::EndMeasure => format!("end {}", counted(count, "measure")),
         };
         Ok(ApprovalRequest::new(author, set, summary, None))
     }
@@ -115,7 +115,7 @@ impl Ballots {
     }
 
     /// All items with their texts.
-    pub(super) async fn unplanned_items(&self, set: &SetAction) -> Result<Vec<SetItem>, AppError> {
+    pub(super) async fn unplanned_items(&self, set: &BatchAction) -> Result<Vec<BatchItem>, AppError> {
         let numbers: Vec<usize> = (1..=set.items().len()).collect();
         self.set_items(set, &BTreeMap::new(), &numbers, |_| false).await
     }

@@ -4,17 +4,17 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use comity_client::Coded;
-use comity_client::answer::{Acknowledged, Approval, ApprovalState, LeftOut, RequestedSet, SetItem, Titles};
+use comity_client::answer::{Acknowledged, Approval, ApprovalState, BatchItem, LeftOut, RequestedSet, Titles};
 use comity_client::signing::ToSign;
 use comity_core::RecordId;
 
+use crate::batch_signatures;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::approvals::item_words::address_of;
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
-use crate::set_signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -77,15 +77,15 @@ async fn sign(
     if visit.is_served_by_node() || visit.node().signing_key().is_none() {
         return Ok(sign_by_command(visit.language, approval));
     }
-    let items = SetItem::all(visit.node(), &approval.id).await?;
-    let to_sign = set_signatures::check(visit, approval, items, BTreeSet::new()).await?;
+    let items = BatchItem::all(visit.node(), &approval.id).await?;
+    let to_sign = batch_signatures::check(visit, approval, items, BTreeSet::new()).await?;
     if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(it)) {
         return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(other)])));
     }
     if to_sign.commands().is_empty() {
         return Ok(String::new());
     }
-    let signatures = set_signatures::sign(visit, to_sign).await?;
+    let signatures = batch_signatures::sign(visit, to_sign).await?;
     Approval::sign_set(visit.node(), &approval.id, &signatures).await?;
     Ok(words.signed.to_owned())
 }

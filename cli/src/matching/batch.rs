@@ -19,7 +19,7 @@ const FILE_MAX_BYTES: u64 = 1024 * 1024;
 
 /// Which pairs are decided.
 #[derive(Debug, Clone, Args)]
-pub(crate) struct SetOptions {
+pub(crate) struct BatchOptions {
     /// Also pairs that concern neither the coalition nor its list
     #[arg(long)]
     all: bool,
@@ -40,7 +40,7 @@ pub(crate) struct SetOptions {
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct SetView {
+struct BatchView {
     /// The value for `--shown`.
     code: String,
     is_stored: bool,
@@ -57,7 +57,7 @@ struct SinglePair {
     why: &'static str,
 }
 
-pub(super) async fn run(options: &SetOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
+pub(super) async fn run(options: &BatchOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let from_file = options.file.as_deref().map(|file| read(file, is_same)).transpose()?;
     let (node, reason) = (session.node_for_long().await?, &options.confirmation.reason);
     let (mut proposed, mut to_decide_singly) = (Vec::new(), Vec::new());
@@ -77,10 +77,10 @@ pub(super) async fn run(options: &SetOptions, is_same: bool, session: &mut Sessi
     let pair = |it: &Candidate| MatchPair { a: it.a.clone(), b: it.b.clone(), is_same };
     let pairs = from_file.unwrap_or_else(|| proposed.iter().map(pair).collect());
     let pairs = shown::preview(&node, &pairs, reason).await?;
-    let mut view = SetView { code: shown::code(&pairs, &[]), is_stored: false, pairs, to_decide_singly };
+    let mut view = BatchView { code: shown::code(&pairs, &[]), is_stored: false, pairs, to_decide_singly };
 
     let style = session.output.style();
-    let as_table = |view: &SetView| tables(&style, view, &proposed);
+    let as_table = |view: &BatchView| tables(&style, view, &proposed);
     let needs_answer = options.confirmation.needs_answer(shown::new(&view.pairs).count());
     if needs_answer && options.confirmation.is_given(&view.code, &as_table(&view), session)? {
         shown::store(&node, &mut view.pairs, reason).await?;
@@ -124,7 +124,7 @@ fn split(proposed: Vec<Candidate>) -> (Vec<Candidate>, Vec<SinglePair>) {
 }
 
 /// Two rows for each pair. `proposed` is in the order of the view's pairs, or empty.
-fn tables(style: &Style, view: &SetView, proposed: &[Candidate]) -> String {
+fn tables(style: &Style, view: &BatchView, proposed: &[Candidate]) -> String {
     let rows = |sides: [(&String, &SourceRecord); 2], candidate: Option<&Candidate>, result: String| {
         // The reasons take many lines. They come last, so that the two subjects stand close together.
         let (score, reasons) = candidate.map(|it| (it.score.to_string(), it.reasons.join("; "))).unwrap_or_default();
@@ -149,7 +149,7 @@ fn tables(style: &Style, view: &SetView, proposed: &[Candidate]) -> String {
     table(style, &["NAME", "RECORD", "BORN", "POST", "SCORE", "RESULT"], decided.chain(singly).collect())
 }
 
-impl SetOptions {
+impl BatchOptions {
     fn select(&self, mut found: Vec<Candidate>) -> Result<Vec<Candidate>, Failure> {
         let has = |it: &Candidate, record: &SourceRecord| it.a == *record || it.b == *record;
         // A mistyped exception would decide the pair that was meant.

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::answer::{Approval, RequestedSet, SetItem};
+use comity_client::answer::{Approval, BatchItem, RequestedSet};
 use comity_client::signing::{self, ItemSignature, ToSign};
-use comity_client::{Node, SetToSign};
+use comity_client::{BatchToSign, Node};
 use comity_core::counted;
 use comity_core::list::Command;
 use comity_offline::exit::Exit;
@@ -14,9 +14,9 @@ use comity_offline::page::one_line;
 
 use super::calls::{about, key_file};
 use super::{seen, status};
+use crate::batches::left_out_table;
 use crate::client_errors::Explained as _;
 use crate::session::Session;
-use crate::sets::left_out_table;
 
 /// Reports what was left out of a set, and that the rest waits for approval. If the member requires personal
 /// signatures, signs each command after checking that it is a requested one.
@@ -106,18 +106,18 @@ pub(super) async fn sign(
     status::report_pending(session, &signed, &signed)
 }
 
-async fn checked(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<SetToSign, Failure> {
+async fn checked(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<BatchToSign, Failure> {
     session.output.working("checking each command against its text");
-    let items = SetItem::all(node, &approval.id).await.map_err(|error| about(&approval.id).refused(error))?;
+    let items = BatchItem::all(node, &approval.id).await.map_err(|error| about(&approval.id).refused(error))?;
     seen::ensure_items_shown(session, &approval.id, approval.is_by(node.caller()), items.iter())?;
-    SetToSign::check(node, approval, &items, &BTreeSet::new()).explained()
+    BatchToSign::check(node, approval, &items, &BTreeSet::new()).explained()
 }
 
 async fn add_signatures(
     session: &mut Session<'_>,
     node: &Node,
     approval: &Approval,
-    to_sign: &SetToSign,
+    to_sign: &BatchToSign,
     yes: bool,
 ) -> Result<Approval, Failure> {
     let signatures = confirm_and_sign(session, node, to_sign, yes)?;
@@ -128,7 +128,7 @@ async fn add_signatures(
 pub(super) fn confirm_and_sign(
     session: &mut Session<'_>,
     node: &Node,
-    to_sign: &SetToSign,
+    to_sign: &BatchToSign,
     yes: bool,
 ) -> Result<Vec<ItemSignature>, Failure> {
     let key = signing::load(key_file(node)?).explained()?;
