@@ -14,7 +14,7 @@ use comity_store::restrictions::StandIn;
 use crate::dossiers::given::Written;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
-use crate::records::notes::{Note as _, Struck};
+use crate::records::notes::{ExcludedFromBatch, Note as _};
 
 pub(crate) struct StandIns<'a> {
     store: &'a NationalStore,
@@ -63,7 +63,7 @@ impl<'a> StandIns<'a> {
     ) -> Result<StandIn, AppError> {
         // The excluded version may be lost. Then the one before it counts, which nobody has reworked either.
         let row = self.row(record).await?.filter(|row| row.version == excluded || row.written <= at);
-        let note = row.map(|row| Struck { approval: approval.to_owned(), version: row.version });
+        let note = row.map(|row| ExcludedFromBatch { approval: approval.to_owned(), version: row.version });
         Ok(note.map_or(StandIn::Nothing, |note| StandIn::Note(note.to_stored(record.to_string(), &self.author))))
     }
 

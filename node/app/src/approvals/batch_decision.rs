@@ -17,7 +17,7 @@ use crate::approvals::batch_signing::ensure_items_exist;
 use crate::approvals::view::{ApprovalView, BatchDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::{Note as _, Struck};
+use crate::records::notes::{ExcludedFromBatch, Note as _};
 
 /// After this time the caller is told that the set is running.
 const ANSWER_AFTER: Duration = Duration::from_secs(4);
@@ -114,7 +114,9 @@ impl Approvals {
         let mut restrictions = Vec::new();
         for (number, _) in struck {
             if let Some(&CommandAction::Table { proposal, version, .. }) = set.item(number) {
-                notes.push(Struck { approval: id.to_owned(), version }.to_stored(proposal.to_string(), approver));
+                notes.push(
+                    ExcludedFromBatch { approval: id.to_owned(), version }.to_stored(proposal.to_string(), approver),
+                );
                 restrictions.push(Restriction::Excluded { record: proposal, version, approval: id.to_owned() });
             }
         }

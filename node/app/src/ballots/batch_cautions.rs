@@ -17,11 +17,11 @@ use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::last_comparison::Comparison;
 use crate::ballots::plans::CommandPlan;
 use crate::error::AppError;
-use crate::records::notes::{JoinedByName, LeftOut, Struck};
+use crate::records::notes::{ExcludedFromBatch, JoinedByName, LeftOut};
 
 /// The notes on the drafts of a set, by their ids.
 struct DraftNotes {
-    struck: BTreeMap<String, Struck>,
+    struck: BTreeMap<String, ExcludedFromBatch>,
     joined: BTreeMap<String, JoinedByName>,
     left_out: BTreeMap<String, LeftOut>,
 }
@@ -112,7 +112,7 @@ impl Ballots {
         let left_out = notes.left_out.get(&key).zip(item.proposal.as_ref());
         let was_left_out = left_out.is_some_and(|(note, draft)| note.holds_for(&draft.marking));
         Ok(struck
-            .map(|Struck { approval, .. }| CautionCode::StruckBefore { approval })
+            .map(|ExcludedFromBatch { approval, .. }| CautionCode::StruckBefore { approval })
             .into_iter()
             .chain(was_left_out.then_some(CautionCode::LeftOutBefore))
             .chain(joined)

@@ -51,12 +51,12 @@ impl Note for Base {
 /// An approver struck this version of a draft from a set.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Struck {
+pub(crate) struct ExcludedFromBatch {
     pub(crate) approval: String,
     pub(crate) version: VersionId,
 }
 
-impl Note for Struck {
+impl Note for ExcludedFromBatch {
     const KIND: NoteKind = NoteKind::Struck;
 }
 
@@ -162,7 +162,7 @@ impl Records {
 
     /// The sets from which approvers struck these drafts as they are now.
     pub(crate) async fn struck_among(&self, rows: &[StoredRecord]) -> Result<BTreeMap<RecordId, String>, AppError> {
-        let mut notes = self.notes_on_proposals::<Struck>(rows).await?;
+        let mut notes = self.notes_on_proposals::<ExcludedFromBatch>(rows).await?;
         notes.retain(|(row, note)| {
             note.version == row.version && matches!(row.state, RecordState::Draft | RecordState::Shared)
         });
