@@ -33,10 +33,10 @@ use crate::access_log::unwritten::Unwritten;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::room::room;
+use crate::service::app_service;
 use crate::watchers::Readers;
 
-room! {
+app_service! {
     /// Records, searches, exports and archives accesses.
     AccessLog
 }

@@ -37,7 +37,7 @@ use comity_store::NationalStore;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::room::room;
+use crate::service::app_service;
 use crate::watchers::Readers;
 use ballot_names::KeptBallotNames;
 use names::{AgreedNames, KeptNames};
@@ -47,7 +47,7 @@ use recipients_roster::RecipientsRoster;
 /// A leader is shown as such only if a majority answered it within this time.
 const QUORUM_AGE_MAX_MS: u64 = 5_000;
 
-room! {
+app_service! {
     /// The list that the members agree on, as this node knows it.
     AgreedList
 }

@@ -58,13 +58,13 @@ use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
-use crate::room::room;
+use crate::service::app_service;
 use crate::upkeep::Upkeep;
 
 /// How many rows are read in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
 
-room! {
+app_service! {
     /// Stores actions until a second person decides, and carries out the approved ones.
     Approvals
 }
@@ -78,11 +78,11 @@ pub struct Fields {
     /// Held from the look at the waiting requests until a new one is stored.
     requesting: Mutex<()>,
     revocation_test: OnceLock<Box<dyn RevocationTest>>,
-    rooms: Rooms,
+    services: ApprovalServices,
 }
 
 /// The rooms that carry out approved actions.
-pub struct Rooms {
+pub struct ApprovalServices {
     pub(crate) members: Members,
     pub(crate) upkeep: Upkeep,
     pub(crate) access_log: AccessLog,
@@ -100,23 +100,23 @@ pub struct Rooms {
 }
 
 impl Deref for Fields {
-    type Target = Rooms;
+    type Target = ApprovalServices;
 
-    fn deref(&self) -> &Rooms {
-        &self.rooms
+    fn deref(&self) -> &ApprovalServices {
+        &self.services
     }
 }
 
 impl Approvals {
-    pub(crate) fn new(store: NationalStore, rooms: Rooms) -> Self {
-        let tokens = Tokens::new(rooms.members.keys().node.as_bytes());
+    pub(crate) fn new(store: NationalStore, services: ApprovalServices) -> Self {
+        let tokens = Tokens::new(services.members.keys().node.as_bytes());
         Self(KnownSync::new(Fields {
             store,
             tokens,
             to_settle: Notify::new(),
             requesting: Mutex::new(()),
             revocation_test: OnceLock::new(),
-            rooms,
+            services,
         }))
     }
 }

@@ -61,9 +61,9 @@ use crate::delistings::Delistings;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::records::{Records, short};
-use crate::room::room;
+use crate::service::app_service;
 
-room! {
+app_service! {
     /// Shows ballots, and prepares and submits this member's commands.
     Ballots
 }

@@ -29,7 +29,7 @@ use crate::boxed::boxed;
 use crate::confirmation::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
 use crate::error::AppError;
 use crate::members::Members;
-use crate::room::room;
+use crate::service::app_service;
 
 /// Rounds of cosigning that run or wait at one time.
 const OFFERS_MAX: usize = 2;
@@ -37,7 +37,7 @@ const OFFERS_MAX: usize = 2;
 /// The action recorded when enough members have confirmed the log after an unconfirmed start.
 pub const LOG_CONFIRMED: &str = "access log confirmed";
 
-room! {
+app_service! {
     /// Decides whether this node may serve, from the heads of its access log that other members saw.
     Confirmation
 }

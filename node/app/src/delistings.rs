@@ -23,9 +23,9 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::records::Records;
-use crate::room::room;
+use crate::service::app_service;
 
-room! {
+app_service! {
     /// Requests for delisting, and their refusals.
     Delistings
 }

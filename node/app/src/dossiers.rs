@@ -20,9 +20,9 @@ use crate::agreed_list::AgreedList;
 use crate::members::Members;
 use crate::policies::Policies;
 use crate::records::Records;
-use crate::room::room;
+use crate::service::app_service;
 
-room! {
+app_service! {
     /// Evidence for prosecutors and courts, and what has changed since it was given.
     Dossiers
 }

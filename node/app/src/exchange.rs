@@ -39,12 +39,12 @@ use crate::exchange::partner_state::{PartnerState, PeerHealth, Refusals, Ticks};
 use crate::members::Members;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
-use crate::room::room;
+use crate::service::app_service;
 
 /// The most open streams of one partner: the active one, and those of broken connections.
 const STREAMS_MAX: usize = 4;
 
-room! {
+app_service! {
     /// Sends this member's records to partners, and receives theirs.
     Exchange
 }

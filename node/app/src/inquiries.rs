@@ -21,9 +21,9 @@ use crate::policies::Policies;
 use crate::records::shown::ShownRecord;
 use crate::records::view::RecordView;
 use crate::records::{Position, Records};
-use crate::room::room;
+use crate::service::app_service;
 
-room! {
+app_service! {
     /// Requests for assistance, and the replies to them.
     Inquiries
 }

@@ -32,7 +32,7 @@ mod reminders;
 mod repeated;
 mod restored;
 mod review_note;
-mod room;
+mod service;
 mod stand_ins;
 mod tasks;
 #[cfg(test)]

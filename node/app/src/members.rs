@@ -21,7 +21,7 @@ use ed25519_dalek::{SigningKey, VerifyingKey};
 
 use crate::error::{AppError, InternalError};
 use crate::members::decision_key::DecisionSigner;
-use crate::room::room;
+use crate::service::app_service;
 
 /// The member's keys that are stored on this node. `Debug` shows only their public halves.
 #[derive(Debug, Clone)]
@@ -39,7 +39,7 @@ impl Keys {
     }
 }
 
-room! {
+app_service! {
     /// The federation's members and recipients, this node's own among them.
     Members
 }

@@ -20,7 +20,7 @@ use tokio::sync::watch;
 
 use crate::access_log::{AccessLog, LogSettings};
 use crate::agreed_list::AgreedList;
-use crate::approvals::{Approvals, Rooms};
+use crate::approvals::{ApprovalServices, Approvals};
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
@@ -203,7 +203,7 @@ impl Node {
         let pins = PinnedKeys::new(members.clone(), store.clone(), upkeep.clone(), access_log.clone(), parts.pins_file);
         let approvals = Approvals::new(
             store.clone(),
-            Rooms {
+            ApprovalServices {
                 members: members.clone(),
                 upkeep: upkeep.clone(),
                 access_log: access_log.clone(),
@@ -229,7 +229,7 @@ impl Node {
             ballots.clone(),
             approvals.clone(),
         );
-        let tasks = Tasks::new(tasks::Rooms {
+        let tasks = Tasks::new(tasks::TaskServices {
             store: store.clone(),
             access_log: access_log.clone(),
             members: members.clone(),

@@ -58,7 +58,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::records::Records;
-use crate::room::room;
+use crate::service::app_service;
 
 /// The most snapshots of one answer.
 pub const SNAPSHOTS_MAX: usize = 200;
@@ -70,7 +70,7 @@ const SOURCE_MAX_BYTES: usize = 200;
 /// Few, because each changed record may have a megabyte.
 const CHANGES_PER_MESSAGE: usize = 20;
 
-room! {
+app_service! {
     /// Imports official lists, matches their subjects, and compares them with the agreed list.
     OfficialLists
 }

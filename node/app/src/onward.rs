@@ -30,9 +30,9 @@ use crate::policies::releases::{Inactive, Proposed};
 use crate::records::sharing::ensure_use_allowed;
 use crate::records::view::RecordView;
 use crate::records::{Records, ensure_not_taken_back};
-use crate::room::room;
+use crate::service::app_service;
 
-room! {
+app_service! {
     /// Requests for onward release, and their grants.
     OnwardReleases
 }

@@ -28,10 +28,10 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::plan::{ActionObstacle, Planned};
-use crate::room::room;
+use crate::service::app_service;
 use crate::upkeep::Upkeep;
 
-room! {
+app_service! {
     /// The keys that may act under each name and role.
     PinnedKeys
 }

@@ -42,10 +42,10 @@ use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
-use crate::room::room;
+use crate::service::app_service;
 use crate::upkeep::Upkeep;
 
-room! {
+app_service! {
     /// The policies for partners, and the clearances of this member's people.
     Policies
 }

@@ -38,7 +38,7 @@ use crate::members::Members;
 use crate::plan::{PlanContext, Planned};
 use crate::policies::Policies;
 use crate::records::Records;
-use crate::room::room;
+use crate::service::app_service;
 
 /// The most recalls of one answer to a party.
 const RECALLS_MAX: usize = 100;
@@ -49,7 +49,7 @@ const ROWS_PER_STEP: usize = 500;
 /// seconds.
 const UNREACHABLE_AFTER_SECONDS: i64 = 30;
 
-room! {
+app_service! {
     /// Recalls by this member and by partners.
     Recalls
 }

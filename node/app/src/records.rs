@@ -66,12 +66,12 @@ use crate::members::Members;
 use crate::plan::changed;
 use crate::policies::Policies;
 use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
-use crate::room::room;
+use crate::service::app_service;
 
 /// How many rows are read from the store in one step for a page.
 pub(crate) const ROWS_PER_PAGE: usize = 200;
 
-room! {
+app_service! {
     /// This member's records, and copies of partners'.
     Records
 }

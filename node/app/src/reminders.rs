@@ -15,13 +15,13 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::reminders::told::{DueItems, SentReminders};
 use crate::reminders::waiting::Waiting;
-use crate::room::room;
+use crate::service::app_service;
 use crate::tasks::{COMPARISON_WAIT, Tasks};
 
 /// The key under which the store keeps the sent reminders.
 const NOTE: &str = "told that something waits";
 
-room! {
+app_service! {
     /// Remembers of which tasks each person was notified.
     Reminders
 }

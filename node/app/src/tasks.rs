@@ -18,7 +18,7 @@ mod paused;
 mod policies;
 mod records;
 mod reviews;
-mod rooms;
+mod services;
 pub(crate) mod shown;
 mod taken_back;
 mod ticking;
@@ -35,23 +35,23 @@ use futures::future::{BoxFuture, join_all};
 
 use self::approvals::Whose;
 use self::item::Item;
-pub(crate) use self::rooms::Rooms;
-use self::rooms::{Asking, Pending};
+pub(crate) use self::services::TaskServices;
+use self::services::{Asking, Pending};
 use self::shown::{Place, TaskView};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::room::room;
+use crate::service::app_service;
 
 /// How long a caller that wants to wait for the comparison with official lists does so.
 pub(crate) const COMPARISON_WAIT: Duration = Duration::from_secs(20);
 
-room! {
+app_service! {
     /// Derives each person's tasks from the other rooms.
     Tasks
 }
 
 /// The state that clones of [`Tasks`] share.
-type Fields = Rooms;
+type Fields = TaskServices;
 
 /// Which tasks are wanted.
 #[derive(Debug, Clone, Default)]
@@ -112,8 +112,8 @@ impl Found {
 }
 
 impl Tasks {
-    pub(crate) fn new(rooms: Rooms) -> Self {
-        Self(KnownSync::new(rooms))
+    pub(crate) fn new(services: TaskServices) -> Self {
+        Self(KnownSync::new(services))
     }
 
     /// A person's tasks after a place, the earliest deadline first. A source that fails is named in the answer.

@@ -24,7 +24,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::members::Members;
-use crate::room::room;
+use crate::service::app_service;
 use crate::upkeep::ends::{DAY_S, Ends, Expiries};
 use crate::upkeep::fetches::{FailingFetches, Fetch};
 use crate::upkeep::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
@@ -33,7 +33,7 @@ use crate::upkeep::quorum::Quorum;
 /// How long a request or an approval waits for a node that has just started to find out what it has missed.
 const START_WAIT: Duration = Duration::from_secs(3);
 
-room! {
+app_service! {
     /// Collects the warnings for administrators.
     Upkeep
 }

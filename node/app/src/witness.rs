@@ -19,7 +19,7 @@ use tokio::sync::OwnedMutexGuard;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::room::room;
+use crate::service::app_service;
 use crate::witness::reports::{Report, Reports};
 
 /// A head that a member's node offers, not verified yet.
@@ -77,7 +77,7 @@ impl TakenHead {
     }
 }
 
-room! {
+app_service! {
     /// Cosigns other members' access logs.
     Witness
 }

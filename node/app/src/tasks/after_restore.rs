@@ -8,9 +8,9 @@ use comity_core::{MemberId, RecordId};
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
-impl Rooms {
+impl TaskServices {
     /// One item for each record. They are shown as one task, which no tick ends.
     pub(super) async fn lost_shares(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let mut by_record = BTreeMap::<RecordId, Vec<MemberId>>::new();

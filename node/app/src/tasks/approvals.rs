@@ -10,7 +10,7 @@ use comity_store::approvals::ApprovalState;
 use crate::approvals::view::Undecided;
 use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// Whose tasks are wanted.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub(super) enum Whose {
     Others,
 }
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn waiting_approvals(&self, of: &Asking<'_>, whose: Whose) -> Result<Vec<Item>, AppError> {
         let is_own = whose == Whose::Own;
         let mut items = Vec::new();

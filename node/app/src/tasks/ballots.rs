@@ -5,9 +5,9 @@ use comity_core::tabled_together::{BallotClass, Tabling, tabled_together};
 use comity_core::task::{Deadline, TaskKind};
 
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
-impl Rooms {
+impl TaskServices {
     /// Ballots that were tabled together are one task for each kind.
     pub(super) fn open_ballots(&self, of: &Asking) -> Vec<Item> {
         self.agreed_list.consensus().read(|list| {

@@ -10,14 +10,14 @@ use comity_store::used_keys::OlderKey;
 
 use crate::error::{AppError, InternalError};
 use crate::tasks::item::Item;
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// How many days before it expires a certificate is a task.
 const EXPIRY_DAYS: u32 = 14;
 /// For how many days the use of an older key is a task.
 const OLDER_KEY_DAYS: u32 = 14;
 
-impl Rooms {
+impl TaskServices {
     /// One for each role and port of this person's name.
     pub(super) async fn older_keys(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let all = self.store.used_keys().of(of.person).await.map_err(InternalError::Store)?;

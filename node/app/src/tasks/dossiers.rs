@@ -7,12 +7,12 @@ use comity_core::task::TaskKind;
 use crate::dossiers::given::{ChangeView, DossierView};
 use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// If a dossier has more changes than this, they are shown as one task.
 const CHANGES_SEPARATE_MAX: usize = 3;
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn changed_dossiers(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let is_wanted = |approval: &str, entry: &EntryId| {
             let is_its_task = |id: &String| id.starts_with(approval);

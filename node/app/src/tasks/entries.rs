@@ -13,7 +13,7 @@ use jiff::civil::Date;
 use crate::error::AppError;
 use crate::official_lists::status::ListStatus;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// How many days before it is due a review or the end of a measure is a task.
 const SOON_DAYS: u32 = 30;
@@ -22,7 +22,7 @@ const SEPARATE_MAX: usize = 5;
 /// How many measures a task describes.
 const MEASURES_MAX: usize = 5;
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn own_entries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let soon = days_after(of.now, SOON_DAYS);
         let items = self.agreed_list.consensus().read(|list| {

@@ -5,9 +5,9 @@ use comity_core::task::{TaskKind, Tick};
 use crate::error::AppError;
 use crate::recalls::due_erasures::UnfinishedErasure;
 use crate::tasks::item::Item;
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn unfinished_erasures(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let unfinished = self.recalls.unfinished_erasures().await?.into_iter();
         let items = unfinished.map(|UnfinishedErasure { record, is_stopped, occasion }| {

@@ -10,7 +10,7 @@ use comity_store::records::RecordState;
 use crate::error::AppError;
 use crate::tasks::approvals::Whose;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// The items that concern a case, or may do so.
 pub(super) struct SortedItems {
@@ -19,7 +19,7 @@ pub(super) struct SortedItems {
     pub(super) of_unknown_case: Vec<Item>,
 }
 
-impl Rooms {
+impl TaskServices {
     /// The ids of a case that the person may know. A drafted amendment leads to the case of its entry.
     pub(super) async fn ids_of_case(&self, person: &SpiffeId, id: &CaseId) -> Result<BTreeSet<String>, AppError> {
         let mut ids = vec![id.clone()];

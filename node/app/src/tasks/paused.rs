@@ -8,9 +8,9 @@ use comity_core::task::{TaskKind, Tick};
 use crate::error::AppError;
 use crate::policies::paused::PausedShare;
 use crate::tasks::item::Item;
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
-impl Rooms {
+impl TaskServices {
     /// One item for each record. Those of one cause are shown as one task.
     pub(super) async fn paused_shares(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let mut by_record = BTreeMap::<RecordId, Vec<PausedShare>>::new();

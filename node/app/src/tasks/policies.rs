@@ -8,12 +8,12 @@ use comity_core::task::{Deadline, TaskKind};
 
 use crate::error::AppError;
 use crate::tasks::item::Item;
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// How many days before it expires a policy is a task.
 const EXPIRY_DAYS: u32 = 14;
 
-impl Rooms {
+impl TaskServices {
     /// One for each partner from which a policy keeps approved messages.
     pub(super) async fn blocked_messages(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let mut items = BTreeMap::<MemberId, Item>::new();

@@ -23,7 +23,7 @@ use crate::recalls::answer_statement;
 use crate::records::titles::RecordTitle;
 use crate::records::unfinished::WantedDrafts;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// If there are more drafts than this, they are shown as one task.
 const DRAFTS_SEPARATE_MAX: usize = 10;
@@ -32,7 +32,7 @@ const RECALLS_SEPARATE_MAX: usize = 3;
 /// For how many days versions without ticks showed a recall or a refusal.
 const DAYS_WITHOUT_TICKS: u32 = 14;
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn delisting_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let mut views = self.delistings.delisting_requests(of.person).await?;
         if views.iter().any(|view| view.refused.is_some()) {

@@ -5,12 +5,12 @@ use comity_core::task::{Deadline, TaskKind};
 
 use crate::error::AppError;
 use crate::tasks::item::Item;
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
 /// How many days after its end a quarter should be signed off.
 const REVIEW_DAYS: u32 = 30;
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn unreviewed_quarter(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let items = self.access_log.unreviewed_quarter(of.now).await?.map(|quarter| {
             let due = Deadline::At(days_after(quarter.end(), REVIEW_DAYS));

@@ -16,7 +16,7 @@ use crate::approvals::view::ApprovalView;
 use crate::ballots::subject_name;
 use crate::error::{AppError, InternalError};
 use crate::tasks::item::{Item, Name};
-use crate::tasks::rooms::Rooms;
+use crate::tasks::services::TaskServices;
 
 /// How many items of a task are named.
 const NAMED_MAX: usize = 3;
@@ -83,7 +83,7 @@ pub(super) fn page(
     (tasks.into_iter().map(|(_, items)| items).collect(), next)
 }
 
-impl Rooms {
+impl TaskServices {
     pub(super) async fn views(&self, person: &SpiffeId, mut tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
         self.read_titles(person, &mut tasks).await?;
         let named = tasks.iter().flat_map(|items| items.iter().take(NAMED_MAX));

@@ -12,9 +12,9 @@ use comity_store::copies::FormerConsent;
 use crate::error::{AppError, InternalError};
 use crate::records::view::{ReceivedCopy, RecordView};
 use crate::tasks::item::Item;
-use crate::tasks::rooms::{Asking, Rooms};
+use crate::tasks::services::{Asking, TaskServices};
 
-impl Rooms {
+impl TaskServices {
     /// One for each suspended or expelled party that holds records which nobody has taken back.
     pub(super) async fn records_of_inactive_parties(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let inactive = self.members.roster(|roster| {

@@ -10,7 +10,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::tasks::Tasks;
 use crate::tasks::item::Item;
-use crate::tasks::rooms::Asking;
+use crate::tasks::services::Asking;
 
 impl Tasks {
     /// Ticks off the tasks about these ids, all or none, or takes their ticks back. Returns the ids that changed.

@@ -30,7 +30,7 @@ use crate::tasks::item::Item;
 use crate::upkeep::Upkeep;
 
 /// The rooms from which tasks are derived.
-pub struct Rooms {
+pub struct TaskServices {
     pub(crate) store: NationalStore,
     pub(crate) access_log: AccessLog,
     pub(crate) members: Members,
@@ -49,7 +49,7 @@ pub struct Rooms {
     pub(crate) official_lists: OfficialLists,
 }
 
-impl Rooms {
+impl TaskServices {
     /// Adds to the items of a tick who has ticked them off.
     pub(super) async fn with_ticks(
         &self,

@@ -1,7 +1,7 @@
-//! What all rooms have in common.
+//! What all services have in common.
 
-/// Declares a room: clones share its `Fields`.
-macro_rules! room {
+/// Declares a service: clones share its `Fields`.
+macro_rules! app_service {
     ($(#[$about:meta])* $name:ident) => {
         $(#[$about])*
         #[derive(Clone)]
@@ -16,4 +16,4 @@ macro_rules! room {
         }
     };
 }
-pub(crate) use room;
+pub(crate) use app_service;
