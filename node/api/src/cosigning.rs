@@ -42,7 +42,7 @@ async fn rounds(node: &Arc<Node>, pause: Duration) {
     loop {
         let position = *news.borrow_and_update();
         let done = round(node, &mut gathered).await;
-        node.upkeep.note_cosigning(matches!(done, Ok(true)));
+        node.monitor.note_cosigning(matches!(done, Ok(true)));
         match &done {
             Ok(_) => {}
             Err(error @ CosignError::Pruned { .. }) => tracing::debug!(%error, "this node is catching up"),

@@ -117,7 +117,7 @@ impl Stream {
                 backoff = BACKOFF_MIN;
             }
             if let Err(problem) = ended {
-                self.node.upkeep.note_not_fetched(self.partner, Fetch::Pages);
+                self.node.monitor.note_not_fetched(self.partner, Fetch::Pages);
                 if self.node.exchange.note_problem(self.partner, problem.clone()) {
                     tracing::warn!(partner = %self.partner, %problem, "the exchange broke off");
                 }
@@ -138,7 +138,7 @@ impl Stream {
     async fn answers_again(&self) {
         let mut was_gone = false;
         loop {
-            match self.node.upkeep.partner_connection(self.partner).last {
+            match self.node.monitor.partner_connection(self.partner).last {
                 Some(Ok(())) if was_gone => return,
                 Some(Err(_)) => was_gone = true,
                 Some(Ok(())) | None => {}
@@ -211,14 +211,14 @@ impl Stream {
                 Some(Answer::Notice(notice)) => {
                     self.node.exchange.note_heard(self.partner, notice.up_to_date);
                     if notice.up_to_date {
-                        self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
+                        self.node.monitor.note_fetched(self.partner, Fetch::Pages);
                         let restored = convert::from_time("restore_time", notice.restore_time)
                             .map_err(|s| not_processed(s.message()))?;
                         self.node.exchange.note_lost(self.partner, notice.lost, restored);
                         // Every version sends this notice only when it has the receipts of all pages.
                         self.node.exchange.confirm_copies(self.partner).await;
                         let refusals = self.node.exchange.warning_of_refusals().await.map_err(not_processed)?;
-                        self.node.upkeep.note_setting("refused records", refusals);
+                        self.node.monitor.note_setting("refused records", refusals);
                     }
                     if notice.held_up_to > 0 && !has_reported_held {
                         has_reported_held = true;
@@ -270,7 +270,7 @@ impl Stream {
         while let Some(page) = pages.recv().await {
             let refused_numbers = page.refused_numbers();
             let receipt = self.node.exchange.store_page(page).await.map_err(not_processed)?;
-            self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
+            self.node.monitor.note_fetched(self.partner, Fetch::Pages);
             let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)), refused_numbers };
             asks.send(receipt).await.map_err(|_| ExchangeProblem::Closed)?;
         }

@@ -41,8 +41,8 @@ pub async fn greet_forever(
 ) {
     loop {
         let partners: Vec<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
-        node.upkeep.retain_partners(&partners);
-        let request = v1::GreetRequest { stays_behind: node.upkeep.stays_behind(), ..revocations.greeting() };
+        node.monitor.retain_partners(&partners);
+        let request = v1::GreetRequest { stays_behind: node.monitor.stays_behind(), ..revocations.greeting() };
         let mut answers = JoinSet::new();
         for member in partners {
             let Some(channel) = node.agreed_list.consensus().channel(member) else { continue };
@@ -53,20 +53,20 @@ pub async fn greet_forever(
         let all = async {
             while let Some(answer) = answers.join_next().await {
                 let Ok((member, answer)) = answer else { continue };
-                node.upkeep.note_detour(member, node.agreed_list.consensus().detour(member));
+                node.monitor.note_detour(member, node.agreed_list.consensus().detour(member));
                 match answer {
-                    Ok(greeting) => node.upkeep.note_greeting(member, greeting),
+                    Ok(greeting) => node.monitor.note_greeting(member, greeting),
                     Err(NoGreeting::CertificateRefused) => {
-                        node.upkeep.note_unanswered(member, Unanswered::Unreachable);
-                        node.upkeep.note_certificate_refused(member);
+                        node.monitor.note_unanswered(member, Unanswered::Unreachable);
+                        node.monitor.note_certificate_refused(member);
                     }
                     // Connecting may take longer than an answer.
                     Err(NoGreeting::Unanswered(_))
                         if node.agreed_list.consensus().status().unreachable.contains_key(&member) =>
                     {
-                        node.upkeep.note_unanswered(member, Unanswered::Unreachable);
+                        node.monitor.note_unanswered(member, Unanswered::Unreachable);
                     }
-                    Err(NoGreeting::Unanswered(why)) => node.upkeep.note_unanswered(member, why),
+                    Err(NoGreeting::Unanswered(why)) => node.monitor.note_unanswered(member, why),
                 }
             }
         };
@@ -75,7 +75,7 @@ pub async fn greet_forever(
             () = shutdown.cancelled() => return,
         }
         after_round(&node);
-        let is_stalled = node.upkeep.quorum().is_some_and(|quorum| quorum.is_stalled());
+        let is_stalled = node.monitor.quorum().is_some_and(|quorum| quorum.is_stalled());
         tokio::select! {
             () = tokio::time::sleep(if is_stalled { STALLED_INTERVAL } else { INTERVAL }) => {}
             () = shutdown.cancelled() => return,

@@ -58,7 +58,7 @@ impl ListenerParts {
         });
         let node = Arc::clone(&self.node);
         let quorum = MapResponseLayer::new(move |mut response: Response<Body>| {
-            if let Some(quorum) = node.upkeep.quorum() {
+            if let Some(quorum) = node.monitor.quorum() {
                 add_quorum(response.headers_mut(), &quorum);
             }
             response

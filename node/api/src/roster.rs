@@ -77,7 +77,7 @@ pub async fn follow_roster(node: Arc<Node>, trust: SharedTrust, live: LiveConnec
 /// Replaces the trust store with that of the current roster.
 pub fn trust_roster(node: &Node, trust: &SharedTrust) {
     let store = trust_of(node);
-    node.upkeep.note_authorities(store.ends());
+    node.monitor.note_authorities(store.ends());
     trust.replace(store);
 }
 

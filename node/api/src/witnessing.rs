@@ -58,7 +58,7 @@ pub async fn confirm_log(node: &Arc<Node>) -> Result<(), AppError> {
         // Warn only at the longest pause: the nodes of a new federation find each other before that.
         let lacks =
             (pause == PAUSE_MAX && matches!(now, ServingState::Waiting { .. })).then(|| lacks_roster(node)).flatten();
-        node.upkeep.note_setting("roster", lacks);
+        node.monitor.note_setting("roster", lacks);
         if now == ServingState::Serving {
             return Ok(());
         }

@@ -53,13 +53,13 @@ use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::inquiries::Inquiries;
 use crate::members::Members;
+use crate::monitor::NodeMonitor;
 use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
 use crate::service::app_service;
-use crate::upkeep::Upkeep;
 
 /// How many rows are read in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
@@ -84,7 +84,7 @@ pub struct Fields {
 /// The rooms that carry out approved actions.
 pub struct ApprovalServices {
     pub(crate) members: Members,
-    pub(crate) upkeep: Upkeep,
+    pub(crate) monitor: NodeMonitor,
     pub(crate) access_log: AccessLog,
     pub(crate) confirmation: Confirmation,
     pub(crate) policies: Policies,

@@ -30,6 +30,7 @@ use crate::error::{AppError, InternalError};
 use crate::exchange::{Exchange, ExchangeSettings};
 use crate::inquiries::Inquiries;
 use crate::members::{Keys, Members};
+use crate::monitor::NodeMonitor;
 use crate::official_lists::OfficialLists;
 use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
@@ -41,7 +42,6 @@ use crate::reminders::Reminders;
 use crate::repeated::{self, CallStart};
 use crate::stand_ins::StandIns;
 use crate::tasks::{self, Tasks};
-use crate::upkeep::Upkeep;
 use crate::watchers::Readers;
 use crate::witness::Witness;
 
@@ -86,7 +86,7 @@ pub struct Node {
     /// Who belongs to the federation.
     pub members: Members,
     /// Warnings for administrators.
-    pub upkeep: Upkeep,
+    pub monitor: NodeMonitor,
     /// The record of every access to this node.
     pub access_log: AccessLog,
     /// Whether this node may serve, according to the witnesses of its access log.
@@ -151,13 +151,13 @@ impl Node {
         let confirmation = Confirmation::new(members.clone(), consensus.clone(), access_log.clone());
         let cosigner = KnownSync::new(parts.cosigner);
         let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers.clone());
-        let upkeep = Upkeep::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
+        let monitor = NodeMonitor::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
         let in_force = (parts.policies, parts.people);
         let policies = Policies::new(
             members.clone(),
             store.clone(),
             consensus.clone(),
-            upkeep.clone(),
+            monitor.clone(),
             in_force,
             parts.equivalences,
             parts.policy_dir,
@@ -200,12 +200,13 @@ impl Node {
             recalls.clone(),
             ExchangeSettings { receipt_timeout: parts.receipt_timeout, answer_tick: parts.answer_tick },
         );
-        let pins = PinnedKeys::new(members.clone(), store.clone(), upkeep.clone(), access_log.clone(), parts.pins_file);
+        let pins =
+            PinnedKeys::new(members.clone(), store.clone(), monitor.clone(), access_log.clone(), parts.pins_file);
         let approvals = Approvals::new(
             store.clone(),
             ApprovalServices {
                 members: members.clone(),
-                upkeep: upkeep.clone(),
+                monitor: monitor.clone(),
                 access_log: access_log.clone(),
                 confirmation: confirmation.clone(),
                 policies: policies.clone(),
@@ -233,7 +234,7 @@ impl Node {
             store: store.clone(),
             access_log: access_log.clone(),
             members: members.clone(),
-            upkeep: upkeep.clone(),
+            monitor: monitor.clone(),
             agreed_list: agreed_list.clone(),
             policies: policies.clone(),
             pins: pins.clone(),
@@ -248,7 +249,7 @@ impl Node {
             official_lists: official_lists.clone(),
         });
         Self {
-            upkeep,
+            monitor,
             witness: Witness::new(members.clone(), consensus, store.clone()),
             members,
             access_log,

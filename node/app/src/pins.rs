@@ -27,9 +27,9 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
+use crate::monitor::NodeMonitor;
 use crate::plan::{ActionObstacle, Planned};
 use crate::service::app_service;
-use crate::upkeep::Upkeep;
 
 app_service! {
     /// The keys that may act under each name and role.
@@ -40,7 +40,7 @@ app_service! {
 pub struct Fields {
     members: Members,
     store: NationalStore,
-    upkeep: Upkeep,
+    monitor: NodeMonitor,
     access_log: AccessLog,
     /// Held while the pins change.
     file: Mutex<PinsFile>,
@@ -51,12 +51,12 @@ impl PinnedKeys {
     pub(crate) fn new(
         members: Members,
         store: NationalStore,
-        upkeep: Upkeep,
+        monitor: NodeMonitor,
         access_log: AccessLog,
         file: PathBuf,
     ) -> Self {
         let (file, in_force) = (Mutex::new(PinsFile::at(file)), watch::Sender::new(None));
-        Self(KnownSync::new(Fields { members, store, upkeep, access_log, file, in_force }))
+        Self(KnownSync::new(Fields { members, store, monitor, access_log, file, in_force }))
     }
 
     /// Reads the store and the file. INVARIANT: this comes before the first call is answered.
@@ -272,9 +272,9 @@ impl PinnedKeys {
 
     fn publish(&self, next: PinsInForce) {
         let warning = next.unconfirmed.as_ref().map(|it| Warning::PinsUnconfirmed { at: it.at, is_off: it.is_off });
-        self.upkeep.note_setting("unconfirmed pins", warning);
+        self.monitor.note_setting("unconfirmed pins", warning);
         let warning = Warning::PoliciesUnconfirmed { people: false, partners: Vec::new(), imports: Some(true) };
-        self.upkeep.note_setting("unconfirmed imports", next.are_imports_unconfirmed.then_some(warning));
+        self.monitor.note_setting("unconfirmed imports", next.are_imports_unconfirmed.then_some(warning));
         self.in_force.send_replace(Some(Arc::new(next)));
     }
 
@@ -284,7 +284,7 @@ impl PinnedKeys {
 
     fn note_file(&self, error: Option<&file::PinsFileError>) {
         let warning = error.map(|error| Warning::FileRefused { setting: PINS.to_owned(), cause: error.to_string() });
-        self.upkeep.note_setting(PINS, warning);
+        self.monitor.note_setting(PINS, warning);
     }
 }
 

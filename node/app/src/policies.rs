@@ -40,10 +40,10 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
+use crate::monitor::NodeMonitor;
 use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::service::app_service;
-use crate::upkeep::Upkeep;
 
 app_service! {
     /// The policies for partners, and the clearances of this member's people.
@@ -55,7 +55,7 @@ pub struct Fields {
     members: Members,
     store: NationalStore,
     consensus: Consensus,
-    upkeep: Upkeep,
+    monitor: NodeMonitor,
     pub(crate) in_force: ArcSwap<PolicySet>,
     /// How far this member's people are cleared; `None` if nobody decided on it yet.
     pub(crate) people: ArcSwap<Option<People>>,
@@ -96,7 +96,7 @@ impl Policies {
         members: Members,
         store: NationalStore,
         consensus: Consensus,
-        upkeep: Upkeep,
+        monitor: NodeMonitor,
         (in_force, people): (PolicySet, Option<People>),
         equivalences: Equivalences,
         policy_dir: PathBuf,
@@ -105,7 +105,7 @@ impl Policies {
             members,
             store,
             consensus,
-            upkeep,
+            monitor,
             unconfirmed: watch::Sender::default(),
             loading_unconfirmed: tokio::sync::Mutex::default(),
             seen_memberships: tokio::sync::Mutex::default(),

@@ -41,7 +41,7 @@ pub(crate) async fn follow(node: Arc<Node>, store: NationalStore, config: Arc<Co
             tracing::warn!("{warning}");
         }
         let pause = if warning.is_some() || done.is_err() { PAUSE_MAX } else { PAUSE };
-        node.upkeep.note_setting("deleted", warning);
+        node.monitor.note_setting("deleted", warning);
         let due = async {
             tokio::time::sleep(pause).await;
             if matches!(done, Ok(true)) {

@@ -42,7 +42,7 @@ pub(crate) async fn follow(node: Arc<Node>, space: Space, config: Arc<Config>, s
                 (disks, samples)
             });
             if let Ok((disks, samples)) = measured.await {
-                node.upkeep.note_disks(disks);
+                node.monitor.note_disks(disks);
                 known = Some(samples);
             }
             tokio::time::sleep(EVERY).await;

@@ -51,15 +51,15 @@ impl Health {
     pub(crate) fn of(node: &Node) -> Self {
         let is_serving = node.confirmation.serving_state() == ServingState::Serving;
         let is_led = node.agreed_list.list_view().leader.is_some() && node.members.list_stopped().is_none();
-        let (clock, partners_clocks) = node.upkeep.clocks_agree();
+        let (clock, partners_clocks) = node.monitor.clocks_agree();
         Self {
             log: node.access_log.can_record() && is_serving,
             confirmed: is_serving && node.confirmation.unconfirmed().is_none(),
             list: node.agreed_list.consensus().observes() || is_led,
-            agreed: node.upkeep.quorum().is_none_or(|quorum| !quorum.is_stalled()),
+            agreed: node.monitor.quorum().is_none_or(|quorum| !quorum.is_stalled()),
             clock,
             partners_clocks,
-            certified: node.upkeep.is_certified(),
+            certified: node.monitor.is_certified(),
         }
     }
 
@@ -75,7 +75,7 @@ pub(crate) async fn report(node: Arc<Node>, reporter: HealthReporter, shutdown: 
     loop {
         let health = Health::of(&node);
         let Health { log, confirmed, list, agreed, clock, partners_clocks, certified } = health;
-        let [fortnight, week] = LASTS.map(|(part, days)| (part, node.upkeep.lasts(days)));
+        let [fortnight, week] = LASTS.map(|(part, days)| (part, node.monitor.lasts(days)));
         let parts = [
             (ACCESS_LOG, log),
             (CONFIRMED, confirmed),
@@ -85,7 +85,7 @@ pub(crate) async fn report(node: Arc<Node>, reporter: HealthReporter, shutdown: 
             (PARTNERS_CLOCKS, partners_clocks),
             fortnight,
             week,
-            (PARTNERS_LAST, node.upkeep.partners_valid_for(14)),
+            (PARTNERS_LAST, node.monitor.partners_valid_for(14)),
             (NODE, health.serves()),
         ];
         if known.replace(parts) != Some(parts) {

@@ -81,9 +81,9 @@ impl LocalStatus {
             leader: node.agreed_list.list_view().leader.map(|leader| leader.to_string()).unwrap_or_default(),
             recipient: node.agreed_list.consensus().observes(),
             certificate_ends: Some(certificate_ends),
-            disks: node.upkeep.disks(),
+            disks: node.monitor.disks(),
             warnings: node
-                .upkeep
+                .monitor
                 .warnings()
                 .iter()
                 .map(|it| notice(it.code().to_owned(), with_next_step(it)))

@@ -101,7 +101,7 @@ impl Notifier {
                 self.note(reminder, taken).await;
             }
         }
-        self.node.upkeep.note_setting("notify", self.warning());
+        self.node.monitor.note_setting("notify", self.warning());
     }
 
     async fn note(&mut self, reminder: Reminder, taken: Result<(), ProgramError>) {

@@ -40,7 +40,7 @@ impl Ports {
         loop {
             for &(setting, address) in &self.0 {
                 let warning = || Warning::AddressMissing { setting: setting.to_owned(), address: address.to_string() };
-                node.upkeep.note_setting(setting, is_missing(address).then(warning));
+                node.monitor.note_setting(setting, is_missing(address).then(warning));
             }
             if shutdown.run_until_cancelled(tokio::time::sleep(LOOK_EVERY)).await.is_none() {
                 return;

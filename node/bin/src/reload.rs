@@ -151,7 +151,7 @@ impl InForce {
         let (setting, mut refused) = (part.setting(), None);
         match reloaded {
             Ok(news) => {
-                self.node.upkeep.note_setting(setting, None);
+                self.node.monitor.note_setting(setting, None);
                 match news {
                     Some(news) => tracing::info!(setting, "reloaded: {news}"),
                     None if asked => tracing::info!(setting, "read again: unchanged"),
@@ -170,7 +170,7 @@ impl InForce {
                         | NotReloaded::ConsoleCertificate(PortCertificateError::Refused { .. })
                 )
                 .then(|| warning.clone());
-                self.node.upkeep.note_setting(setting, Some(warning));
+                self.node.monitor.note_setting(setting, Some(warning));
             }
         }
         self.note_ends();
@@ -233,9 +233,9 @@ impl InForce {
     /// The certificate in force can be revoked, or become valid, while its file stays as it is.
     fn note_console(&self) {
         let Some(console) = &self.console else { return };
-        self.node.upkeep.note_end(Ends::ConsoleCertificate, console.certificate.load().not_after());
-        self.node.upkeep.note_setting("console", console.warning(&self.trust, self.config.member));
-        self.node.upkeep.note_setting("cards", console.card_warning());
+        self.node.monitor.note_end(Ends::ConsoleCertificate, console.certificate.load().not_after());
+        self.node.monitor.note_setting("console", console.warning(&self.trust, self.config.member));
+        self.node.monitor.note_setting("cards", console.card_warning());
     }
 
     fn roster(&self) -> Result<Option<String>, NotReloaded> {
@@ -263,10 +263,10 @@ impl InForce {
     }
 
     fn note_ends(&self) {
-        self.node.upkeep.note_certificate_begin(self.credentials.load().not_before());
-        self.node.upkeep.note_end(Ends::Certificate, self.credentials.load().valid_until(&self.trust));
+        self.node.monitor.note_certificate_begin(self.credentials.load().not_before());
+        self.node.monitor.note_end(Ends::Certificate, self.credentials.load().valid_until(&self.trust));
         if let Some(dns) = &self.dns {
-            self.node.upkeep.note_end(Ends::DnsCertificate, dns.load().valid_until(&self.trust));
+            self.node.monitor.note_end(Ends::DnsCertificate, dns.load().valid_until(&self.trust));
         }
     }
 }

@@ -50,7 +50,7 @@ async fn renew_when_due(node: &Node, credentials: &SharedCredentials, mut fetche
         if now() < due_at(&in_force, fetcher.trust()) {
             failures = 0;
             fetcher.forget_request();
-            node.upkeep.note_setting(SETTING, None);
+            node.monitor.note_setting(SETTING, None);
         } else if !is_paused {
             paused_for = vec![in_force.certificate_sha256()];
             let pause = match fetcher.renew(&in_force).await {
@@ -58,7 +58,7 @@ async fn renew_when_due(node: &Node, credentials: &SharedCredentials, mut fetche
                     let until = renewed.valid_until(fetcher.trust());
                     tracing::info!(%until, "the renewal command has fetched a new certificate");
                     failures = 0;
-                    node.upkeep.note_setting(SETTING, None);
+                    node.monitor.note_setting(SETTING, None);
                     paused_for.push(renewed.certificate_sha256());
                     pause_after_success(now(), until)
                 }
@@ -66,7 +66,7 @@ async fn renew_when_due(node: &Node, credentials: &SharedCredentials, mut fetche
                     let (cause, pause) = (with_causes(&error), pause_after_failure(failures));
                     tracing::warn!(cause, again_in_s = pause.as_secs(), "the certificate was not renewed");
                     failures = failures.saturating_add(1);
-                    node.upkeep.note_setting(SETTING, Some(Warning::RenewalFailed { cause }));
+                    node.monitor.note_setting(SETTING, Some(Warning::RenewalFailed { cause }));
                     pause
                 }
             };

@@ -18,10 +18,10 @@ pub(crate) async fn follow(node: Arc<Node>, archive_age: Option<Duration>, shutd
         tokio::time::sleep(FIRST_AFTER).await;
         loop {
             // To a clock that is ahead, new leaves look old.
-            let (is_clock_right, _) = node.upkeep.clocks_agree();
+            let (is_clock_right, _) = node.monitor.clocks_agree();
             let failed = node.retain_access_log(archive_age.filter(|_| is_clock_right)).await.err();
             let warning = failed.map(|error| Warning::RetentionFailed { cause: with_causes(&error) });
-            node.upkeep.note_setting("retention", warning);
+            node.monitor.note_setting("retention", warning);
             tokio::time::sleep(EVERY).await;
         }
     };

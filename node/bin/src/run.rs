@@ -93,7 +93,7 @@ pub(crate) async fn run(
     }
     if let Some((key, problem)) = config.unfit(materials.own.voting) {
         let warning = Warning::TimingUnfit { setting: key.to_string(), cause: problem };
-        node.upkeep.note_setting("timing", Some(warning));
+        node.monitor.note_setting("timing", Some(warning));
     }
     let revocations = Revocations::new(Arc::clone(&node), stored_revocations(&config, &materials.trust).await?);
     node.approvals.judge_authors_by(Box::new(RevokedAuthors {
@@ -151,7 +151,7 @@ pub(crate) async fn run(
     tasks.spawn(backup::warning::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
     tasks.spawn(backup::erasures_copy::follow(Arc::clone(&node), store.clone(), Arc::clone(&config), shutdown.clone()));
     let mut warning_log = WarningLog::default();
-    let log_warnings = move |node: &Node| warning_log.update(node.upkeep.warnings());
+    let log_warnings = move |node: &Node| warning_log.update(node.monitor.warnings());
     tasks.spawn(greet_forever(Arc::clone(&node), revocations.clone(), log_warnings, shutdown.clone()));
     let (own, live) = (listeners.credentials.clone(), listeners.live.clone());
     tasks.spawn(revocations.follow(own, listeners.trust.clone(), live, shutdown.clone()));

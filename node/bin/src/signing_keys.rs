@@ -226,10 +226,10 @@ fn adopt_roster(node: &Node, config: &Config) -> Option<Duration> {
     });
     let look_again = keys_replaced.is_some().then_some(LOOK_EVERY);
     let node_replaced = ReplacedNode::of(config, consensus).map(|replaced| *replaced.0);
-    node.upkeep.note_setting("keys", node_replaced.or(keys_replaced));
+    node.monitor.note_setting("keys", node_replaced.or(keys_replaced));
     let refused =
         unreadable.map(|error| Warning::FileRefused { setting: "keys".to_owned(), cause: with_causes(&error) });
-    node.upkeep.note_setting("key files", refused);
+    node.monitor.note_setting("key files", refused);
     let is_kept = row.is_none_or(|row| keep(&config.data_dir, &row));
     look_again.or((!is_kept).then_some(AGAIN_AFTER))
 }

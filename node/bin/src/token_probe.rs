@@ -13,7 +13,7 @@ pub(crate) async fn run(node: Arc<Node>, shutdown: CancellationToken) {
     let probing = async {
         loop {
             let failure = node.members.keys().decision.probe().await.err();
-            node.upkeep.note_setting("token", failure.map(|cause| Warning::TokenUnavailable { cause }));
+            node.monitor.note_setting("token", failure.map(|cause| Warning::TokenUnavailable { cause }));
             tokio::time::sleep(EVERY).await;
         }
     };

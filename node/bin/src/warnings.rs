@@ -49,13 +49,13 @@ pub(crate) async fn follow_damage(node: Arc<Node>, store: NationalStore, shutdow
     let mut damaged = store.watch_damaged();
     let follow = async {
         while damaged.wait_for(|ids| !ids.is_empty()).await.is_ok() {
-            node.upkeep.note_setting("damage", Some(Warning::StoreDamaged));
+            node.monitor.note_setting("damage", Some(Warning::StoreDamaged));
             tokio::time::sleep(DAMAGE_CHECK_EVERY).await;
             if let Err(error) = store.forget_mended().await {
                 tracing::warn!(%error, "the damaged rows could not be read again");
             }
             if damaged.borrow().is_empty() {
-                node.upkeep.note_setting("damage", None);
+                node.monitor.note_setting("damage", None);
             }
         }
     };

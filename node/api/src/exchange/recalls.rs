@@ -52,12 +52,12 @@ pub async fn follow_recalls(node: Arc<Node>, mut told: watch::Receiver<u64>, shu
             };
             failed.remove(&origin);
             if let Err(problem) = exchanged {
-                node.upkeep.note_not_fetched(origin, Fetch::Recalls);
+                node.monitor.note_not_fetched(origin, Fetch::Recalls);
                 failed.insert(origin);
                 due |= answers || is_told;
                 tracing::debug!(%origin, %problem, "its recalls were not exchanged");
             } else {
-                node.upkeep.note_fetched(origin, Fetch::Recalls);
+                node.monitor.note_fetched(origin, Fetch::Recalls);
             }
         }
         let pause = jittered(if due { ASK_AGAIN / 4 } else { ASK_AGAIN }).max(BACKOFF_MIN);

@@ -64,7 +64,7 @@ impl Revocations {
                 own.load().verify(trust, member, now()),
                 Err(ChainError::Refused(RefusedCertificate::Revoked(_)))
             );
-        node.upkeep.note_setting("revoked", is_revoked.then_some(Warning::CertificateRevoked));
-        node.upkeep.note_setting("overdue revocations", self.0.store.overdue_warning(member, now()));
+        node.monitor.note_setting("revoked", is_revoked.then_some(Warning::CertificateRevoked));
+        node.monitor.note_setting("overdue revocations", self.0.store.overdue_warning(member, now()));
     }
 }

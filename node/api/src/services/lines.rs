@@ -88,7 +88,7 @@ impl v1::line_service_server::LineService for Lines {
         let request = request.into_inner();
         ensure_federation(&self.node, &request.federation)?;
         if request.stays_behind {
-            self.node.upkeep.note_behind(caller.peer.member);
+            self.node.monitor.note_behind(caller.peer.member);
         }
         let revocations = Some(self.revocations.versions().summary_for(&request.revocations_digest));
         let timing = self.node.agreed_list.consensus().timing().map(|timing| v1::RaftTiming {
@@ -98,7 +98,7 @@ impl v1::line_service_server::LineService for Lines {
         });
         let clock = convert::time(comity_system::now());
         let certificate_ends = convert::time(self.credentials.load().valid_until(&self.trust));
-        let stays_behind = self.node.upkeep.stays_behind();
+        let stays_behind = self.node.monitor.stays_behind();
         let version = env!("CARGO_PKG_VERSION").to_owned();
         Ok(Response::new(v1::GreetResponse { clock, timing, certificate_ends, revocations, stays_behind, version }))
     }

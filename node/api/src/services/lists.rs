@@ -35,7 +35,7 @@ impl Lists {
     fn status(&self) -> v1::ListStatus {
         let genesis = self.node.members.genesis();
         let (federation, name) = (genesis.federation().to_string(), genesis.document().name.clone());
-        let (list, quorum) = (&self.node.agreed_list, self.node.upkeep.quorum());
+        let (list, quorum) = (&self.node.agreed_list, self.node.monitor.quorum());
         convert::list_status(list.list_view(), quorum, list.listed_count(), federation, name)
     }
 }

@@ -48,7 +48,7 @@ impl v1::node_service_server::NodeService for Nodes {
         let mut peers = Vec::new();
         for partner in partners {
             let health = self.node.exchange.peer_health(partner.member);
-            let connection = self.node.upkeep.partner_connection(partner.member);
+            let connection = self.node.monitor.partner_connection(partner.member);
             let lag = self.node.exchange.outbox_lag(partner.member, &hidden).await.map_err(status::of)?;
             let ago = |at: Option<Timestamp>| at.map_or(-1, |at| (now - at.as_seconds()).max(0));
             let count = |count: u64| if may_count { i64::try_from(count).unwrap_or(i64::MAX) } else { -1 };
@@ -125,19 +125,19 @@ impl v1::node_service_server::NodeService for Nodes {
         of_policies.extend(self.node.policies.warning_without_table().await.map_err(status::of)?);
         let of_lists = self.node.official_lists.stale_warning().await.map_err(status::of)?;
         let sees_sizes = may_count || is_admitted && caller.peer.id.role() == Role::Admin;
-        let of_node = self.node.upkeep.warnings().into_iter();
+        let of_node = self.node.monitor.warnings().into_iter();
         let of_node = of_node.filter(|warning| sees_sizes || !matches!(warning, Warning::DiskFullSoon { .. }));
         let consensus = self.node.agreed_list.consensus();
         let history = (!consensus.observes()).then(|| consensus.history());
         Ok(Response::new(v1::NodeStatus {
-            disks: self.node.upkeep.disks().into_iter().filter(|_| sees_sizes).map(disk_usage).collect(),
+            disks: self.node.monitor.disks().into_iter().filter(|_| sees_sizes).map(disk_usage).collect(),
             history: history.map(|history| v1::CommandHistory {
                 segments: history.segments,
                 missing: history.missing,
                 archive_bytes: history.archive_bytes,
             }),
             warnings: of_node.chain(of_losses).chain(of_policies).chain(of_lists).map(warning).collect(),
-            quorum: self.node.upkeep.quorum().map(convert::quorum),
+            quorum: self.node.monitor.quorum().map(convert::quorum),
             standing: state.as_str().to_owned(),
             witnesses_heard: heard,
             witnesses_asked: asked,

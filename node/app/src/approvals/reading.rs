@@ -101,10 +101,10 @@ impl Approvals {
             warnings.cautions.extend(self.cautions_of_lost_versions(&action).await?);
             warnings.cautions.extend(self.later_changes(person, &approval, &action).await?);
             if can_take_back(&action) {
-                warnings.cautions.extend(self.upkeep.caution_if_cut_off());
+                warnings.cautions.extend(self.monitor.caution_if_cut_off());
             }
             if changes_releases(&action) {
-                warnings.cautions.extend(self.upkeep.caution_of_release().await);
+                warnings.cautions.extend(self.monitor.caution_of_release().await);
             }
             ineffective_reason.add_to_cautions(&mut warnings.cautions);
         }

@@ -45,7 +45,7 @@ async fn apply(node: &TestNode, pins: &Pins) {
 }
 
 fn is_off_and_unconfirmed(node: &TestNode) -> Option<bool> {
-    node.upkeep.warnings().into_iter().find_map(|warning| match warning {
+    node.monitor.warnings().into_iter().find_map(|warning| match warning {
         Warning::PinsUnconfirmed { is_off, .. } => Some(is_off),
         _ => None,
     })
@@ -105,7 +105,7 @@ async fn deleting_the_file_or_putting_an_older_one_back_changes_nothing() {
     fs::write(&path, "{").unwrap();
     node.pins.load().await.unwrap();
     assert!(!node.pins.is_admitted(&operator(), OTHER));
-    assert!(node.upkeep.warnings().iter().any(|warning| matches!(warning, Warning::FileRefused { .. })));
+    assert!(node.monitor.warnings().iter().any(|warning| matches!(warning, Warning::FileRefused { .. })));
 }
 
 #[tokio::test]
@@ -150,7 +150,7 @@ async fn change_the_file(node: &TestNode, pins: &Pins) {
 #[tokio::test]
 async fn without_pinned_keys_a_policy_officer_ends_the_warning_of_a_restore() {
     let node = TestNode::new().await;
-    let is_warned = || node.upkeep.warnings().iter().any(|found| matches!(found, Warning::PoliciesUnconfirmed { .. }));
+    let is_warned = || node.monitor.warnings().iter().any(|found| matches!(found, Warning::PoliciesUnconfirmed { .. }));
     change_the_file(&node, &Pins { imports_only: ["import-job".to_owned()].into(), ..Pins::default() }).await;
     node.pins.note_restored().await.unwrap();
     assert_eq!(is_off_and_unconfirmed(&node), None);

@@ -42,7 +42,7 @@ impl Policies {
         let mut all = self.store.policies().unconfirmed().await.map_err(InternalError::Store)?;
         let partners: Vec<MemberId> = all.iter().copied().filter(|party| *party != own).collect();
         let warning = Warning::PoliciesUnconfirmed { people: all.contains(&own), partners, imports: None };
-        self.upkeep.note_setting("unconfirmed policies", (!all.is_empty()).then_some(warning));
+        self.monitor.note_setting("unconfirmed policies", (!all.is_empty()).then_some(warning));
         // Approvals are shown before a loss is declared, too.
         all.extend(self.store.has_undeclared_loss().then_some(own));
         self.unconfirmed.send_replace(all.into_iter().collect());

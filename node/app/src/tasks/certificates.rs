@@ -45,7 +45,7 @@ impl TaskServices {
         if of.person.role() != Role::Admin {
             return Vec::new();
         }
-        let ends = self.upkeep.own_ends_until(days_after(of.now, EXPIRY_DAYS)).into_iter();
+        let ends = self.monitor.own_ends_until(days_after(of.now, EXPIRY_DAYS)).into_iter();
         let items = ends.map(|(certificate, warning, at)| {
             Item::new(TaskKind::RenewCertificate { certificate }, warning).expiring("certificate", Deadline::At(at))
         });

@@ -19,6 +19,7 @@ use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::inquiries::Inquiries;
 use crate::members::Members;
+use crate::monitor::NodeMonitor;
 use crate::official_lists::OfficialLists;
 use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
@@ -27,14 +28,13 @@ use crate::recalls::Recalls;
 use crate::records::Records;
 use crate::records::approval_basis::Basis;
 use crate::tasks::item::Item;
-use crate::upkeep::Upkeep;
 
 /// The rooms from which tasks are derived.
 pub struct TaskServices {
     pub(crate) store: NationalStore,
     pub(crate) access_log: AccessLog,
     pub(crate) members: Members,
-    pub(crate) upkeep: Upkeep,
+    pub(crate) monitor: NodeMonitor,
     pub(crate) agreed_list: AgreedList,
     pub(crate) policies: Policies,
     pub(crate) pins: PinnedKeys,

@@ -115,7 +115,7 @@ pub(crate) async fn follow(node: Arc<Node>, store: NationalStore, config: Arc<Co
         let failure = updated.unwrap_or_else(|error| Err(io::Error::other(error))).err();
         is_compared = failure.is_none();
         let cause = failure.map(|error| format!("{}: {error}", copy.path().display()));
-        node.upkeep.note_setting("copy of erasures", cause.map(|cause| Warning::ErasuresNotCopied { cause }));
+        node.monitor.note_setting("copy of erasures", cause.map(|cause| Warning::ErasuresNotCopied { cause }));
         if is_last {
             return;
         }

@@ -27,7 +27,7 @@ pub(crate) async fn follow(node: Arc<Node>, config: Arc<Config>, shutdown: Cance
                 .await
                 .unwrap_or_default();
             for code in ["NO_BACKUPS", "BACKUP_OLD", "BACKUP_DAMAGED", "BACKUPS_NOT_DELETED"] {
-                node.upkeep.note_setting(code, warnings.iter().find(|warning| warning.code() == code).cloned());
+                node.monitor.note_setting(code, warnings.iter().find(|warning| warning.code() == code).cloned());
             }
             tokio::time::sleep(EVERY).await;
         }

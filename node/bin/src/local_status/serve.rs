@@ -60,7 +60,7 @@ pub(crate) async fn serve(config: Arc<Config>, phase: watch::Receiver<Phase>) {
             },
             Phase::Node(node, credentials, asked, refused_cards) => {
                 asked.count(user);
-                let chain_expires = node.upkeep.expiries().get(&comity_app::Ends::Certificate).copied();
+                let chain_expires = node.monitor.expiries().get(&comity_app::Ends::Certificate).copied();
                 let status =
                     LocalStatus::of_node(node, chain_expires.unwrap_or_else(|| credentials.load().not_after()));
                 LocalStatus { refused_cards: refused_cards.to_be_mended(), ..status }

@@ -108,7 +108,7 @@ impl Scrape {
             node.access_log.witnesses_needed() as f64,
         );
         self.gauge("clock_correct", "1 if the clock agrees with most others", health.clock);
-        if let Some(quorum) = node.upkeep.quorum() {
+        if let Some(quorum) = node.monitor.quorum() {
             self.gauge("list_leader_known", "1 if the node takes part in consensus and knows a leader", health.list);
             self.gauge("list_agreed", "1 if enough nodes cosign the list", health.agreed);
             self.gauge("quorum_nodes", "Nodes of voting members", quorum.nodes as f64);
@@ -124,7 +124,7 @@ impl Scrape {
                 quorum.needed_to_agree() as f64,
             );
         }
-        let warnings = node.upkeep.warnings();
+        let warnings = node.monitor.warnings();
         let is_given = |code: &str| f64::from(warnings.iter().any(|warning| warning.code() == code));
         self.family(
             "warning",
@@ -136,7 +136,7 @@ impl Scrape {
     fn partners(&mut self, node: &Node) {
         let partners = node.members.partners().into_iter();
         let all: Vec<_> =
-            partners.map(|row| (label("partner", row.member), node.upkeep.partner_connection(row.member))).collect();
+            partners.map(|row| (label("partner", row.member), node.monitor.partner_connection(row.member))).collect();
         let reachable = all.iter().filter_map(|(partner, it)| Some((partner.clone(), f64::from(it.last?.is_ok()))));
         self.family("partner_reachable", "1 if its node answered the last short call", reachable);
         let round_trips = all.iter().filter_map(|(partner, it)| Some((partner.clone(), it.round_trip?.as_secs_f64())));
@@ -147,7 +147,7 @@ impl Scrape {
 
     fn expiries(&mut self, node: &Node) {
         let (mut own, mut partners) = (Vec::new(), Vec::new());
-        for (ends, at) in node.upkeep.expiries() {
+        for (ends, at) in node.monitor.expiries() {
             let (kind, partner) = match ends {
                 Ends::Certificate => ("node", None),
                 Ends::DnsCertificate => ("dns", None),
@@ -171,7 +171,7 @@ impl Scrape {
     }
 
     fn disks(&mut self, node: &Node) {
-        let free = node.upkeep.disks().into_iter().filter_map(|disk| {
+        let free = node.monitor.disks().into_iter().filter_map(|disk| {
             let rounded = disk.free_bytes? / DISK_STEP_BYTES * DISK_STEP_BYTES;
             Some((label("path", disk.path?), rounded as f64))
         });

@@ -24,21 +24,21 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::members::Members;
+use crate::monitor::ends::{DAY_S, Ends, Expiries};
+use crate::monitor::fetches::{FailingFetches, Fetch};
+use crate::monitor::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
+use crate::monitor::quorum::Quorum;
 use crate::service::app_service;
-use crate::upkeep::ends::{DAY_S, Ends, Expiries};
-use crate::upkeep::fetches::{FailingFetches, Fetch};
-use crate::upkeep::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
-use crate::upkeep::quorum::Quorum;
 
 /// How long a request or an approval waits for a node that has just started to find out what it has missed.
 const START_WAIT: Duration = Duration::from_secs(3);
 
 app_service! {
     /// Collects the warnings for administrators.
-    Upkeep
+    NodeMonitor
 }
 
-/// The state that clones of [`Upkeep`] share.
+/// The state that clones of [`NodeMonitor`] share.
 pub struct Fields {
     members: Members,
     ends: Expiries,
@@ -50,7 +50,7 @@ pub struct Fields {
     disks: Mutex<Vec<DiskUsage>>,
 }
 
-impl Upkeep {
+impl NodeMonitor {
     /// A warning is given when a partner's changes could not be fetched for `warn_after`.
     pub(crate) fn new(members: Members, agreed: watch::Receiver<Option<Agreed>>, warn_after: Duration) -> Self {
         let (ends, greetings, fetches) = (Expiries::default(), Greetings::default(), FailingFetches::new(warn_after));

@@ -95,16 +95,16 @@ mod tests {
 
     #[test]
     fn warnings_come_14_and_7_days_before_an_expiry_and_after_it() {
-        let upkeep = Expiries::default();
-        upkeep.known().ends.insert(Ends::Certificate, at("2026-12-31T12:00:00Z"));
-        let within = |now: &str| upkeep.warnings(at(now)).first().map(Warning::within_days);
+        let monitor = Expiries::default();
+        monitor.known().ends.insert(Ends::Certificate, at("2026-12-31T12:00:00Z"));
+        let within = |now: &str| monitor.warnings(at(now)).first().map(Warning::within_days);
         assert_eq!(within("2026-12-17T11:59:59Z"), None);
         assert_eq!(within("2026-12-17T12:00:00Z"), Some(Some(14)));
         assert_eq!(within("2026-12-24T11:59:59Z"), Some(Some(14)));
         assert_eq!(within("2026-12-24T12:00:00Z"), Some(Some(7)));
         assert_eq!(within("2026-12-31T12:00:00Z"), Some(Some(7)));
         assert_eq!(within("2026-12-31T12:00:01Z"), Some(Some(0)));
-        let text = |now: &str| upkeep.warnings(at(now)).remove(0).to_string();
+        let text = |now: &str| monitor.warnings(at(now)).remove(0).to_string();
         assert!(text("2026-12-25T12:00:00Z").contains("expires in 6 days, at 2026-12-31T12:00:00Z"));
         assert!(text("2026-12-31T09:00:00Z").contains("expires in 3 hours"));
         assert!(text("2027-01-01T09:00:00Z").contains("expired at 2026-12-31T12:00:00Z"));
@@ -112,14 +112,14 @@ mod tests {
 
     #[test]
     fn partners_are_forgotten_with_the_roster_and_refused_files_are_not() {
-        let (upkeep, now) = (Expiries::default(), at("2026-12-31T12:00:00Z"));
+        let (monitor, now) = (Expiries::default(), at("2026-12-31T12:00:00Z"));
         let [de, ca]: [MemberId; 2] = ["DE", "CA"].map(|code| code.parse().unwrap());
-        upkeep.known().ends.extend([(Ends::PartnerCertificate(de), now), (Ends::PartnerAuthority(ca), now)]);
+        monitor.known().ends.extend([(Ends::PartnerCertificate(de), now), (Ends::PartnerAuthority(ca), now)]);
         let refused = Warning::FileRefused { setting: "tls".to_owned(), cause: "node.pem: is DE's".to_owned() };
-        upkeep.known().settings.insert("tls", refused);
-        let reasons = || upkeep.warnings(now).into_iter().map(|warning| warning.code()).collect::<Vec<_>>();
+        monitor.known().settings.insert("tls", refused);
+        let reasons = || monitor.warnings(now).into_iter().map(|warning| warning.code()).collect::<Vec<_>>();
         assert_eq!(reasons(), ["PARTNER_CERTIFICATE_ENDS", "PARTNER_AUTHORITY_ENDS", "FILE_REFUSED"]);
-        upkeep.forget_partners_but(&[ca]);
+        monitor.forget_partners_but(&[ca]);
         assert_eq!(reasons(), ["PARTNER_AUTHORITY_ENDS", "FILE_REFUSED"]);
     }
 }
