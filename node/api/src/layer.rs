@@ -284,7 +284,7 @@ impl Shared {
             return Err(status::role_not_allowed(rpc.name, info.peer.role(), rpc.roles));
         }
         // INVARIANT: nothing is served or signed before other members have reported their checkpoints of this access log.
-        let state = self.node.confirmation.serving_state();
+        let state = self.node.rollback_check.serving_state();
         if state != ServingState::Serving && !rpc.while_held {
             return Err(status::not_serving(&state, self.listener));
         }

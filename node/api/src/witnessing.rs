@@ -44,16 +44,16 @@ const TRIES: usize = 3;
 /// # Errors
 /// The log cannot be read.
 pub async fn confirm_log(node: &Arc<Node>) -> Result<(), AppError> {
-    let mut state = node.confirmation.watch_serving_state();
+    let mut state = node.rollback_check.watch_serving_state();
     let mut pause = PAUSE_MIN;
     loop {
-        node.confirmation.decide_serving_state().await?;
+        node.rollback_check.decide_serving_state().await?;
         let now = state.borrow_and_update().clone();
         if now == ServingState::Serving {
             return Ok(());
         }
         ask_unheard(node).await;
-        node.confirmation.decide_serving_state().await?;
+        node.rollback_check.decide_serving_state().await?;
         let now = state.borrow_and_update().clone();
         // Warn only at the longest pause: the nodes of a new federation find each other before that.
         let lacks =
@@ -71,10 +71,10 @@ pub async fn confirm_log(node: &Arc<Node>) -> Result<(), AppError> {
 
 /// After an unconfirmed start, keeps asking until enough members have answered.
 pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
-    while node.confirmation.unconfirmed().is_some() {
+    while node.rollback_check.unconfirmed().is_some() {
         let asked = async {
             ask_unheard(&node).await;
-            if let Err(error) = node.confirmation.decide_serving_state().await {
+            if let Err(error) = node.rollback_check.decide_serving_state().await {
                 tracing::error!(%error, "whether the access log is confirmed is not known");
             }
             tokio::time::sleep(PAUSE_MAX).await;
@@ -89,7 +89,7 @@ pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
 /// A warning for a node that cannot reach the others, perhaps because its roster is older than their keys or addresses.
 fn lacks_roster(node: &Node) -> Option<Warning> {
     let is_founding = node.members.roster(|roster| roster.version()) == 0;
-    let members = node.confirmation.unheard_witnesses();
+    let members = node.rollback_check.unheard_witnesses();
     match is_founding {
         _ if members.is_empty() => None,
         true => Some(Warning::RosterOfGenesis { members }),
@@ -98,7 +98,7 @@ fn lacks_roster(node: &Node) -> Option<Warning> {
 }
 
 async fn ask_unheard(node: &Arc<Node>) {
-    ask(node, node.confirmation.unheard_witnesses()).await;
+    ask(node, node.rollback_check.unheard_witnesses()).await;
 }
 
 /// Asks members for their heads of this node's log.
@@ -119,7 +119,7 @@ async fn ask(node: &Arc<Node>, members: Vec<MemberId>) {
             Err(status) => Err(problem(&status)),
         };
         if let Err(problem) = heard
-            && node.confirmation.note_witness_problem(member, problem.clone())
+            && node.rollback_check.note_witness_problem(member, problem.clone())
         {
             tracing::warn!(%member, %problem, "did not report how much of the access log it has seen");
         }
@@ -127,8 +127,8 @@ async fn ask(node: &Arc<Node>, members: Vec<MemberId>) {
 }
 
 async fn hear(node: &Arc<Node>, member: MemberId, answer: v1::GetWitnessedResponse) -> Result<(), AppError> {
-    node.confirmation.note_older_heads(member, &answer.older)?;
-    node.confirmation.note_witness_heads(member, answer.notes).await
+    node.rollback_check.note_older_heads(member, &answer.older)?;
+    node.rollback_check.note_witness_heads(member, answer.notes).await
 }
 
 /// Has this node's log cosigned while it grows, and compares the logs of others, until shutdown. `every` is the
@@ -193,13 +193,15 @@ pub async fn offer_head_with_timeout(node: &Arc<Node>) -> Result<SignedCheckpoin
 /// # Errors
 /// The log cannot be read or written.
 async fn offer(node: &Arc<Node>, head: Head) -> Result<SignedCheckpoint, AppError> {
-    let Some(_turn) = node.confirmation.lock_offering().await else { return node.access_log.access_checkpoint().await };
+    let Some(_turn) = node.rollback_check.lock_offering().await else {
+        return node.access_log.access_checkpoint().await;
+    };
     let mut note = match head {
-        Head::Current => node.confirmation.head_to_offer().await?,
-        Head::Last => node.confirmation.head_to_offer_again().await?,
+        Head::Current => node.rollback_check.head_to_offer().await?,
+        Head::Last => node.rollback_check.head_to_offer_again().await?,
     };
     let before = note.signature_count();
-    let cosigned = node.confirmation.cosigners_of(&note);
+    let cosigned = node.rollback_check.cosigners_of(&note);
     let mut asked = node.access_log.witnesses();
     asked.retain(|member, _| !cosigned.contains(member));
     // A witness that cannot check a restored log relies on the others' cosignatures, so offer it again with those.
@@ -212,7 +214,7 @@ async fn offer(node: &Arc<Node>, head: Head) -> Result<SignedCheckpoint, AppErro
         }
     }
     if note.signature_count() > before {
-        node.confirmation.keep_cosigned(note.clone()).await?;
+        node.rollback_check.keep_cosigned(note.clone()).await?;
     }
     Ok(note)
 }
@@ -242,7 +244,7 @@ async fn offer_round(
             }
             Err(Uncosigned::Failed(problem)) => problem,
         };
-        if node.confirmation.note_witness_problem(member, problem.clone()) {
+        if node.rollback_check.note_witness_problem(member, problem.clone()) {
             tracing::warn!(%member, %problem, "did not cosign the access log");
         }
     }
@@ -271,7 +273,7 @@ async fn offer_to(
 ) -> Result<SignedCheckpoint, Uncosigned> {
     let mut named = None;
     for _ in 0..TRIES {
-        let offer = node.confirmation.offer_to(member, &note, named.take()).await.map_err(not_processed)?;
+        let offer = node.rollback_check.offer_to(member, &note, named.take()).await.map_err(not_processed)?;
         let request = v1::AddCheckpointRequest {
             federation: node.members.genesis().federation().0.to_vec(),
             note: offer.note.to_bytes(),
@@ -283,7 +285,7 @@ async fn offer_to(
         let answer = async { client(channel)?.add_checkpoint(timed(request)).await };
         let answer = answer.await.map_err(|status| problem(&status))?.into_inner();
         if !answer.cosigned.is_empty() {
-            let taken = node.confirmation.take_cosignature(member, voter, &mut note, &answer.cosigned);
+            let taken = node.rollback_check.take_cosignature(member, voter, &mut note, &answer.cosigned);
             return taken
                 .map(|()| note)
                 .map_err(|e| WitnessProblem::InvalidCosignature { cause: e.to_string() }.into());
@@ -294,8 +296,8 @@ async fn offer_to(
             return Err(Uncosigned::Refused(WitnessProblem::OtherHistory));
         }
         named = SignedCheckpoint::from_bytes(&answer.known).ok().map(|known| known.checkpoint);
-        node.confirmation.note_witness_heads(member, vec![answer.known]).await.map_err(not_processed)?;
-        if node.confirmation.serving_state() != ServingState::Serving {
+        node.rollback_check.note_witness_heads(member, vec![answer.known]).await.map_err(not_processed)?;
+        if node.rollback_check.serving_state() != ServingState::Serving {
             // Fetch its earlier heads, which show how much of the log is not lost.
             ask(node, vec![member]).await;
             return Err(WitnessProblem::SawMissingLeaves.into());

@@ -46,7 +46,6 @@ use crate::access_log::AccessLog;
 use crate::action::RevocationTest;
 use crate::agreed_list::AgreedList;
 use crate::ballots::Ballots;
-use crate::confirmation::Confirmation;
 use crate::cursor::Tokens;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
@@ -59,6 +58,7 @@ use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
+use crate::rollback_check::RollbackCheck;
 use crate::service::app_service;
 
 /// How many rows are read in one step for a page.
@@ -86,7 +86,7 @@ pub struct ApprovalServices {
     pub(crate) members: Members,
     pub(crate) monitor: NodeMonitor,
     pub(crate) access_log: AccessLog,
-    pub(crate) confirmation: Confirmation,
+    pub(crate) rollback_check: RollbackCheck,
     pub(crate) policies: Policies,
     pub(crate) pins: PinnedKeys,
     pub(crate) agreed_list: AgreedList,

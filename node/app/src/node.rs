@@ -23,7 +23,6 @@ use crate::agreed_list::AgreedList;
 use crate::approvals::{ApprovalServices, Approvals};
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
-use crate::confirmation::Confirmation;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
@@ -40,6 +39,7 @@ use crate::records::Records;
 use crate::records::feed::{Encode, RecordFeed};
 use crate::reminders::Reminders;
 use crate::repeated::{self, CallStart};
+use crate::rollback_check::RollbackCheck;
 use crate::stand_ins::StandIns;
 use crate::tasks::{self, Tasks};
 use crate::watchers::Readers;
@@ -90,7 +90,7 @@ pub struct Node {
     /// The record of every access to this node.
     pub access_log: AccessLog,
     /// Whether this node may serve, according to the witnesses of its access log.
-    pub confirmation: Confirmation,
+    pub rollback_check: RollbackCheck,
     /// Cosigns other members' access logs.
     pub witness: Witness,
     /// Policies for partners, and clearances of this member's people.
@@ -148,7 +148,7 @@ impl Node {
             archive_age: parts.archive_age,
         };
         let access_log = AccessLog::new(&store, members.clone(), readers.clone(), log_settings);
-        let confirmation = Confirmation::new(members.clone(), consensus.clone(), access_log.clone());
+        let rollback_check = RollbackCheck::new(members.clone(), consensus.clone(), access_log.clone());
         let cosigner = KnownSync::new(parts.cosigner);
         let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers.clone());
         let monitor = NodeMonitor::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
@@ -208,7 +208,7 @@ impl Node {
                 members: members.clone(),
                 monitor: monitor.clone(),
                 access_log: access_log.clone(),
-                confirmation: confirmation.clone(),
+                rollback_check: rollback_check.clone(),
                 policies: policies.clone(),
                 pins: pins.clone(),
                 agreed_list: agreed_list.clone(),
@@ -253,7 +253,7 @@ impl Node {
             witness: Witness::new(members.clone(), consensus, store.clone()),
             members,
             access_log,
-            confirmation,
+            rollback_check,
             policies,
             pins,
             agreed_list,

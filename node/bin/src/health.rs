@@ -49,12 +49,12 @@ pub(crate) struct Health {
 
 impl Health {
     pub(crate) fn of(node: &Node) -> Self {
-        let is_serving = node.confirmation.serving_state() == ServingState::Serving;
+        let is_serving = node.rollback_check.serving_state() == ServingState::Serving;
         let is_led = node.agreed_list.list_view().leader.is_some() && node.members.list_stopped().is_none();
         let (clock, partners_clocks) = node.monitor.clocks_agree();
         Self {
             log: node.access_log.can_record() && is_serving,
-            confirmed: is_serving && node.confirmation.unconfirmed().is_none(),
+            confirmed: is_serving && node.rollback_check.unconfirmed().is_none(),
             list: node.agreed_list.consensus().observes() || is_led,
             agreed: node.monitor.quorum().is_none_or(|quorum| !quorum.is_stalled()),
             clock,

@@ -69,7 +69,7 @@ impl LocalStatus {
     /// From memory alone: neither a disk nor another node is asked.
     fn of_node(node: &Node, certificate_ends: Timestamp) -> Self {
         let status = node.agreed_list.consensus().status();
-        let standing = match node.confirmation.serving_state() {
+        let standing = match node.rollback_check.serving_state() {
             ServingState::Waiting { .. } => Standing::Waiting,
             ServingState::Serving => Standing::Serving,
             ServingState::Behind { .. } => Standing::Behind,

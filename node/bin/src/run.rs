@@ -362,7 +362,7 @@ async fn requeue_expired(node: Arc<Node>, shutdown: CancellationToken) {
 
 /// Returns once a member is known to have seen more of the access log than there is, or than `consensus.db` remembers.
 async fn fell_behind(node: &Node) {
-    let mut state = node.confirmation.watch_serving_state();
+    let mut state = node.rollback_check.watch_serving_state();
     // The sender belongs to the node, so it is not dropped meanwhile.
     let _ = state
         .wait_for(|state| matches!(state, ServingState::Behind { .. } | ServingState::ConsensusRolledBack { .. }))

@@ -64,7 +64,7 @@ pub(crate) async fn follow_damage(node: Arc<Node>, store: NationalStore, shutdow
 
 /// Logs why the node serves nothing whenever that changes, until shutdown.
 pub(crate) async fn follow_serving_state(node: Arc<Node>, shutdown: CancellationToken) {
-    let mut state = node.confirmation.watch_serving_state();
+    let mut state = node.rollback_check.watch_serving_state();
     loop {
         log_serving_state(&state.borrow_and_update());
         tokio::select! {

@@ -187,7 +187,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         let is_approved = request.approve;
         // A node that does not serve only decides approvals that restore its access log.
-        let state = self.node.confirmation.serving_state();
+        let state = self.node.rollback_check.serving_state();
         if state != ServingState::Serving {
             let waiting = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
             if waiting.approval.kind != ApprovalKind::Restore {

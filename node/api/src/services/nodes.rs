@@ -77,7 +77,7 @@ impl v1::node_service_server::NodeService for Nodes {
         }
         let seconds = |at: Option<Timestamp>| at.map_or(-1, |at| (now - at.as_seconds()).max(0));
         let witnesses = self.node.access_log.witnesses().into_keys().map(|member| {
-            let health = self.node.confirmation.witness_health(member);
+            let health = self.node.rollback_check.witness_health(member);
             v1::WitnessStatus {
                 member: member.to_string(),
                 size: health.size.map_or(-1, |size| i64::try_from(size).unwrap_or(i64::MAX)),
@@ -94,13 +94,13 @@ impl v1::node_service_server::NodeService for Nodes {
             size: log.note.checkpoint.size,
             cosigned_seconds: seconds(Some(log.at)),
         });
-        let state = self.node.confirmation.serving_state();
+        let state = self.node.rollback_check.serving_state();
         let small = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-        let unconfirmed = self.node.confirmation.unconfirmed();
+        let unconfirmed = self.node.rollback_check.unconfirmed();
         let (heard, asked) = match state {
             ServingState::Waiting { heard, needed } => (small(heard), small(needed)),
             ServingState::Serving if unconfirmed.is_some() => {
-                let (heard, needed) = self.node.confirmation.answers();
+                let (heard, needed) = self.node.rollback_check.answers();
                 (small(heard), small(needed))
             }
             _ => (0, 0),
@@ -174,7 +174,7 @@ impl v1::node_service_server::NodeService for Nodes {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("access-log"));
         let asked = call
-            .ask_once(self.node.confirmation.request_loss_declaration(&caller.peer.id, request.into_inner().reason))
+            .ask_once(self.node.rollback_check.request_loss_declaration(&caller.peer.id, request.into_inner().reason))
             .await;
         let asked = asked.map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -208,7 +208,7 @@ impl v1::node_service_server::NodeService for Nodes {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let reason = request.into_inner().reason;
         let start = move |node: Arc<Node>, author| async move {
-            node.confirmation.start_unconfirmed(&author, &reason).await.map_err(status::of)?;
+            node.rollback_check.start_unconfirmed(&author, &reason).await.map_err(status::of)?;
             Ok(v1::StartUnconfirmedResponse {})
         };
         Ok(Response::new(call.answer_once(start).await?))

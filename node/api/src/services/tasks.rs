@@ -45,7 +45,7 @@ impl v1::task_service_server::TaskService for Tasks {
         if about.len() > IDS_MAX {
             return Err(status::field("about", FieldProblem::TooMany { max: IDS_MAX }));
         }
-        let is_held = self.node.confirmation.serving_state() != ServingState::Serving;
+        let is_held = self.node.rollback_check.serving_state() != ServingState::Serving;
         let case = if case.is_empty() { None } else { Some(convert::parse("case", &case)?) };
         let about = about.into_iter().collect();
         let filter = TaskFilter { kind, about, case, ticked, waits: wait, is_stale_ok, is_held };

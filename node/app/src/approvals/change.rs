@@ -112,7 +112,7 @@ impl Approvals {
             let records = self.store.markings().count_records(&hidden).await.map_err(InternalError::Store)?;
             returning.push((Change::RECORDS, json!(records)));
         }
-        returning.extend(self.confirmation.newest_restored_leaf().await?.map(|at| (Change::NEWEST_LEAF, json!(at))));
+        returning.extend(self.rollback_check.newest_restored_leaf().await?.map(|at| (Change::NEWEST_LEAF, json!(at))));
         Ok(Value::from_iter(returning))
     }
 

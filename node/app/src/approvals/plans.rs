@@ -11,11 +11,11 @@ use crate::approvals::ineffective::IneffectiveReason;
 use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, is_a_set};
 use crate::boxed::boxed;
-use crate::confirmation::restore::LossPlan;
 use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
 use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::records::plans::RecordPlan;
+use crate::rollback_check::restore::LossPlan;
 
 impl Approvals {
     /// Why approving an action would fail now, as far as the reader may know. The items of a set have their own.
@@ -97,7 +97,7 @@ impl Approvals {
             Action::Policy(action) => self.policies.plan(occasion, action).await,
             Action::Pins(action) => self.pins.plan(action),
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                Ok(self.confirmation.plan_loss(occasion, lost, reason).await.map(drop)?)
+                Ok(self.rollback_check.plan_loss(occasion, lost, reason).await.map(drop)?)
             }
             Action::Set(_) => Ok(()),
         }
@@ -175,14 +175,14 @@ impl Approvals {
                 self.pins.commit(action, author, approver).await.map_err(AppError::unsettled_unless_refused)
             }
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                let declared = match self.confirmation.plan_loss(occasion, lost, reason).await? {
+                let declared = match self.rollback_check.plan_loss(occasion, lost, reason).await? {
                     LossPlan::Declare { lost } => {
                         self.pins.note_restored().await?;
                         self.policies.unconfirm_all();
-                        self.confirmation.declare_loss(&self.store, author, approver, lost, reason.clone()).await
+                        self.rollback_check.declare_loss(&self.store, author, approver, lost, reason.clone()).await
                     }
                     LossPlan::Declared { leaf, incarnation } => {
-                        self.confirmation.outcome_of_loss(leaf, incarnation, 0).await
+                        self.rollback_check.outcome_of_loss(leaf, incarnation, 0).await
                     }
                 };
                 let declared = declared.map_err(AppError::unsettled_unless_refused)?;

@@ -282,10 +282,10 @@ async fn an_erasure_after_a_restore_names_the_partners_that_have_not_reported() 
     assert!(!remains().await.contains(&germany));
 
     for witness in ["DE", "CA"] {
-        node.confirmation.note_witness_heads(member(witness), Vec::new()).await.unwrap();
+        node.rollback_check.note_witness_heads(member(witness), Vec::new()).await.unwrap();
     }
     let admin = person("admin", "ops-1");
-    node.approve(node.confirmation.request_loss_declaration(&admin, "The disk failed.".into()).await.unwrap()).await;
+    node.approve(node.rollback_check.request_loss_declaration(&admin, "The disk failed.".into()).await.unwrap()).await;
     assert!(remains().await.contains(&germany));
 }
 

@@ -7,8 +7,8 @@ use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
 use comity_store::witness::WitnessedLog;
 use ed25519_dalek::VerifyingKey;
 
-use crate::confirmation::offering::has_cosigned;
 use crate::error::AppError;
+use crate::rollback_check::offering::has_cosigned;
 
 pub(super) fn parse(note: &[u8]) -> Result<SignedCheckpoint, AppError> {
     SignedCheckpoint::from_bytes(note).map_err(|e| Violations::one("note", FieldProblem::invalid(e.to_string())).into())

@@ -100,7 +100,7 @@ impl Scrape {
             health.confirmed,
         );
         let witnesses = node.access_log.witnesses().into_keys();
-        let working = witnesses.filter(|member| node.confirmation.witness_health(*member).problem.is_none()).count();
+        let working = witnesses.filter(|member| node.rollback_check.witness_health(*member).problem.is_none()).count();
         self.gauge("access_log_witnesses_working", "Witnesses whose last request did not fail", working as f64);
         self.gauge(
             "access_log_witnesses_needed",

@@ -184,9 +184,9 @@ impl Running {
         node.exchange.load_document_versions().await.unwrap();
         node.exchange.apply_equivalences().await.unwrap();
         for witness in node.members.partners() {
-            node.confirmation.note_witness_heads(witness.member, Vec::new()).await.unwrap();
+            node.rollback_check.note_witness_heads(witness.member, Vec::new()).await.unwrap();
         }
-        node.confirmation.decide_serving_state().await.unwrap();
+        node.rollback_check.decide_serving_state().await.unwrap();
         Self { node: Arc::new(node), store, folder }
     }
 }

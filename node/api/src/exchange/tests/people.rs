@@ -208,7 +208,7 @@ pub(super) async fn adopt_motion(node: &Node, motion: Value) {
 
 pub(super) async fn declare_loss(node: &Node) {
     let admin = person("FR", "admin", "ops-1");
-    decide(node, node.confirmation.request_loss_declaration(&admin, "The disk failed.".into()).await).await;
+    decide(node, node.rollback_check.request_loss_declaration(&admin, "The disk failed.".into()).await).await;
     node.policies.confirm_all().await.unwrap();
 }
 

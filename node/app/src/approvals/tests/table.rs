@@ -17,8 +17,8 @@ use super::events::{APPROVER_KEY, Event};
 use super::rows::{self, Row, Scene};
 use crate::approvals::batch_items::ItemQuery;
 use crate::approvals::view::{BatchDecision, Decided};
-use crate::confirmation::serving_state::ServingState;
 use crate::recalls::take_back_tests::{Partner, request_policy};
+use crate::rollback_check::serving_state::ServingState;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, person, policy_officer};
 
@@ -172,17 +172,18 @@ async fn a_loss_is_declared_once_although_a_crash_came_between() {
     std::fs::write(folder.path().join(comity_store::RESTORED_FILE), "").unwrap();
     let node = TestNode::in_folder(folder, 1).await;
     for witness in ["DE", "CA"] {
-        node.confirmation.note_witness_heads(member(witness), Vec::new()).await.unwrap();
+        node.rollback_check.note_witness_heads(member(witness), Vec::new()).await.unwrap();
     }
-    let asked = node.confirmation.request_loss_declaration(&person("admin", "ops-1"), "The disk failed.".into()).await;
+    let asked =
+        node.rollback_check.request_loss_declaration(&person("admin", "ops-1"), "The disk failed.".into()).await;
     let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
     crash(&node, &id).await;
 
     let page = Page::of(&node, &id).await;
     assert!(!page.is_futile, "{page:?}");
     assert!(approve(&node, &id, &page.etag).await);
-    assert_eq!(node.confirmation.declared_losses().await.unwrap().len(), 1);
-    assert_eq!(node.confirmation.serving_state(), ServingState::Serving);
+    assert_eq!(node.rollback_check.declared_losses().await.unwrap().len(), 1);
+    assert_eq!(node.rollback_check.serving_state(), ServingState::Serving);
 }
 
 /// One test for each event. The match makes sure that none is left out.

@@ -14,10 +14,10 @@ use comity_store::{LostWrites, NationalStore};
 
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
-use crate::confirmation::serving_state::ServingState;
-use crate::confirmation::{Confirmation, check_reason, consensus_restored};
 use crate::error::{AppError, InternalError};
 use crate::plan::PlanContext;
+use crate::rollback_check::serving_state::ServingState;
+use crate::rollback_check::{RollbackCheck, check_reason, consensus_restored};
 
 /// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
@@ -60,7 +60,7 @@ impl KnownLoss {
     }
 }
 
-impl Confirmation {
+impl RollbackCheck {
     pub(crate) async fn declared_losses(&self) -> Result<Vec<DeclaredLoss>, AppError> {
         Ok(self.declarations().await?.into_iter().map(|declaration| declaration.loss).collect())
     }

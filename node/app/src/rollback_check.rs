@@ -26,9 +26,9 @@ use tokio::sync::{Semaphore, watch};
 
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;
-use crate::confirmation::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
 use crate::error::AppError;
 use crate::members::Members;
+use crate::rollback_check::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
 use crate::service::app_service;
 
 /// Rounds of cosigning that run or wait at one time.
@@ -39,10 +39,10 @@ pub const LOG_CONFIRMED: &str = "access log confirmed";
 
 app_service! {
     /// Decides whether this node may serve, from the heads of its access log that other members saw.
-    Confirmation
+    RollbackCheck
 }
 
-/// The state that clones of [`Confirmation`] share.
+/// The state that clones of [`RollbackCheck`] share.
 pub struct Fields {
     members: Members,
     consensus: Consensus,
@@ -62,9 +62,9 @@ pub struct Fields {
     offers: Semaphore,
 }
 
-impl Confirmation {
+impl RollbackCheck {
     pub(crate) fn new(members: Members, consensus: Consensus, access_log: AccessLog) -> Self {
-        let confirmation = Self(KnownSync::new(Fields {
+        let rollback_check = Self(KnownSync::new(Fields {
             size_at_start: access_log.stored.head().size,
             members,
             consensus,
@@ -77,8 +77,8 @@ impl Confirmation {
             offers: Semaphore::new(OFFERS_MAX),
         }));
         // People can ask for the status before the first decision.
-        confirmation.state.send_replace(ServingState::Waiting { heard: 0, needed: confirmation.answers_needed() });
-        confirmation
+        rollback_check.state.send_replace(ServingState::Waiting { heard: 0, needed: rollback_check.answers_needed() });
+        rollback_check
     }
 
     /// Whether this node serves, or why it does not.

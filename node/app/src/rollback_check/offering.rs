@@ -13,9 +13,9 @@ use comity_core::genesis::Genesis;
 use comity_core::roster::Voter;
 
 use crate::boxed::boxed;
-use crate::confirmation::serving_state::WitnessHealth;
-use crate::confirmation::{Confirmation, replace_heads};
 use crate::error::{AppError, InternalError};
+use crate::rollback_check::serving_state::WitnessHealth;
+use crate::rollback_check::{RollbackCheck, replace_heads};
 
 /// A head as it is offered to one member.
 #[derive(Debug, Clone)]
@@ -36,7 +36,7 @@ pub struct OfferingGuard<'a> {
     _permit: tokio::sync::SemaphorePermit<'a>,
 }
 
-impl Confirmation {
+impl RollbackCheck {
     /// Waits until no other round of cosigning runs. Returns `None` if another round is already waiting, which makes
     /// this one unnecessary.
     #[boxed]
