@@ -35,7 +35,7 @@ use crate::access_log::AccessLog;
 use crate::boxed::boxed;
 use crate::cursor::Cursors;
 use crate::error::{AppError, InternalError};
-use crate::exchange::partner_state::{PartnerState, PeerHealth, Refusals, Ticks};
+use crate::exchange::partner_state::{PartnerState, PeerHealth, Refusals, TimingPadding};
 use crate::members::Members;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
@@ -58,7 +58,7 @@ pub struct Fields {
     access_log: AccessLog,
     policies: Policies,
     recalls: Recalls,
-    ticks: Ticks,
+    ticks: TimingPadding,
     receipt_timeout: Duration,
     started: Timestamp,
     /// At most one item per partner in the roster.
@@ -92,7 +92,7 @@ impl Exchange {
             access_log,
             policies,
             recalls,
-            ticks: Ticks::new(settings.answer_tick),
+            ticks: TimingPadding::new(settings.answer_tick),
             receipt_timeout: settings.receipt_timeout,
             started: comity_system::now(),
             partner_states: Mutex::default(),

@@ -132,12 +132,12 @@ impl Refusals {
 /// Delays answers that are not urgent to the next multiple of a tick, to hide how long they took to compute (Askarov,
 /// Zhang, Myers: Predictive black-box mitigation of timing channels, CCS 2010, with one fixed prediction).
 #[derive(Debug)]
-pub(super) struct Ticks {
+pub(super) struct TimingPadding {
     start: Instant,
     every: Duration,
 }
 
-impl Ticks {
+impl TimingPadding {
     pub(super) fn new(every: Duration) -> Self {
         Self { start: Instant::now(), every }
     }
@@ -174,7 +174,7 @@ mod tests {
     async fn short_work_does_not_change_when_an_answer_leaves() {
         let ms = Duration::from_millis;
         let answered = async |arrival, work| {
-            let ticks = Ticks::new(ms(50));
+            let ticks = TimingPadding::new(ms(50));
             tokio::time::advance(ms(arrival)).await;
             let began = Instant::now();
             tokio::time::advance(ms(work)).await;
