@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 
 use clap::Args;
 use comity_client::Coded;
-use comity_client::answer::Holdings;
+use comity_client::answer::PersonalDataHits;
 use comity_core::counted;
 use comity_core::holdings::Searched;
 use comity_offline::failure::Failure;
@@ -28,11 +28,11 @@ pub(crate) struct SearchOptions {
 
 pub(super) async fn run(options: SearchOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let found = Holdings::find(&node, &options.name.join(" "), options.limit.get()).await.explained()?;
+    let found = PersonalDataHits::find(&node, &options.name.join(" "), options.limit.get()).await.explained()?;
     session.output.show(&found, |style| page(style, &found))
 }
 
-fn page(style: &Style, found: &Holdings) -> String {
+fn page(style: &Style, found: &PersonalDataHits) -> String {
     let mut page = Page::new(style);
     for it in &found.holdings {
         let ended = it.ended.map(|ended| format!(", {ended}")).unwrap_or_default();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_app::{ErasuresPreview, ExportedVersion, Holding};
+use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
 use comity_core::access::Touched;
 use comity_core::action::Erasures;
 use comity_core::approval::ApprovalId;
@@ -42,7 +42,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         };
         let held = held.map_err(status::of)?;
         let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
-        let (page, next_page_token) = paging::page(held.found, wanted, Holding::key)?;
+        let (page, next_page_token) = paging::page(held.found, wanted, PersonalDataHit::key)?;
         scope.touch_all(page.iter().map(|it| Touched::resource(&it.id).by("title")));
         let mut not_searched = inventory::not_searched();
         if self.node.records.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
@@ -179,7 +179,7 @@ fn exported_version(exported: ExportedVersion) -> v1::ExportedVersion {
     }
 }
 
-fn holding(found: Holding) -> v1::Holding {
+fn holding(found: PersonalDataHit) -> v1::Holding {
     let kind = found.kind.map(|kind| kind.to_string());
     v1::Holding {
         place: found.place.to_string(),

@@ -12,7 +12,7 @@ use comity_store::approvals::Approval;
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::reading::{Candidate, Candidates, Holding};
+use crate::personal_data::reading::{Candidate, Candidates, PersonalDataHit};
 use crate::recalls::erasure::{ErasurePreview, REFERENCES_MAX};
 use crate::recalls::many_erasures::ErasuresPreview;
 
@@ -109,8 +109,10 @@ impl Approvals {
         };
         let markings = basis.marking().into_iter().chain(of_dossiers).chain(of_reasons);
         let marking = markings.reduce(|all, next| all.combine(&next));
-        let mut candidate =
-            Candidate::new(Holding { marking, ..Holding::new(Place::Approval, approval.id.clone(), "") });
+        let mut candidate = Candidate::new(PersonalDataHit {
+            marking,
+            ..PersonalDataHit::new(Place::Approval, approval.id.clone(), "")
+        });
         if let Some(reasons) = reasons {
             candidate.add("review_reasons", reasons.text, None);
         }

@@ -12,9 +12,9 @@ use comity_names::{Fit, Found, KeptPairs, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::reading::Holding;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::kept::Joined;
+use crate::personal_data::reading::PersonalDataHit;
 
 /// The most candidates of one answer.
 const CANDIDATES_MAX: usize = 1_000;
@@ -159,18 +159,18 @@ impl OfficialLists {
     }
 
     /// The records of the imported lists that have a name.
-    pub(crate) async fn holdings(&self, sought: NameSearch) -> Result<(Vec<Holding>, Searched), AppError> {
+    pub(crate) async fn holdings(&self, sought: NameSearch) -> Result<(Vec<PersonalDataHit>, Searched), AppError> {
         let subjects = self.joined().await?;
         let look = tokio::task::spawn_blocking(move || {
             let (mut all, mut count) = (Vec::new(), 0);
             for list in &subjects.imported {
                 let Found { fitting, shorter, .. } = list.index.search(&sought);
                 let found = fitting.union(&shorter).filter_map(|at| Some((at, list.profiles.get(*at)?)));
-                all.extend(found.map(|(at, profile)| Holding {
+                all.extend(found.map(|(at, profile)| PersonalDataHit {
                     ended: (!profile.is_on_its_list()).then_some(Ended::Delisted),
                     fields: ["names".to_owned()].into(),
                     fit: if fitting.contains(at) { Fit::Whole } else { Fit::Partial },
-                    ..Holding::new(Place::OfficialList, profile.record().to_string(), profile.name())
+                    ..PersonalDataHit::new(Place::OfficialList, profile.record().to_string(), profile.name())
                 }));
                 count += list.profiles.len() as u64;
             }

@@ -18,7 +18,7 @@ use comity_store::records::StoredRecord;
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::reading::Candidates;
+use crate::personal_data::reading::Candidates;
 use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};

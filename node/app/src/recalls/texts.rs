@@ -7,7 +7,7 @@ use comity_core::holdings::{Place, Searched};
 use comity_core::{RecordKind, SpiffeId};
 
 use crate::error::AppError;
-use crate::holdings::reading::{AT_ONCE, Candidate, Candidates, Holding};
+use crate::personal_data::reading::{AT_ONCE, Candidate, Candidates, PersonalDataHit};
 use crate::recalls::Recalls;
 use crate::records::Position;
 
@@ -21,7 +21,7 @@ impl Recalls {
     ) -> Result<Searched, AppError> {
         let mut notes = BTreeMap::new();
         let mut add = |id: String, field, text| {
-            let empty = Candidate::new(Holding::new(Place::OwnRecord, id.clone(), ""));
+            let empty = Candidate::new(PersonalDataHit::new(Place::OwnRecord, id.clone(), ""));
             notes.entry(id).or_insert(empty).add(field, text, None);
         };
         for (request, petitioner) in petitioners {
@@ -52,7 +52,10 @@ impl Recalls {
             }
             let id = retained.record.to_string();
             let marking = retained.closed.into_iter().map(|it| it.marking).reduce(|all, next| all.combine(&next));
-            let holding = Holding { marking: marking.clone(), ..Holding::new(Place::PartnerCopy, id.clone(), "") };
+            let holding = PersonalDataHit {
+                marking: marking.clone(),
+                ..PersonalDataHit::new(Place::PartnerCopy, id.clone(), "")
+            };
             let mut candidate = Candidate::new(holding);
             candidate.target =
                 (retained.record.kind() == RecordKind::Proposal).then_some(LinkTarget::Record(retained.record));

@@ -9,7 +9,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
-use crate::holdings::reading::{Candidate, Candidates, EARLIER_VERSION, Holding};
+use crate::personal_data::reading::{Candidate, Candidates, EARLIER_VERSION, PersonalDataHit};
 use crate::records::view::{RecordFilter, RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
@@ -59,7 +59,7 @@ impl Records {
         person: &SpiffeId,
         kind: RecordKind,
         mut position: Position,
-    ) -> Result<Vec<(Holding, Option<Subject>)>, AppError> {
+    ) -> Result<Vec<(PersonalDataHit, Option<Subject>)>, AppError> {
         let mut all = Vec::new();
         loop {
             let rows = self.rows_from(person, &RecordFilter::of_kind(kind), position).await?;
@@ -107,14 +107,14 @@ impl Records {
     }
 }
 
-fn holding(view: &RecordView) -> Holding {
+fn holding(view: &RecordView) -> PersonalDataHit {
     let (place, ended) = match view.standing() {
         RecordStanding::Received => (Place::PartnerCopy, None),
         RecordStanding::Withdrawn => (Place::OwnRecord, Some(Ended::Withdrawn)),
         RecordStanding::Recalled => (Place::OwnRecord, Some(Ended::Recalled)),
         RecordStanding::Draft | RecordStanding::Shared | RecordStanding::Tabled => (Place::OwnRecord, None),
     };
-    let bare = Holding::new(place, view.id().to_string(), "");
+    let bare = PersonalDataHit::new(place, view.id().to_string(), "");
     let title = view.title_code().unwrap_or(bare.title);
-    Holding { title, kind: Some(view.kind()), marking: Some(view.marking().clone()), ended, ..bare }
+    PersonalDataHit { title, kind: Some(view.kind()), marking: Some(view.marking().clone()), ended, ..bare }
 }

@@ -4,7 +4,7 @@ mod chosen;
 
 use askama::Template;
 use comity_client::Coded;
-use comity_client::answer::{Holding, Holdings};
+use comity_client::answer::{PersonalDataHit, PersonalDataHits};
 use comity_core::document::Title;
 use comity_core::holdings::{Ended, NotSearched, Place, Searched};
 use comity_core::rpc::Rpc;
@@ -190,7 +190,7 @@ fn form(visit: &Visit) -> PersonalDataPage {
 
 async fn send(visit: &Visit) -> Result<Done, Problem> {
     let (words, mut page) = (Words::of(visit.language), form(visit));
-    let found = Holdings::find(visit.node(), visit.typed("name"), ROWS_MAX).await?;
+    let found = PersonalDataHits::find(visit.node(), visit.typed("name"), ROWS_MAX).await?;
     let mut columns = vec![words.what, words.place, words.fields, words.marking];
     columns.extend((visit.person.role == Role::Operator).then_some(words.action));
     for (caption, is_partial) in [(words.whole, false), (words.partial, true)] {
@@ -215,7 +215,7 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done::show(page.content(records.and(&ballots))?.status(status.into()).cautions(cautions)))
 }
 
-fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
+fn row(visit: &Visit, found: &PersonalDataHit) -> Vec<Cell> {
     let (language, words, id) = (visit.language, Words::of(visit.language), &found.id);
     let (place, to) = match found.place {
         Place::OwnRecord => (words.own, address_of_record(found)),
@@ -252,11 +252,11 @@ fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
     row
 }
 
-fn can_be_ticked(visit: &Visit, found: &Holding) -> bool {
+fn can_be_ticked(visit: &Visit, found: &PersonalDataHit) -> bool {
     visit.person.role == Role::Operator && found.place == Place::OwnRecord
 }
 
-fn address_of_record(found: &Holding) -> Option<String> {
+fn address_of_record(found: &PersonalDataHit) -> Option<String> {
     match (found.kind, &found.title.code) {
         // A closed copy has no page.
         (None, _) => None,

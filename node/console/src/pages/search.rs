@@ -4,7 +4,7 @@
 //! the browser's history.
 
 use askama::Template;
-use comity_client::answer::{Ballot, BallotError, Entry, Holding, Holdings, Titles};
+use comity_client::answer::{Ballot, BallotError, Entry, PersonalDataHit, PersonalDataHits, Titles};
 use comity_core::document::Title;
 use comity_core::holdings::Place;
 use comity_core::reason::Reason;
@@ -93,7 +93,12 @@ struct Explanation {
     can_read_records: bool,
 }
 
-fn show(visit: &Visit, typed: &str, entries: &[Entry], work: Option<&Holdings>) -> Result<PageContent, Problem> {
+fn show(
+    visit: &Visit,
+    typed: &str,
+    entries: &[Entry],
+    work: Option<&PersonalDataHits>,
+) -> Result<PageContent, Problem> {
     let language = visit.language;
     let words = Words::of(language);
     let holdings = work.map(|work| work.holdings.as_slice()).unwrap_or_default();
@@ -118,7 +123,7 @@ fn show(visit: &Visit, typed: &str, entries: &[Entry], work: Option<&Holdings>) 
     PageContent::new(words.title, HighestMarking::of(banners).and(&of_ballots), &page)
 }
 
-fn row(language: Language, found: &Holding) -> Vec<Cell> {
+fn row(language: Language, found: &PersonalDataHit) -> Vec<Cell> {
     let words = Words::of(language);
     let title = language.title(&found.title);
     let Ok(id) = found.id.parse::<RecordId>() else {
@@ -162,7 +167,7 @@ async fn search(visit: &Visit, typed: &str, id: &str) -> Result<Done, Problem> {
     }
     let mut work = None;
     if can_read_records(visit) && NameSearch::new(typed).is_some() {
-        work = Some(Holdings::find_work(visit.node(), typed, WORK_MAX).await?).filter(|work| work.total > 0);
+        work = Some(PersonalDataHits::find_work(visit.node(), typed, WORK_MAX).await?).filter(|work| work.total > 0);
     }
     Ok(match of_listed_name(typed, &entries) {
         Some(to) if work.is_none() => Done::go_on(to),

@@ -27,7 +27,7 @@ const FILED_UNDER: &str = "filed_under";
 
 /// Something that has the name.
 #[derive(Debug, Clone)]
-pub struct Holding {
+pub struct PersonalDataHit {
     /// What it is.
     pub place: Place,
     /// Its id in that place.
@@ -48,7 +48,7 @@ pub struct Holding {
 
 /// Something with the texts of it that the reader may read.
 pub(crate) struct Candidate {
-    holding: Holding,
+    holding: PersonalDataHit,
     texts: Vec<Text>,
     /// What other records link to, if it has a subject.
     pub(crate) target: Option<LinkTarget>,
@@ -65,7 +65,7 @@ struct Text {
 
 /// A candidate after the comparison. Its holding has no field if it lacks the name.
 pub(crate) struct Compared {
-    holding: Holding,
+    holding: PersonalDataHit,
     /// If the name is that of its subject.
     pub(super) subject: Option<(LinkTarget, Fit)>,
     /// Each id with the marking of a text that has it, unless that is the record's.
@@ -78,7 +78,7 @@ pub(crate) struct Candidates {
     compared: JoinHandle<Vec<Compared>>,
 }
 
-impl Holding {
+impl PersonalDataHit {
     pub(crate) fn new(place: Place, id: String, name: &str) -> Self {
         let title = Title::Text { text: name.to_owned() };
         Self { place, id, title, kind: None, marking: None, ended: None, fields: BTreeSet::new(), fit: Fit::Partial }
@@ -99,7 +99,7 @@ impl Holding {
 }
 
 impl Candidate {
-    pub(crate) fn new(holding: Holding) -> Self {
+    pub(crate) fn new(holding: PersonalDataHit) -> Self {
         Self { holding, texts: Vec::new(), target: None }
     }
 
@@ -171,7 +171,7 @@ impl Candidate {
 
 impl Compared {
     /// Its holding, if it has the name or mentions an id that has a fit.
-    pub(crate) fn into_holding(self, fit_of: impl Fn(&str) -> Option<Fit>) -> Option<Holding> {
+    pub(crate) fn into_holding(self, fit_of: impl Fn(&str) -> Option<Fit>) -> Option<PersonalDataHit> {
         let mut holding = self.holding;
         for (id, marking) in self.mentions {
             if let Some(fit) = fit_of(&id) {
@@ -209,7 +209,7 @@ impl Candidates {
     }
 
     /// Those that mention one of these ids.
-    pub(crate) async fn mentioning(self, ids: &BTreeSet<String>) -> Result<Vec<Holding>, InternalError> {
+    pub(crate) async fn mentioning(self, ids: &BTreeSet<String>) -> Result<Vec<PersonalDataHit>, InternalError> {
         let fit_of = |id: &str| ids.contains(id).then_some(Fit::Whole);
         Ok(self.finish().await?.into_iter().filter_map(|it| it.into_holding(fit_of)).collect())
     }

@@ -15,8 +15,8 @@ const PAGE_MAX: usize = 1_000;
 
 /// The result of a search for a name.
 #[derive(Debug, Clone, Serialize)]
-pub struct Holdings {
-    pub holdings: Vec<Holding>,
+pub struct PersonalDataHits {
+    pub holdings: Vec<PersonalDataHit>,
     /// The number of holdings that were found, including those beyond the limit.
     pub total: u64,
     pub searched: Vec<Coded<Searched>>,
@@ -25,7 +25,7 @@ pub struct Holdings {
 
 /// Something that has the name.
 #[derive(Debug, Clone, Serialize)]
-pub struct Holding {
+pub struct PersonalDataHit {
     pub place: Place,
     pub id: String,
     pub title: Coded<Title>,
@@ -36,14 +36,14 @@ pub struct Holding {
     pub is_partial: bool,
 }
 
-impl Holding {
+impl PersonalDataHit {
     /// Whether it is an own record that has the name only in an earlier version. No single version can be erased.
     pub fn is_only_in_history(&self) -> bool {
         self.place == Place::OwnRecord && self.fields == ["earlier_version"]
     }
 }
 
-impl Holdings {
+impl PersonalDataHits {
     /// What this search has left out beyond what every search does.
     pub fn unusually_not_searched(&self) -> impl Iterator<Item = &Coded<NotSearched>> {
         self.not_searched
@@ -67,7 +67,7 @@ impl Holdings {
             let page_size = (limit - holdings.len()).min(PAGE_MAX) as i32;
             let request = v1::SearchPersonRequest { name: name.to_owned(), page_size, page_token, names_only };
             let page = node.personal_data().search_person(request).await?.into_inner();
-            holdings.extend(page.holdings.into_iter().map(|it| Holding {
+            holdings.extend(page.holdings.into_iter().map(|it| PersonalDataHit {
                 place: it.place.parse().unwrap_or(Place::Unknown),
                 id: it.id,
                 title: Coded::read(it.title_code, it.title),

@@ -13,7 +13,7 @@ use comity_core::mentioned_ids::mentioned_ids;
 use comity_core::{SpiffeId, canonical};
 use comity_names::{Fit, NameSearch};
 
-use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, Holding};
+use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, PersonalDataHit};
 use crate::ballots::BallotView;
 use crate::ballots::wording::reasons;
 use crate::boxed::boxed;
@@ -22,9 +22,9 @@ use crate::node::Node;
 
 /// The result of a search.
 #[derive(Debug, Clone)]
-pub struct Holdings {
-    /// In the order of [`Holding::key`].
-    pub found: Vec<Holding>,
+pub struct PersonalDataHits {
+    /// In the order of [`PersonalDataHit::key`].
+    pub found: Vec<PersonalDataHit>,
     /// What was read.
     pub searched: Vec<Searched>,
 }
@@ -35,7 +35,7 @@ impl Node {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn holdings(&self, person: &SpiffeId, name: NameSearch) -> Result<Holdings, AppError> {
+    pub async fn holdings(&self, person: &SpiffeId, name: NameSearch) -> Result<PersonalDataHits, AppError> {
         let number =
             mentioned_ids(name.lower_case()).pop_first().filter(|id| id.len() == name.lower_case().chars().count());
         let number = number.and_then(|id| id.parse::<EntryId>().ok());
@@ -69,12 +69,12 @@ impl Node {
             Some(case) => candidates.mentioning(&self.records.known_ids_of_cases(person, &[case]).await?).await?,
             None => self.with_references(person, candidates.finish().await?).await?,
         });
-        found.sort_by_cached_key(Holding::key);
-        Ok(Holdings { found, searched })
+        found.sort_by_cached_key(PersonalDataHit::key);
+        Ok(PersonalDataHits { found, searched })
     }
 
     /// Says of each official record whether the erasure of a draft has dismissed its gap.
-    async fn add_erased_drafts(&self, person: &SpiffeId, records: &mut [Holding]) -> Result<(), AppError> {
+    async fn add_erased_drafts(&self, person: &SpiffeId, records: &mut [PersonalDataHit]) -> Result<(), AppError> {
         let erased = self.records.erased_drafts(person).await?;
         for holding in records {
             let gap = holding.id.parse().ok().map(|record| GapId::of_subject(&record).to_string());
@@ -87,7 +87,7 @@ impl Node {
     }
 
     /// What has the name, and what mentions an id of the case of a subject with that name.
-    async fn with_references(&self, person: &SpiffeId, all: Vec<Compared>) -> Result<Vec<Holding>, AppError> {
+    async fn with_references(&self, person: &SpiffeId, all: Vec<Compared>) -> Result<Vec<PersonalDataHit>, AppError> {
         let mut subjects = BTreeMap::<Fit, Vec<CaseId>>::new();
         for (subject, fit) in all.iter().filter_map(|it| it.subject.as_ref()) {
             let subject = match subject {
@@ -120,8 +120,8 @@ impl Node {
                 EntryStatus::Delisted { .. } => Some(Ended::Delisted),
                 EntryStatus::Merged { .. } => Some(Ended::Merged),
             };
-            let holding = Holding::new(Place::Entry, view.entry.id.to_string(), name);
-            let mut entry = Candidate::new(Holding { ended, ..holding });
+            let holding = PersonalDataHit::new(Place::Entry, view.entry.id.to_string(), name);
+            let mut entry = Candidate::new(PersonalDataHit { ended, ..holding });
             entry.target = Some(LinkTarget::Entry(view.entry.id.clone()));
             if !is_annulled {
                 entry.add_json(&view.text, None, None);
@@ -160,7 +160,7 @@ impl Node {
 /// A ballot that is in no entry's history.
 fn ballot_alone(view: &BallotView) -> Candidate {
     let motion = &view.ballot.motion;
-    let mut candidate = Candidate::new(Holding::new(Place::Ballot, view.ballot.id.to_string(), &view.subject));
+    let mut candidate = Candidate::new(PersonalDataHit::new(Place::Ballot, view.ballot.id.to_string(), &view.subject));
     candidate.target = motion.proposal().map(LinkTarget::Record);
     for entry in motion.entries() {
         candidate.add("statement", entry.to_string(), None);

@@ -8,9 +8,9 @@ use comity_names::{Fit, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::holdings::Holdings;
-use crate::holdings::reading::{AT_ONCE, Holding};
 use crate::node::Node;
+use crate::personal_data::PersonalDataHits;
+use crate::personal_data::reading::{AT_ONCE, PersonalDataHit};
 use crate::records::Position;
 
 impl Node {
@@ -19,7 +19,7 @@ impl Node {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn named_work(&self, person: &SpiffeId, name: NameSearch) -> Result<Holdings, AppError> {
+    pub async fn named_work(&self, person: &SpiffeId, name: NameSearch) -> Result<PersonalDataHits, AppError> {
         let mut all = self.open_subjects().await?;
         for kind in [RecordKind::Proposal, RecordKind::Incident, RecordKind::Evidence] {
             for position in [Position::OWN, Position::RECEIVED] {
@@ -30,11 +30,11 @@ impl Node {
             Vec::from_iter(all.into_iter().filter_map(|(holding, subject)| compare(&name, holding, subject.as_ref())))
         });
         let mut found = compared.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        found.sort_by_cached_key(Holding::key);
-        Ok(Holdings { found, searched: Vec::new() })
+        found.sort_by_cached_key(PersonalDataHit::key);
+        Ok(PersonalDataHits { found, searched: Vec::new() })
     }
 
-    async fn open_subjects(&self) -> Result<Vec<(Holding, Option<Subject>)>, AppError> {
+    async fn open_subjects(&self) -> Result<Vec<(PersonalDataHit, Option<Subject>)>, AppError> {
         let mut all = Vec::new();
         if self.agreed_list.ensure_holds_list().is_err() {
             return Ok(all);
@@ -46,14 +46,14 @@ impl Node {
             below = Some(last.ballot.leaf);
             for view in ballots.iter().filter(|view| !view.is_annulled) {
                 let subject = PublicPart::from_json(&view.text).ok().map(|text| text.subject);
-                all.push((Holding::new(Place::Ballot, view.ballot.id.to_string(), &view.subject), subject));
+                all.push((PersonalDataHit::new(Place::Ballot, view.ballot.id.to_string(), &view.subject), subject));
             }
         }
     }
 }
 
 /// Cases and ballots sort first, so that no amount of evidence keeps them off the first page.
-fn compare(search: &NameSearch, mut holding: Holding, subject: Option<&Subject>) -> Option<Holding> {
+fn compare(search: &NameSearch, mut holding: PersonalDataHit, subject: Option<&Subject>) -> Option<PersonalDataHit> {
     let is_named = |subject: &Subject| subject.names.iter().any(|name| search.is_in(&name.full, subject.kind));
     let field = if subject.is_some_and(is_named) {
         "names"

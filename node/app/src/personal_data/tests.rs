@@ -8,13 +8,13 @@ use super::*;
 use crate::approvals::link_tests::{adopt, table};
 use crate::test_node::{TestNode, operator, person, policy_officer, proposal};
 
-async fn search(node: &TestNode, who: &SpiffeId, name: &str) -> Holdings {
+async fn search(node: &TestNode, who: &SpiffeId, name: &str) -> PersonalDataHits {
     node.holdings(who, NameSearch::new(name).unwrap()).await.unwrap()
 }
 
 /// The place and the fields of each holding.
 async fn found(node: &TestNode, who: &SpiffeId, name: &str) -> Vec<String> {
-    let line = |it: Holding| format!("{} {}", it.place, Vec::from_iter(it.fields).join(" "));
+    let line = |it: PersonalDataHit| format!("{} {}", it.place, Vec::from_iter(it.fields).join(" "));
     search(node, who, name).await.found.into_iter().map(line).collect()
 }
 
