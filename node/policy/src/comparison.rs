@@ -3,7 +3,7 @@
 use comity_core::Timestamp;
 use comity_core::release::{PartyStatus, ReleaseLevel};
 
-use crate::delivery::{Cap, Delivery, Holding, Loss, Permission, Situation, deliver};
+use crate::delivery::{Cap, Delivery, Loss, PartyCopyState, Permission, Situation, deliver};
 
 /// What the policy in force and the new one allow at an instant.
 #[derive(Debug, Clone, Copy)]
@@ -83,7 +83,8 @@ pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
             most_gained = after;
             comparison.changes.push(Change { at: step.at, when, before, after });
         } else if after < before.min(held) {
-            comparison.ends_last_copy |= matches!(under_old.holds, Holding::Lost(copy) if copy.loss == Loss::Version);
+            comparison.ends_last_copy |=
+                matches!(under_old.holds, PartyCopyState::Lost(copy) if copy.loss == Loss::Version);
             comparison.changes.push(Change { at: step.at, when, before: before.min(held), after });
         }
     }
@@ -119,7 +120,7 @@ pub fn gains_by_share(shared: &Situation, permissions: &[(Timestamp, Permission)
 /// record is decided again, which the new policy would bring about. So its end counts as that policy's doing.
 fn left_alone(situation: Situation, step: &Step) -> Situation {
     match deliver(&situation, step.before, step.at) {
-        Delivery::Nothing(_) if situation.pauses.by_restore && !matches!(situation.holds, Holding::Lost(_)) => {
+        Delivery::Nothing(_) if situation.pauses.by_restore && !matches!(situation.holds, PartyCopyState::Lost(_)) => {
             situation
         }
         delivery => situation.after(delivery),

@@ -17,7 +17,7 @@ pub struct Situation {
     pub share: ShareState,
     pub pauses: Pauses,
     pub status: PartyStatus,
-    pub holds: Holding,
+    pub holds: PartyCopyState,
 }
 
 /// What two people have last decided about the record and the party.
@@ -50,7 +50,7 @@ pub struct Cap(pub Option<ReleaseLevel>);
 
 /// What a party has of a record once it has every item that was numbered for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Holding {
+pub enum PartyCopyState {
     /// The party has nothing, and gets nothing if it asks for its last item again.
     Nothing,
     /// Its last item was turned into a retraction. If it had stored that item as a copy, it still has it.
@@ -118,7 +118,7 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
         // what has changed.
         (_, PartyStatus::Suspended, _) => return Delivery::Keep(NoAccess::Suspended),
         (_, PartyStatus::Expelled, _) => return Delivery::Keep(NoAccess::Expelled),
-        (share, PartyStatus::Active, Holding::Lost(copy)) => return copy.delivery(share, permission, at),
+        (share, PartyStatus::Active, PartyCopyState::Lost(copy)) => return copy.delivery(share, permission, at),
         (ShareState::NotShared, PartyStatus::Active, _) => return Delivery::Nothing(NoAccess::NotReleasable),
         (ShareState::Shared(terms), PartyStatus::Active, _) => terms,
     };
@@ -146,15 +146,18 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
     // same terms.
     match situation.holds {
         _ if !situation.pauses.by_restore => Delivery::Send { view, terms, pause },
-        Holding::Copy(copy) if copy.is_as_shared() && view <= copy.view => Delivery::Send { view, terms, pause },
+        PartyCopyState::Copy(copy) if copy.is_as_shared() && view <= copy.view => Delivery::Send { view, terms, pause },
         // A narrower policy must take effect, but a narrower copy would have the text and the terms of the backup.
-        Holding::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
-        Holding::Copy(copy) if !copy.is_as_shared() && copy.has_ended(at) => Delivery::Nothing(NoAccess::Withheld),
-        // Only a retraction with a number of its own makes sure that the party has nothing.
-        Holding::Retracted => Delivery::Nothing(NoAccess::Withheld),
-        Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Nothing => {
-            Delivery::Keep(NoAccess::Withheld)
+        PartyCopyState::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
+        PartyCopyState::Copy(copy) if !copy.is_as_shared() && copy.has_ended(at) => {
+            Delivery::Nothing(NoAccess::Withheld)
         }
+        // Only a retraction with a number of its own makes sure that the party has nothing.
+        PartyCopyState::Retracted => Delivery::Nothing(NoAccess::Withheld),
+        PartyCopyState::Copy(_)
+        | PartyCopyState::Lost(_)
+        | PartyCopyState::Unconfirmed(_)
+        | PartyCopyState::Nothing => Delivery::Keep(NoAccess::Withheld),
     }
 }
 
@@ -162,7 +165,7 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
 /// policy never gives it more than it is left with now. `permissions` are those of now, and of each later time at which
 /// a rule ends.
 pub fn ends_pause_of_restore(situation: &Situation, permissions: &[(Timestamp, Permission)]) -> bool {
-    let is_proven = matches!(situation.holds, Holding::Copy(copy) if copy.is_as_shared());
+    let is_proven = matches!(situation.holds, PartyCopyState::Copy(copy) if copy.is_as_shared());
     let is_paused = situation.pauses.by_restore && matches!(situation.share, ShareState::Shared(_));
     let Some(&(now, permission)) = permissions.first().filter(|_| is_paused && is_proven) else { return false };
     let left = match deliver(situation, permission, now) {
@@ -186,15 +189,18 @@ impl Situation {
     #[must_use]
     pub fn shared_on(self, terms: Share) -> Self {
         let holds = match self.holds {
-            Holding::Copy(copy) if copy.is_refused => Holding::Nothing,
-            Holding::Lost(LostCopy { view, loss, .. }) => Holding::Copy(HeldCopy {
+            PartyCopyState::Copy(copy) if copy.is_refused => PartyCopyState::Nothing,
+            PartyCopyState::Lost(LostCopy { view, loss, .. }) => PartyCopyState::Copy(HeldCopy {
                 view,
                 is_present_version: loss == Loss::Share,
                 has_terms_of_share: false,
                 until: None,
                 is_refused: false,
             }),
-            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => self.holds,
+            PartyCopyState::Copy(_)
+            | PartyCopyState::Unconfirmed(_)
+            | PartyCopyState::Retracted
+            | PartyCopyState::Nothing => self.holds,
         };
         Self { share: ShareState::Shared(terms), pauses: Pauses::default(), holds, ..self }
     }
@@ -203,10 +209,13 @@ impl Situation {
     #[must_use]
     pub fn revised(self) -> Self {
         match self.holds {
-            Holding::Copy(copy) => {
-                Self { holds: Holding::Copy(HeldCopy { is_present_version: false, ..copy }), ..self }
+            PartyCopyState::Copy(copy) => {
+                Self { holds: PartyCopyState::Copy(HeldCopy { is_present_version: false, ..copy }), ..self }
             }
-            Holding::Nothing | Holding::Retracted | Holding::Unconfirmed(_) | Holding::Lost(_) => self,
+            PartyCopyState::Nothing
+            | PartyCopyState::Retracted
+            | PartyCopyState::Unconfirmed(_)
+            | PartyCopyState::Lost(_) => self,
         }
     }
 
@@ -214,7 +223,7 @@ impl Situation {
     #[must_use]
     pub fn after(self, delivery: Delivery) -> Self {
         let holds = match delivery {
-            Delivery::Send { view, terms, .. } => Holding::Copy(HeldCopy {
+            Delivery::Send { view, terms, .. } => PartyCopyState::Copy(HeldCopy {
                 view,
                 is_present_version: true,
                 has_terms_of_share: true,
@@ -222,7 +231,7 @@ impl Situation {
                 is_refused: false,
             }),
             Delivery::Keep(_) => self.holds,
-            Delivery::Nothing(_) => Holding::Nothing,
+            Delivery::Nothing(_) => PartyCopyState::Nothing,
         };
         Self { holds, ..self }
     }
@@ -230,9 +239,9 @@ impl Situation {
     /// How much the party has of any version.
     pub fn held_view(&self) -> Option<ReleaseLevel> {
         match self.holds {
-            Holding::Copy(copy) if !copy.is_refused => Some(copy.view),
-            Holding::Unconfirmed(view) | Holding::Lost(LostCopy { view, .. }) => Some(view),
-            Holding::Copy(_) | Holding::Retracted | Holding::Nothing => None,
+            PartyCopyState::Copy(copy) if !copy.is_refused => Some(copy.view),
+            PartyCopyState::Unconfirmed(view) | PartyCopyState::Lost(LostCopy { view, .. }) => Some(view),
+            PartyCopyState::Copy(_) | PartyCopyState::Retracted | PartyCopyState::Nothing => None,
         }
     }
 
@@ -245,7 +254,7 @@ impl Situation {
     /// What the store has lost of a copy that this delivery leaves with the party.
     pub fn kept_after_loss(&self, delivery: Delivery) -> Option<Loss> {
         match (self.holds, delivery) {
-            (Holding::Lost(copy), Delivery::Keep(_)) if !copy.is_taken_back => Some(copy.loss),
+            (PartyCopyState::Lost(copy), Delivery::Keep(_)) if !copy.is_taken_back => Some(copy.loss),
             _ => None,
         }
     }
@@ -255,8 +264,8 @@ impl Situation {
     pub fn cause_of(&self, delivery: Delivery) -> Option<NoAccess> {
         match (delivery, self.holds) {
             (Delivery::Keep(cause) | Delivery::Nothing(cause), _) => Some(cause),
-            (Delivery::Send { .. }, Holding::Copy(copy)) if copy.is_refused => Some(NoAccess::Refused),
-            (Delivery::Send { view, pause, .. }, Holding::Copy(copy))
+            (Delivery::Send { .. }, PartyCopyState::Copy(copy)) if copy.is_refused => Some(NoAccess::Refused),
+            (Delivery::Send { view, pause, .. }, PartyCopyState::Copy(copy))
                 if copy.is_present_version && copy.view >= view =>
             {
                 pause
@@ -282,8 +291,11 @@ impl Situation {
     /// The terms on which the policy is asked. For a lost version or share, it is asked as if the record were still shared.
     pub fn terms_to_permit(&self) -> Option<Share> {
         match self.holds {
-            Holding::Lost(copy) => Some(copy.terms),
-            Holding::Copy(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => self.terms(),
+            PartyCopyState::Lost(copy) => Some(copy.terms),
+            PartyCopyState::Copy(_)
+            | PartyCopyState::Unconfirmed(_)
+            | PartyCopyState::Retracted
+            | PartyCopyState::Nothing => self.terms(),
         }
     }
 
@@ -293,12 +305,14 @@ impl Situation {
     /// version, and no other terms, which may allow its use in court.
     fn limit(&self) -> Option<(Option<ReleaseLevel>, NoAccess)> {
         let has = match self.holds {
-            Holding::Copy(copy) if copy.is_as_shared() => Some(copy.view),
+            PartyCopyState::Copy(copy) if copy.is_as_shared() => Some(copy.view),
             // Its other terms may be from a lost grant after the annulment, and the restore's pause sends none.
-            Holding::Copy(copy) if self.pauses.by_restore && copy.is_present_version => Some(copy.view),
-            Holding::Copy(_) | Holding::Lost(_) | Holding::Unconfirmed(_) | Holding::Retracted | Holding::Nothing => {
-                None
-            }
+            PartyCopyState::Copy(copy) if self.pauses.by_restore && copy.is_present_version => Some(copy.view),
+            PartyCopyState::Copy(_)
+            | PartyCopyState::Lost(_)
+            | PartyCopyState::Unconfirmed(_)
+            | PartyCopyState::Retracted
+            | PartyCopyState::Nothing => None,
         };
         let by_condition = self.pauses.by_condition.map(|Cap(most)| (most, NoAccess::UnseenCondition));
         let frozen = self.pauses.freezing().map(|cause| (has, cause));

@@ -7,7 +7,7 @@ use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
 use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
-use comity_policy::{Delivery, Holding, Level, Situation};
+use comity_policy::{Delivery, Level, PartyCopyState, Situation};
 use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
@@ -71,7 +71,7 @@ impl Exchange {
             if matches!(decision.delivery, Delivery::Keep(_)) {
                 kept.insert(row.record, row.ticket);
                 // A lost version or share is kept only while the policy allows it, and a rule may end.
-                if let (Holding::Lost(_), Some(until)) = (situation.holds, decision.until) {
+                if let (PartyCopyState::Lost(_), Some(until)) = (situation.holds, decision.until) {
                     ends.push((row.record, until));
                 }
             } else {

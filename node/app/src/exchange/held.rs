@@ -8,7 +8,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::release::ReleaseLevel;
 use comity_core::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
-use comity_policy::{Delivery, HeldCopy, Holding};
+use comity_policy::{Delivery, HeldCopy, PartyCopyState};
 use comity_store::outbox::{Candidate, HeldDecisions, HeldRecord, PartyAccess};
 use comity_store::records::StoredShare;
 use ed25519_dalek::VerifyingKey;
@@ -106,7 +106,8 @@ impl Exchange {
         let candidates = self.store.outbox().candidates(partner, &records).await.map_err(InternalError::Store)?;
         let mut situations = self.policies.situations(&party, &candidates, Reading::NEW_ITEMS).await?;
         for (candidate, situation) in candidates.iter().zip(&mut situations) {
-            situation.holds = held.get(&candidate.record).map_or(Holding::Nothing, |copy| holding(candidate, copy));
+            situation.holds =
+                held.get(&candidate.record).map_or(PartyCopyState::Nothing, |copy| holding(candidate, copy));
         }
         let decided = self.decide_all(&party, &candidates, &situations, Reading::NEW_ITEMS).await?;
         let mut decisions = HeldDecisions::default();
@@ -162,8 +163,8 @@ impl Exchange {
     }
 }
 
-fn holding(candidate: &Candidate, copy: &HeldRecord) -> Holding {
-    Holding::Copy(HeldCopy {
+fn holding(candidate: &Candidate, copy: &HeldRecord) -> PartyCopyState {
+    PartyCopyState::Copy(HeldCopy {
         view: copy.access.level,
         is_present_version: candidate.version == copy.version,
         has_terms_of_share: candidate.share.as_ref().is_some_and(|share| keeps_terms(share, copy)),

@@ -7,7 +7,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
-use comity_policy::{Delivery, Holding, Situation};
+use comity_policy::{Delivery, PartyCopyState, Situation};
 use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
@@ -91,7 +91,7 @@ fn of(candidate: &Candidate, situation: &Situation, delivery: Delivery) -> Optio
         if copy.is_ended_by_policy || delivery == Delivery::Nothing(NoAccess::Policy) {
             return Some(AfterRestore::EndedByPolicy);
         }
-        let is_extended = matches!(situation.holds, Holding::Lost(_));
+        let is_extended = matches!(situation.holds, PartyCopyState::Lost(_));
         if is_extended || situation.terms().is_none_or(|terms| !terms.holds(now)) {
             return Some(AfterRestore::LostShare);
         }
@@ -100,8 +100,11 @@ fn of(candidate: &Candidate, situation: &Situation, delivery: Delivery) -> Optio
         return None;
     }
     Some(match situation.holds {
-        Holding::Copy(_) => AfterRestore::HeldOtherwise,
+        PartyCopyState::Copy(_) => AfterRestore::HeldOtherwise,
         // A lost version that is not kept is being retracted.
-        Holding::Nothing | Holding::Retracted | Holding::Unconfirmed(_) | Holding::Lost(_) => AfterRestore::NotHeld,
+        PartyCopyState::Nothing
+        | PartyCopyState::Retracted
+        | PartyCopyState::Unconfirmed(_)
+        | PartyCopyState::Lost(_) => AfterRestore::NotHeld,
     })
 }

@@ -7,8 +7,8 @@ use comity_core::document::DocumentVersion;
 use comity_core::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
-    Comparison, Delivery, Explanation, Holding, Level, Permission, Policies as PolicySet, Situation, Step, compare,
-    deliver, ends_pause_of_restore,
+    Comparison, Delivery, Explanation, Level, PartyCopyState, Permission, Policies as PolicySet, Situation, Step,
+    compare, deliver, ends_pause_of_restore,
 };
 use comity_store::outbox::Candidate;
 
@@ -111,7 +111,7 @@ impl Policies {
     ) -> (Permission, Level) {
         let mut header = self.candidate_header(candidate);
         // A party keeps a lost version even if its node could not read the present one.
-        if matches!(situation.holds, Holding::Lost(_)) {
+        if matches!(situation.holds, PartyCopyState::Lost(_)) {
             header.document_version = DocumentVersion::FIRST;
         }
         policies.permission(self.members.member(), party, &header, situation.terms_to_permit().as_ref(), at)

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::release::{Party, PartyStatus};
 use comity_core::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
-use comity_policy::{HeldCopy, Holding, Loss, LostCopy, Pauses, ShareState, Situation};
+use comity_policy::{HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, ShareState, Situation};
 use comity_store::outbox::{Candidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
@@ -75,7 +75,7 @@ impl Policies {
             };
             let last_item = last_items.get(record);
             let holds = match self.lost_copy(candidate, last_item) {
-                Some(copy) => Holding::Lost(copy),
+                Some(copy) => PartyCopyState::Lost(copy),
                 None => holding(candidate, last_item, pauses),
             };
             Situation { is_withdrawn: candidate.taken_back, share, pauses, status: party.status, holds }
@@ -128,17 +128,17 @@ impl Policies {
 }
 
 /// The terms of a copy are compared only where a pause asks for them.
-fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) -> Holding {
-    let Some(item) = last_item else { return Holding::Nothing };
+fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) -> PartyCopyState {
+    let Some(item) = last_item else { return PartyCopyState::Nothing };
     if item.is_retracted {
-        return Holding::Retracted;
+        return PartyCopyState::Retracted;
     }
     if item.is_unconfirmed {
-        return Holding::Unconfirmed(item.level);
+        return PartyCopyState::Unconfirmed(item.level);
     }
     let share = candidate.share.as_ref().filter(|_| pauses.freezing().is_some() || pauses.by_restore);
     let has_terms = share.and_then(|share| is_within_terms(share, item, &candidate.links));
-    Holding::Copy(HeldCopy {
+    PartyCopyState::Copy(HeldCopy {
         view: item.level,
         is_present_version: item.version == candidate.version,
         has_terms_of_share: has_terms.unwrap_or(!pauses.by_restore),

@@ -20,7 +20,7 @@ use comity_core::{RecordId, RecordKind, Timestamp, VersionId};
 
 use crate::comparison::Step;
 use crate::delivery::{
-    Delivery, HeldCopy, Holding, Loss, LostCopy, Pauses, Permission, ShareState, Situation, deliver,
+    Delivery, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, Situation, deliver,
     ends_pause_of_restore,
 };
 
@@ -327,10 +327,10 @@ impl World {
             None => ShareState::NotShared,
         };
         let holds = match (self.line, self.copy) {
-            (Line::AwaySinceRestore(sent), _) => sent.map_or(Holding::Nothing, Holding::Unconfirmed),
-            (_, None) if self.is_retracting => Holding::Retracted,
-            (_, None) => Holding::Nothing,
-            (_, Some(copy)) => self.lost_copy(copy).map_or_else(|| self.held_copy(copy), Holding::Lost),
+            (Line::AwaySinceRestore(sent), _) => sent.map_or(PartyCopyState::Nothing, PartyCopyState::Unconfirmed),
+            (_, None) if self.is_retracting => PartyCopyState::Retracted,
+            (_, None) => PartyCopyState::Nothing,
+            (_, Some(copy)) => self.lost_copy(copy).map_or_else(|| self.held_copy(copy), PartyCopyState::Lost),
         };
         let annulled = (self.has_annulment && terms.is_some()).then(|| &*ANNULLED_ENTRY);
         Situation {
@@ -350,9 +350,9 @@ impl World {
         Some(LostCopy { loss, view: copy.view, terms: reported.terms, is_taken_back })
     }
 
-    fn held_copy(&self, copy: PartyCopy) -> Holding {
+    fn held_copy(&self, copy: PartyCopy) -> PartyCopyState {
         let is_within = |terms: &StoredShare| terms.onward.is_some() == (copy.terms != Terms::Plain);
-        Holding::Copy(HeldCopy {
+        PartyCopyState::Copy(HeldCopy {
             until: None,
             view: copy.view,
             is_present_version: copy.version == Version::Present,
