@@ -3,7 +3,7 @@
 use comity_core::Timestamp;
 use comity_core::release::{PartyStatus, ReleaseLevel};
 
-use crate::delivery::{Cap, Delivery, Loss, PartyCopyState, Permission, Situation, deliver};
+use crate::delivery::{Cap, Delivery, DeliveryInputs, Loss, PartyCopyState, Permission, deliver};
 
 /// What the policy in force and the new one allow at an instant.
 #[derive(Debug, Clone, Copy)]
@@ -55,7 +55,7 @@ impl Change {
 ///
 /// INVARIANT: gains are those of an active party, or a readmission would release what nobody saw. A party loses only
 /// what it holds.
-pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
+pub fn compare(situation: &DeliveryInputs, steps: &[Step]) -> Comparison {
     let is_active = situation.status == PartyStatus::Active;
     let mut under_old = situation.as_if_active();
     let mut under_new = under_old;
@@ -95,7 +95,7 @@ pub fn compare(situation: &Situation, steps: &[Step]) -> Comparison {
 /// with that share. `permissions` are those of now, and of each later time at which a rule ends.
 ///
 /// INVARIANT: the gains are those of an active party, because nobody is asked again on a readmission.
-pub fn gains_by_share(shared: &Situation, permissions: &[(Timestamp, Permission)]) -> Vec<Change> {
+pub fn gains_by_share(shared: &DeliveryInputs, permissions: &[(Timestamp, Permission)]) -> Vec<Change> {
     let mut situation = shared.as_if_active();
     let mut most_gained = None;
     let mut gains = Vec::new();
@@ -118,7 +118,7 @@ pub fn gains_by_share(shared: &Situation, permissions: &[(Timestamp, Permission)
 
 /// The situation after a step under the policy in force. A copy whose share is paused by a restore stays until its
 /// record is decided again, which the new policy would bring about. So its end counts as that policy's doing.
-fn left_alone(situation: Situation, step: &Step) -> Situation {
+fn left_alone(situation: DeliveryInputs, step: &Step) -> DeliveryInputs {
     match deliver(&situation, step.before, step.at) {
         Delivery::Nothing(_) if situation.pauses.by_restore && !matches!(situation.holds, PartyCopyState::Lost(_)) => {
             situation

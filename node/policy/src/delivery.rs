@@ -11,7 +11,7 @@ pub type Permission = Result<ReleaseLevel, NoAccess>;
 
 /// All that decides between one record and one party, except the policy and the time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Situation {
+pub struct DeliveryInputs {
     /// Whether the record was withdrawn or recalled.
     pub is_withdrawn: bool,
     pub share: ShareState,
@@ -108,7 +108,7 @@ pub enum Delivery {
 }
 
 /// What a party gets of a record at an instant.
-pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> Delivery {
+pub fn deliver(situation: &DeliveryInputs, permission: Permission, at: Timestamp) -> Delivery {
     if situation.is_withdrawn {
         return Delivery::Nothing(NoAccess::Withdrawn);
     }
@@ -164,7 +164,7 @@ pub fn deliver(situation: &Situation, permission: Permission, at: Timestamp) -> 
 /// Whether the pause after a restore can end by itself: the party has the present version on the share's terms, and the
 /// policy never gives it more than it is left with now. `permissions` are those of now, and of each later time at which
 /// a rule ends.
-pub fn ends_pause_of_restore(situation: &Situation, permissions: &[(Timestamp, Permission)]) -> bool {
+pub fn ends_pause_of_restore(situation: &DeliveryInputs, permissions: &[(Timestamp, Permission)]) -> bool {
     let is_proven = matches!(situation.holds, PartyCopyState::Copy(copy) if copy.is_as_shared());
     let is_paused = situation.pauses.by_restore && matches!(situation.share, ShareState::Shared(_));
     let Some(&(now, permission)) = permissions.first().filter(|_| is_paused && is_proven) else { return false };
@@ -173,11 +173,11 @@ pub fn ends_pause_of_restore(situation: &Situation, permissions: &[(Timestamp, P
         Delivery::Nothing(_) => None,
         Delivery::Keep(_) => return false,
     };
-    let unpaused = Situation { pauses: Pauses { by_restore: false, ..situation.pauses }, ..*situation };
+    let unpaused = DeliveryInputs { pauses: Pauses { by_restore: false, ..situation.pauses }, ..*situation };
     permissions.iter().all(|(at, permission)| deliver(&unpaused, *permission, *at).view() <= left)
 }
 
-impl Situation {
+impl DeliveryInputs {
     /// This situation, as if the party were active. What two people approve for a suspended party is released on its
     /// readmission, and nobody is asked again then.
     #[must_use]

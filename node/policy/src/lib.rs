@@ -36,7 +36,7 @@ pub use cases::{CaseOutcome, Cases};
 pub use comparison::{Change, Comparison, Step, When, compare, gains_by_share};
 pub use decide::{Decision, Level, Policies};
 pub use delivery::{
-    Cap, Delivery, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, Situation, deliver,
+    Cap, Delivery, DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, deliver,
     ends_pause_of_restore,
 };
 pub use explain::{ActionState, Condition, Conjunct, Explanation, PolicyState, RuleState};

@@ -7,13 +7,13 @@ use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
 use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
-use comity_policy::{Delivery, Level, PartyCopyState, Situation};
+use comity_policy::{Delivery, DeliveryInputs, Level, PartyCopyState};
 use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
-use crate::policies::situations::Reading;
+use crate::policies::delivery_inputs::Reading;
 use crate::policies::terms::terms_of;
 
 impl Exchange {
@@ -23,7 +23,7 @@ impl Exchange {
         &self,
         party: &Party,
         candidates: &[Candidate],
-        situations: &[Situation],
+        situations: &[DeliveryInputs],
         reading: Reading,
     ) -> Result<Vec<Decision>, AppError> {
         let discovers = self.discovered_targets(party, candidates, reading).await?;

@@ -16,7 +16,7 @@ use ed25519_dalek::VerifyingKey;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::policies::situations::Reading;
+use crate::policies::delivery_inputs::Reading;
 use crate::policies::terms::shown;
 use crate::restored;
 

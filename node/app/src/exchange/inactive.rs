@@ -10,7 +10,7 @@ use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Released, denied};
 use crate::exchange::resend::lost_before;
 use crate::exchange::{Exchange, outbox_error};
-use crate::policies::situations::Reading;
+use crate::policies::delivery_inputs::Reading;
 
 impl Exchange {
     /// The items after number `sent`.

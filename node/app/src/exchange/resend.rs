@@ -9,7 +9,7 @@ use comity_store::outbox::{Candidate, Numbered, ReleasedChange};
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Decision, Released, denied};
 use crate::exchange::{Exchange, outbox_error};
-use crate::policies::situations::Reading;
+use crate::policies::delivery_inputs::Reading;
 
 impl Exchange {
     /// The rows that were released but did not arrive, each decided again.

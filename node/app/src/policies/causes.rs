@@ -7,7 +7,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{RecordId, RecordKind, SpiffeId};
-use comity_policy::{Delivery, Situation};
+use comity_policy::{Delivery, DeliveryInputs};
 use comity_store::markings::MarkedVersion;
 use comity_store::outbox::Candidate;
 
@@ -20,7 +20,7 @@ impl Policies {
         &self,
         reader: &SpiffeId,
         candidate: &Candidate,
-        situation: &Situation,
+        situation: &DeliveryInputs,
         delivery: Delivery,
     ) -> Result<Option<NoAccess>, AppError> {
         let cause = situation.cause_of(delivery);

@@ -7,7 +7,7 @@ use comity_core::document::DocumentVersion;
 use comity_core::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
-    Comparison, Delivery, Explanation, Level, PartyCopyState, Permission, Policies as PolicySet, Situation, Step,
+    Comparison, Delivery, DeliveryInputs, Explanation, Level, PartyCopyState, Permission, Policies as PolicySet, Step,
     compare, deliver, ends_pause_of_restore,
 };
 use comity_store::outbox::Candidate;
@@ -17,7 +17,12 @@ use crate::policies::Policies;
 
 impl Policies {
     /// What a party gets of a record now, and what the policy says of that for the access log.
-    pub(crate) fn delivery(&self, party: &Party, candidate: &Candidate, situation: &Situation) -> (Delivery, Level) {
+    pub(crate) fn delivery(
+        &self,
+        party: &Party,
+        candidate: &Candidate,
+        situation: &DeliveryInputs,
+    ) -> (Delivery, Level) {
         let now = comity_system::now();
         let (permission, level) = self.permission(&self.in_force.load(), party, candidate, situation, now);
         (deliver(situation, permission, now), level)
@@ -28,7 +33,7 @@ impl Policies {
         &self,
         party: &Party,
         records: &[RecordId],
-    ) -> Result<Vec<(Candidate, Situation, Delivery)>, AppError> {
+    ) -> Result<Vec<(Candidate, DeliveryInputs, Delivery)>, AppError> {
         let decided = self.situations_of(party, records).await?.into_iter().map(|(candidate, situation)| {
             let (delivery, _) = self.delivery(party, &candidate, &situation);
             (candidate, situation, delivery)
@@ -37,7 +42,7 @@ impl Policies {
     }
 
     /// Whether a party has shown that a share from a backup gives it nothing new.
-    pub(crate) fn ends_pause(&self, party: &Party, candidate: &Candidate, situation: &Situation) -> bool {
+    pub(crate) fn ends_pause(&self, party: &Party, candidate: &Candidate, situation: &DeliveryInputs) -> bool {
         situation.pauses.by_restore && ends_pause_of_restore(situation, &self.permissions(party, candidate, situation))
     }
 
@@ -46,7 +51,7 @@ impl Policies {
         &self,
         party: &Party,
         candidate: &Candidate,
-        situation: &Situation,
+        situation: &DeliveryInputs,
     ) -> Vec<(Timestamp, Permission)> {
         let in_force = self.in_force.load();
         let permission = |at| (at, self.permission(&in_force, party, candidate, situation, at).0);
@@ -58,7 +63,7 @@ impl Policies {
         &self,
         party: &Party,
         candidate: &Candidate,
-        mut situation: Situation,
+        mut situation: DeliveryInputs,
     ) -> BTreeMap<ReleaseLevel, Timestamp> {
         let in_force = self.in_force.load();
         let header = self.candidate_header(candidate);
@@ -89,7 +94,7 @@ impl Policies {
         new: &PolicySet,
         party: &Party,
         candidate: &Candidate,
-        situation: &Situation,
+        situation: &DeliveryInputs,
     ) -> Comparison {
         let in_force = self.in_force.load();
         let step = |at| Step {
@@ -106,7 +111,7 @@ impl Policies {
         policies: &PolicySet,
         party: &Party,
         candidate: &Candidate,
-        situation: &Situation,
+        situation: &DeliveryInputs,
         at: Timestamp,
     ) -> (Permission, Level) {
         let mut header = self.candidate_header(candidate);
@@ -118,7 +123,12 @@ impl Policies {
     }
 
     /// How each hard rule and each rule of the policy in force applies. It knows of no pause.
-    pub(super) fn explain_rules(&self, party: &Party, candidate: &Candidate, situation: &Situation) -> Explanation {
+    pub(super) fn explain_rules(
+        &self,
+        party: &Party,
+        candidate: &Candidate,
+        situation: &DeliveryInputs,
+    ) -> Explanation {
         let header = self.candidate_header(candidate);
         let terms = situation.terms();
         self.in_force.load().explain(self.members.member(), party, &header, terms.as_ref(), comity_system::now())

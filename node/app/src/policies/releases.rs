@@ -10,7 +10,7 @@ use comity_core::reached::Reached;
 use comity_core::reason::Reason;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel, Share};
 use comity_core::{MemberId, RecordId, SpiffeId};
-use comity_policy::{Delivery, Explanation, Situation, deliver, gains_by_share};
+use comity_policy::{Delivery, DeliveryInputs, Explanation, deliver, gains_by_share};
 use comity_store::outbox::Candidate;
 use comity_store::records::StoredRecord;
 
@@ -19,7 +19,7 @@ use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
 use crate::policies::change_cautions::ChangeCautions;
 use crate::policies::deliveries::times_of_change;
-use crate::policies::situations::Reading;
+use crate::policies::delivery_inputs::Reading;
 
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
@@ -122,7 +122,7 @@ impl Policies {
         party: &Party,
         records: &[RecordId],
         proposed: Proposed<'_>,
-    ) -> Result<Vec<(Candidate, Situation)>, AppError> {
+    ) -> Result<Vec<(Candidate, DeliveryInputs)>, AppError> {
         let candidates = self.store.outbox().candidates(party.member, records).await;
         let mut candidates = candidates.map_err(InternalError::Store)?;
         if let Proposed::Revision(Some(document)) = proposed {

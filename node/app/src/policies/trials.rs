@@ -9,7 +9,8 @@ use comity_core::reached::Reached;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
-    Cap, CaseOutcome, Cases, Change, Comparison, InvalidPolicy, PartnerPolicy, Policies as PolicySet, Situation, When,
+    Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,
+    When,
 };
 use comity_store::outbox::Candidate;
 
@@ -194,7 +195,7 @@ impl Policies {
         new: &PolicySet,
         party: &Party,
         candidate: &Candidate,
-        situation: &Situation,
+        situation: &DeliveryInputs,
         simulation: &mut Simulation,
     ) {
         let Comparison { mut changes, ends_last_copy, .. } = self.comparison(new, party, candidate, situation);

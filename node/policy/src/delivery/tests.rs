@@ -11,7 +11,7 @@ use comity_core::share_terms::KnownTerms;
 
 use self::events::Event;
 use self::world::{Line, Noted, Policy, Sharing, Terms, Version, View, World, now, rule_end};
-use super::Situation;
+use super::DeliveryInputs;
 use crate::comparison::{Comparison, When, compare, gains_by_share};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,7 +59,7 @@ enum Fault {
 struct Answers(Option<Fault>);
 
 impl Answers {
-    fn situation(self, world: &World) -> Situation {
+    fn situation(self, world: &World) -> DeliveryInputs {
         let mut situation = world.situation();
         situation.pauses.by_restore &= self.0 != Some(Fault::RestoreIgnored);
         situation

@@ -11,9 +11,9 @@ const OWNERS: [(&str, &[&str]); 10] = [
     (".explain(", &["policies/deliveries.rs"]),
     ("policies.permission(", &["policies/deliveries.rs"]),
     (" deliver(", &["policies/deliveries.rs", "policies/releases.rs"]),
-    (".exceptions(", &["policies/situations.rs"]),
-    (".last_items(", &["policies/situations.rs"]),
-    (".annulments_of_shared(", &["policies/situations.rs"]),
+    (".exceptions(", &["policies/delivery_inputs.rs"]),
+    (".last_items(", &["policies/delivery_inputs.rs"]),
+    (".annulments_of_shared(", &["policies/delivery_inputs.rs"]),
     (".pauses.by_annulment", &["policies/paused.rs"]),
 ];
 

@@ -20,7 +20,7 @@ use comity_core::{RecordId, RecordKind, Timestamp, VersionId};
 
 use crate::comparison::Step;
 use crate::delivery::{
-    Delivery, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, Situation, deliver,
+    Delivery, DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, deliver,
     ends_pause_of_restore,
 };
 
@@ -319,7 +319,7 @@ impl World {
     }
 
     /// What the loader reads.
-    pub(super) fn situation(&self) -> Situation {
+    pub(super) fn situation(&self) -> DeliveryInputs {
         let terms = self.row.share().map(|share| &share.terms);
         let share = match terms {
             _ if self.row.is_taken_back() && self.line == Line::Suspended => ShareState::TakenBack,
@@ -333,7 +333,7 @@ impl World {
             (_, Some(copy)) => self.lost_copy(copy).map_or_else(|| self.held_copy(copy), PartyCopyState::Lost),
         };
         let annulled = (self.has_annulment && terms.is_some()).then(|| &*ANNULLED_ENTRY);
-        Situation {
+        DeliveryInputs {
             is_withdrawn: self.sharing == Sharing::Withdrawn,
             share,
             pauses: Pauses::of(&self.row, annulled),
@@ -361,7 +361,7 @@ impl World {
         })
     }
 
-    pub(super) fn delivery(&self, situation: &Situation) -> Delivery {
+    pub(super) fn delivery(&self, situation: &DeliveryInputs) -> Delivery {
         deliver(situation, permission(self.policy.now), now())
     }
 
@@ -425,7 +425,7 @@ impl World {
             let world = if is_replaced { self.apply(&ShareEvent::VersionReplaced) } else { self };
             return world.apply(&ShareEvent::ReportedLostVersion { copy, at: now(), grant: None });
         }
-        let situation = Situation { holds: self.held_copy(held), ..self.situation() };
+        let situation = DeliveryInputs { holds: self.held_copy(held), ..self.situation() };
         self.apply(&ShareEvent::ReportedStoredVersion {
             copy,
             at: now(),

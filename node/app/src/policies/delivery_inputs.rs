@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::release::{Party, PartyStatus};
 use comity_core::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
-use comity_policy::{HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, ShareState, Situation};
+use comity_policy::{DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, ShareState};
 use comity_store::outbox::{Candidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
@@ -36,7 +36,7 @@ impl Policies {
         party: &Party,
         candidates: &[Candidate],
         reading: Reading,
-    ) -> Result<Vec<Situation>, AppError> {
+    ) -> Result<Vec<DeliveryInputs>, AppError> {
         if candidates.is_empty() {
             return Ok(Vec::new());
         }
@@ -78,7 +78,7 @@ impl Policies {
                 Some(copy) => PartyCopyState::Lost(copy),
                 None => holding(candidate, last_item, pauses),
             };
-            Situation { is_withdrawn: candidate.taken_back, share, pauses, status: party.status, holds }
+            DeliveryInputs { is_withdrawn: candidate.taken_back, share, pauses, status: party.status, holds }
         });
         Ok(situations.collect())
     }
@@ -88,7 +88,7 @@ impl Policies {
         &self,
         party: &Party,
         records: &[RecordId],
-    ) -> Result<Vec<(Candidate, Situation)>, AppError> {
+    ) -> Result<Vec<(Candidate, DeliveryInputs)>, AppError> {
         let candidates = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
         let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
         Ok(candidates.into_iter().zip(situations).collect())
