@@ -1,7 +1,7 @@
 //! The policy file for one partner.
 
 mod reader;
-mod term;
+mod validity_period;
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -17,8 +17,8 @@ use crate::lint;
 use crate::policy_id::PolicyId;
 use crate::schema::model;
 use reader::Reader;
-pub(crate) use term::Term;
-use term::Terms;
+pub(crate) use validity_period::Term;
+use validity_period::ValidityPeriods;
 
 /// The policies for one partner, after they were checked with the schema.
 #[derive(Debug, Clone)]
@@ -29,7 +29,7 @@ pub struct PartnerPolicy {
     ids: Vec<PolicyId>,
     entries: Vec<Entry>,
     records: BTreeSet<RecordId>,
-    terms: Terms,
+    terms: ValidityPeriods,
     read: Vec<Warning>,
     warnings: OnceLock<Vec<Warning>>,
 }
@@ -79,7 +79,7 @@ impl PartnerPolicy {
             text: text.to_owned(),
             sha256: comity_core::sha256(text.as_bytes()),
             ids: reader.entries.iter().map(|entry| entry.id.clone()).collect(),
-            terms: Terms::new(set, &reader.entries),
+            terms: ValidityPeriods::new(set, &reader.entries),
             entries: reader.entries,
             records: reader.records,
             read: reader.warnings,

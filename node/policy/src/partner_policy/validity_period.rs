@@ -10,7 +10,7 @@ use crate::entry::Entry;
 
 /// The periods between the ends of a file's policies.
 #[derive(Debug, Clone)]
-pub(super) struct Terms {
+pub(super) struct ValidityPeriods {
     all: PolicySet,
     /// The policies before the first end.
     first: ByAction,
@@ -36,7 +36,7 @@ pub(crate) struct Term<'a> {
     pub(crate) until: Option<Timestamp>,
 }
 
-impl Terms {
+impl ValidityPeriods {
     pub(super) fn new(all: PolicySet, entries: &[Entry]) -> Self {
         let mut instants: Vec<Timestamp> = entries.iter().filter_map(|entry| entry.until).collect();
         instants.sort_unstable();
