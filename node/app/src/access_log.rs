@@ -25,7 +25,7 @@ use comity_core::roster::Voter;
 use comity_core::{KnownSync, MemberId};
 use comity_store::NationalStore;
 use comity_store::access_log::AccessLog as StoredLog;
-use comity_store::notes::Notes;
+use comity_store::metadata::StoreMetadata;
 use comity_store::used_keys::UsedKeys;
 
 use crate::access_log::archive_cache::ArchiveCache;
@@ -53,7 +53,7 @@ pub struct Fields {
     /// Held while a key is compared with earlier ones.
     used_keys: tokio::sync::Mutex<UsedKeys>,
     /// Held while a review is signed off.
-    notes: tokio::sync::Mutex<Notes>,
+    notes: tokio::sync::Mutex<StoreMetadata>,
     members: Members,
     readers: Readers,
     settings: LogSettings,
@@ -84,7 +84,7 @@ impl AccessLog {
         Self(KnownSync::new(Fields {
             stored: store.access_log().clone(),
             used_keys: tokio::sync::Mutex::new(store.used_keys()),
-            notes: tokio::sync::Mutex::new(store.notes().clone()),
+            notes: tokio::sync::Mutex::new(store.metadata().clone()),
             members,
             readers,
             settings,

@@ -65,7 +65,7 @@ impl PinnedKeys {
     /// The store or the access log failed.
     #[boxed]
     pub async fn load(&self) -> Result<(), AppError> {
-        if let Some(text) = self.store.notes().get(PINS).await.map_err(InternalError::Store)? {
+        if let Some(text) = self.store.metadata().get(PINS).await.map_err(InternalError::Store)? {
             let corrupt = |error: serde_json::Error| InternalError::Corrupt { what: PINS, problem: error.to_string() };
             self.publish(serde_json::from_str(&text).map_err(corrupt)?);
         }
@@ -265,7 +265,7 @@ impl PinnedKeys {
 
     async fn store(&self, next: PinsInForce) -> Result<(), AppError> {
         let text = String::from_utf8_lossy(&canonical::to_vec(&next)).into_owned();
-        self.store.notes().set(PINS, text).await.map_err(InternalError::Store)?;
+        self.store.metadata().set(PINS, text).await.map_err(InternalError::Store)?;
         self.publish(next);
         Ok(())
     }

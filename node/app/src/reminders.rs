@@ -75,7 +75,7 @@ impl Reminders {
             told.forget_ended(&person_key(person), waiting, unread);
             has_arrivals |= told.add_late_arrivals(&person_key(person), waiting, now);
         }
-        if has_arrivals && let Err(error) = self.store.notes().set(NOTE, told.to_json()).await {
+        if has_arrivals && let Err(error) = self.store.metadata().set(NOTE, told.to_json()).await {
             tracing::warn!(%error, "cannot record who was notified: they may be notified again after the next start");
         }
         let reminders = waits.into_iter().filter_map(|(person, waiting, _)| {
@@ -95,12 +95,12 @@ impl Reminders {
         let mut told = self.told.lock().await;
         let told = self.read(&mut told).await?;
         told.add(&person_key(&reminder.person), reminder.due_items);
-        Ok(self.store.notes().set(NOTE, told.to_json()).await.map_err(InternalError::Store)?)
+        Ok(self.store.metadata().set(NOTE, told.to_json()).await.map_err(InternalError::Store)?)
     }
 
     async fn read<'a>(&self, told: &'a mut Option<SentReminders>) -> Result<&'a mut SentReminders, AppError> {
         if told.is_none() {
-            let kept = self.store.notes().get(NOTE).await.map_err(InternalError::Store)?;
+            let kept = self.store.metadata().get(NOTE).await.map_err(InternalError::Store)?;
             *told = Some(kept.map(|kept| SentReminders::from_json(&kept)).unwrap_or_default());
         }
         Ok(told.get_or_insert_default())

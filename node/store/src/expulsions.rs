@@ -8,7 +8,7 @@ use crate::database::Database;
 use crate::error::StoreError;
 use crate::seal::Sealer;
 use crate::sql::query;
-use crate::{columns, notes, policies, shares};
+use crate::{columns, metadata, policies, shares};
 
 /// The name of the note with the memberships that the node has last seen in the roster.
 pub const MEMBERSHIPS: &str = "memberships";
@@ -38,7 +38,7 @@ impl Expulsions {
                     shares::apply_to_party(connection, &sealer, party, records, ShareEvent::Expelled).await?;
                     policies::unconfirm(connection, party).await?;
                 }
-                notes::set(connection, MEMBERSHIPS, memberships).await
+                metadata::set(connection, MEMBERSHIPS, memberships).await
             })
         });
         written.await

@@ -60,7 +60,7 @@ async fn a_store_that_went_back_is_not_written_and_its_loss_is_known_until_it_is
 #[tokio::test]
 async fn lost_writes_are_noticed_although_no_leaf_is_among_them() {
     let test = with_a_copy_at_one_leaf().await;
-    test.store.notes().set("a fact", "acknowledged".to_owned()).await.unwrap();
+    test.store.metadata().set("a fact", "acknowledged".to_owned()).await.unwrap();
     test.tamper(PUT_BACK).await;
     assert!(test.store.records().create(draft(1)).await.is_err());
     let test = test.reopen().await;
@@ -83,7 +83,7 @@ async fn a_loss_is_noticed_by_a_read_and_by_a_start_and_the_newer_store_ends_it_
     let url = need(Need::Postgres);
     let test = TestStore::at_server(Some(url)).await;
     test.tamper(COPY).await;
-    test.store.notes().set("a fact", "acknowledged".to_owned()).await.unwrap();
+    test.store.metadata().set("a fact", "acknowledged".to_owned()).await.unwrap();
     test.store.close().await;
     test.tamper("CREATE TABLE newer_note AS SELECT * FROM store_note").await;
     test.tamper(PUT_BACK).await;
@@ -95,6 +95,6 @@ async fn a_loss_is_noticed_by_a_read_and_by_a_start_and_the_newer_store_ends_it_
     let test = test.reopen().await;
     assert_eq!(test.store.access_log().undeclared_losses(), []);
     test.tamper(PUT_BACK).await;
-    let read = test.store.notes().get("a fact").await;
+    let read = test.store.metadata().get("a fact").await;
     assert!(matches!(read, Err(StoreError::WentBack)), "{read:?}");
 }

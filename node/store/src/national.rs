@@ -28,7 +28,7 @@ use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
 use crate::lost::LostRecords;
 use crate::markings::Markings;
-use crate::notes::Notes;
+use crate::metadata::StoreMetadata;
 use crate::official::OfficialLists;
 use crate::open_error::{OpenError, RotationError};
 use crate::outbox::Outbox;
@@ -70,7 +70,7 @@ struct Inner {
     lost_records: LostRecords,
     received_recalls: ReceivedRecalls,
     approvals: Approvals,
-    notes: Notes,
+    metadata: StoreMetadata,
     party_groups: PartyGroups,
     policies: Policies,
     official_lists: OfficialLists,
@@ -143,7 +143,7 @@ impl NationalStore {
             lost_records: LostRecords::new(database.clone()),
             received_recalls: ReceivedRecalls::new(database.clone(), sealer.clone(), erasures),
             approvals: Approvals::new(database.clone(), sealer.clone()),
-            notes: Notes::new(database.clone()),
+            metadata: StoreMetadata::new(database.clone()),
             party_groups: PartyGroups::new(database.clone()),
             policies: Policies::new(database.clone()),
             official_lists: OfficialLists::new(database.clone()),
@@ -259,8 +259,8 @@ impl NationalStore {
     }
 
     /// Small facts about the store itself.
-    pub fn notes(&self) -> &Notes {
-        &self.inner.notes
+    pub fn metadata(&self) -> &StoreMetadata {
+        &self.inner.metadata
     }
 
     pub fn policies(&self) -> &Policies {

@@ -6,7 +6,7 @@ use crate::columns;
 use crate::database::{Connection, Database, Dialect, LAST_DESTRUCTION};
 use crate::deleted::empty_log;
 use crate::error::StoreError;
-use crate::notes::Notes;
+use crate::metadata::StoreMetadata;
 use crate::rotation;
 use crate::sql::query;
 
@@ -63,7 +63,7 @@ impl Space {
     /// With PostgreSQL: rewrites the tables with keys if one was destroyed, so that their files no longer have it.
     #[boxed]
     pub async fn remove_destroyed_keys(&self) -> Result<(), StoreError> {
-        let Some(noted) = Notes::new(self.database.clone()).get(LAST_DESTRUCTION).await? else { return Ok(()) };
+        let Some(noted) = StoreMetadata::new(self.database.clone()).get(LAST_DESTRUCTION).await? else { return Ok(()) };
         let began_s = comity_system::now().as_seconds();
         for rewrite in rotation::rewrites() {
             // In a task that cannot be cancelled, so that the connection gets its time limit back.

@@ -53,7 +53,7 @@ pub(crate) async fn known(connection: &mut Connection) -> Result<u64, StoreError
 }
 
 async fn set_known(connection: &mut Connection, length: u64) -> Result<(), StoreError> {
-    crate::notes::set(connection, KNOWN, length.to_string()).await
+    crate::metadata::set(connection, KNOWN, length.to_string()).await
 }
 
 /// Takes back the records that the database does not know to be taken back, because it comes from a copy. Returns how many.

@@ -5,7 +5,7 @@ use comity_core::access::{AccessRecord, Touched};
 use comity_core::quarter::Quarter;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations, canonical};
-use comity_store::notes::Notes;
+use comity_store::metadata::StoreMetadata;
 
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;
@@ -101,7 +101,7 @@ impl AccessLog {
     }
 }
 
-async fn last_in(notes: &Notes) -> Result<Option<SignOff>, AppError> {
+async fn last_in(notes: &StoreMetadata) -> Result<Option<SignOff>, AppError> {
     let text = notes.get(REVIEW).await.map_err(InternalError::Store)?;
     let corrupt = |error: serde_json::Error| InternalError::Corrupt { what: REVIEW, problem: error.to_string() };
     Ok(text.map(|text| serde_json::from_str(&text)).transpose().map_err(corrupt)?)

@@ -53,7 +53,7 @@ impl Exchange {
     #[boxed]
     pub async fn apply_equivalences(&self) -> Result<(), AppError> {
         let digest = comity_core::canonical::Hex32(self.policies.equivalences.sha256()).to_string();
-        let noted = self.store.notes().get(EQUIVALENCES).await.map_err(InternalError::Store)?;
+        let noted = self.store.metadata().get(EQUIVALENCES).await.map_err(InternalError::Store)?;
         if noted.as_ref() == Some(&digest) {
             return Ok(());
         }
@@ -64,7 +64,7 @@ impl Exchange {
         for party in parties {
             self.store.outbox().requeue_everything(party).await.map_err(InternalError::Store)?;
         }
-        self.store.notes().set(EQUIVALENCES, digest).await.map_err(InternalError::Store)?;
+        self.store.metadata().set(EQUIVALENCES, digest).await.map_err(InternalError::Store)?;
         Ok(())
     }
 }

@@ -97,7 +97,7 @@ impl Policies {
     }
 
     async fn stored_memberships(&self) -> Result<BTreeMap<MemberId, Membership>, InternalError> {
-        let Some(text) = self.store.notes().get(MEMBERSHIPS).await.map_err(InternalError::Store)? else {
+        let Some(text) = self.store.metadata().get(MEMBERSHIPS).await.map_err(InternalError::Store)? else {
             return Ok(BTreeMap::new());
         };
         let corrupt = |problem: String| InternalError::Corrupt { what: "note on memberships", problem };

@@ -310,7 +310,7 @@ async fn printouts_and_applicants_wait_for_their_tick_and_an_upgrade_brings_back
 
     for (upgraded_after_days, expected) in [(15, 0), (13, 2)] {
         let since = days_after(now, upgraded_after_days).as_seconds().to_string();
-        node.store.notes().set("ticks_since", since).await.unwrap();
+        node.store.metadata().set("ticks_since", since).await.unwrap();
         assert_eq!(words_at(&node, days_after(now, 100)).await.len(), expected);
     }
     tick(&node, &author, Tick::ApplicantTold, request).await.unwrap();

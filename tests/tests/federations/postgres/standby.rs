@@ -96,12 +96,12 @@ async fn a_store_goes_on_after_its_address_led_to_a_standby_and_after_a_connecti
     let (proxy, folder) = (Proxy::to(&primary).await.unwrap(), tempfile::tempdir().unwrap());
     let store = open(&format!("{}?target_session_attrs=read-write", proxy.url()), &folder).await.unwrap();
     let set =
-        async |value: &str| tokio::time::timeout(PATIENCE, store.notes().set("fact", value.into())).await.unwrap();
+        async |value: &str| tokio::time::timeout(PATIENCE, store.metadata().set("fact", value.into())).await.unwrap();
 
     proxy.lead_to(&standby);
     proxy.cut();
     wait_until("the standby to be noticed", async || {
-        assert!(set("on the standby").await.is_err() && store.notes().get("fact").await.is_err());
+        assert!(set("on the standby").await.is_err() && store.metadata().get("fact").await.is_err());
         store.access_log().write_problem() == Some(WriteProblem::ServerReadOnly)
     })
     .await;
@@ -113,7 +113,7 @@ async fn a_store_goes_on_after_its_address_led_to_a_standby_and_after_a_connecti
     proxy.go_silent_at("never arrives");
     assert!(set("never arrives").await.is_err());
     wait_until("a write after the silence", async || set("afterwards").await).await;
-    assert_eq!(store.notes().get("fact").await.unwrap().as_deref(), Some("afterwards"));
+    assert_eq!(store.metadata().get("fact").await.unwrap().as_deref(), Some("afterwards"));
     assert_eq!(store.access_log().undeclared_losses(), []);
     store.close().await;
 }

@@ -7,11 +7,11 @@ use crate::error::StoreError;
 use crate::sql::query;
 
 #[derive(Debug, Clone)]
-pub struct Notes {
+pub struct StoreMetadata {
     database: Database,
 }
 
-impl Notes {
+impl StoreMetadata {
     pub(crate) fn new(database: Database) -> Self {
         Self { database }
     }
@@ -32,7 +32,7 @@ impl Notes {
     }
 }
 
-/// [`Notes::set`], as a part of a transaction.
+/// [`StoreMetadata::set`], as a part of a transaction.
 pub(crate) async fn set(connection: &mut Connection, name: &'static str, value: String) -> Result<(), StoreError> {
     let insert = query(
         "INSERT INTO store_note (name, value) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = excluded.value",
