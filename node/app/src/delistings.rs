@@ -14,7 +14,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Marking, MemberId, RecordId, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::NationalStore;
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 use comity_store::records::NewRecord;
 use jiff::civil::Date;
 
@@ -126,7 +126,7 @@ impl Delistings {
 
     /// Who wrote each request that this member received, by the request's id.
     pub(crate) async fn petitioners(&self) -> Result<BTreeMap<String, String>, AppError> {
-        let notes = self.store.judgements().in_force(NoteKind::Petitioner).await.map_err(InternalError::Store)?;
+        let notes = self.store.notes().in_force(NoteKind::Petitioner).await.map_err(InternalError::Store)?;
         Ok(notes.into_iter().map(|it| (it.matter, String::from_utf8_lossy(&it.document).into_owned())).collect())
     }
 
@@ -232,8 +232,8 @@ impl Delistings {
 }
 
 /// The petitioner's name is a note and no part of the request, so that it is never shared.
-fn note_on_petitioner(request: &NewRecord, petitioner: String) -> Judgement {
-    Judgement {
+fn note_on_petitioner(request: &NewRecord, petitioner: String) -> StoredNote {
+    StoredNote {
         position: 0,
         kind: NoteKind::Petitioner,
         matter: request.id.to_string(),

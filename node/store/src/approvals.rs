@@ -25,7 +25,7 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::judgements::{self, Judgement};
+use crate::notes::{self, StoredNote};
 use crate::records::{rows, tabling};
 use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
@@ -68,14 +68,14 @@ impl Approvals {
         &self,
         new: NewApproval,
         request: Option<RequestId>,
-        notes: Vec<Judgement>,
+        notes: Vec<StoredNote>,
     ) -> Result<Approval, ApprovalError> {
         let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
                     let made = create(connection, &sealer, new).await?;
-                    judgements::append(connection, &sealer, notes).await?;
+                    notes::append(connection, &sealer, notes).await?;
                     if let Some(request) = request {
                         let kind = RequestKind::Approval;
                         request_id::keep_created(connection, &sealer, &made.author, kind, &request, made.id.clone())

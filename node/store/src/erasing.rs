@@ -18,7 +18,7 @@ use crate::columns;
 use crate::database::{Connection, Database, Dialect};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, ErasedBy, Judgement, NoteKind};
+use crate::notes::{self, ErasedBy, NoteKind, StoredNote};
 use crate::open_error::OpenError;
 use crate::outbox::queue;
 use crate::records::{RecordError, Revision, rows};
@@ -225,7 +225,7 @@ async fn gaps_of(
     }
     for kind in NoteKind::all_erased_by(ErasedBy::ProposalErasure) {
         for row in query("SELECT * FROM judgement WHERE kind = $1").bind(kind.as_str()).fetch_all(connection).await? {
-            let note = judgements::read(sealer, kind, &row).ok();
+            let note = notes::read(sealer, kind, &row).ok();
             if let Some(note) = note.filter(|note| String::from_utf8_lossy(&note.document).contains(&id.to_string())) {
                 notes.push(note.id());
                 gaps.insert(note.matter);
@@ -249,8 +249,8 @@ async fn dismiss_gaps(
     let draft = sealer.unless_damaged(id, rows::load(connection, sealer, id).await)?.flatten();
     let marking = draft.map_or_else(|| Marking::originator_only(Tier::TopSecret), |row| row.document.marking().clone());
     for matter in gaps {
-        let (position, author) = (judgements::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);
-        let note = Judgement {
+        let (position, author) = (notes::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);
+        let note = StoredNote {
             position,
             kind: NoteKind::ErasedDraft,
             matter,
@@ -258,7 +258,7 @@ async fn dismiss_gaps(
             author,
             at,
         };
-        judgements::insert(connection, sealer, note).await?;
+        notes::insert(connection, sealer, note).await?;
     }
     Ok(())
 }

@@ -9,8 +9,8 @@ use super::*;
 use crate::NationalStore;
 use crate::answered::AnsweredCall;
 use crate::approvals::{ApprovalError, ItemResult, NewApproval};
-use crate::judgements::Judgement;
-use crate::judgements::gap_notes::GapNote;
+use crate::notes::StoredNote;
+use crate::notes::gap_notes::GapNote;
 use crate::records::{NewRecord, NewShare, StoredShare};
 use crate::request_id::{RequestId, RequestKind};
 use crate::test_store::{
@@ -103,7 +103,7 @@ async fn with_canaries() -> TestStore {
         store.approvals().finish_items("A-0", vec![ItemResult { number: n.into(), outcome }]).await.unwrap();
         let answer = format!("{} {text}", record("FR", n)).into_bytes();
         let notes = [(NoteKind::Conditions, record("FR", n).to_string()), (NoteKind::GapDraft, format!("G-{n}"))].map(
-            |(kind, matter)| Judgement {
+            |(kind, matter)| StoredNote {
                 position: 0,
                 kind,
                 matter,
@@ -112,7 +112,7 @@ async fn with_canaries() -> TestStore {
                 at: at(4),
             },
         );
-        store.judgements().add(notes.into(), None).await.unwrap();
+        store.notes().add(notes.into(), None).await.unwrap();
         let call = AnsweredCall { digest: BALLOT, answer };
         store.answered_calls().keep(&author, &n.to_string(), call, at(4), at(0)).await.unwrap();
     }
@@ -173,7 +173,7 @@ async fn no_text_of_an_erased_record_is_left_and_those_of_others_stay() {
     assert_eq!(store.outbox().ever_received(id).await.unwrap(), [member("DE")].into());
     let approvals = store.approvals().list(None, None, 100).await.unwrap();
     assert_eq!(approvals.iter().flat_map(|approval| approval.action()).count(), 9);
-    let dismissed = store.judgements().in_force(NoteKind::ErasedDraft).await.unwrap();
+    let dismissed = store.notes().in_force(NoteKind::ErasedDraft).await.unwrap();
     assert_eq!(Vec::from_iter(dismissed.iter().map(|note| &note.matter)), ["G-1"]);
     let row = store.answered_calls().find(&author, RequestKind::Record, "key/0/row").await.unwrap();
     assert_eq!(row, Some(AnsweredCall { digest: Hex32([0; 32]), answer: id.to_string().into_bytes() }));
@@ -214,7 +214,7 @@ async fn after_a_crash_or_a_restore_the_record_is_whole_or_erased_on_sqlite() {
 async fn the_erased_reasons_of_a_review_do_not_return_with_a_backup_on_sqlite() {
     let test = TestStore::with_drafts(1).await;
     let [erased, kept] = ["A-7K3M9QXT", "A-8K3M9QXT"];
-    let note = |review: &str| Judgement {
+    let note = |review: &str| StoredNote {
         position: 0,
         kind: NoteKind::ReviewReasons,
         matter: review.to_owned(),
@@ -222,13 +222,13 @@ async fn the_erased_reasons_of_a_review_do_not_return_with_a_backup_on_sqlite() 
         author: draft(1).author,
         at: at(1),
     };
-    test.store.judgements().add(vec![note(erased), note(kept)], None).await.unwrap();
+    test.store.notes().add(vec![note(erased), note(kept)], None).await.unwrap();
     let (backup, _) = test.crash_copy();
     test.store.eraser().erase_reasons(erased).await.unwrap();
     std::fs::copy(test.erasures(), backup.path().join("erasures")).unwrap();
     let restored = open_copy(&backup, member("FR"), FEDERATION).await.unwrap();
     for store in [&test.store, &restored] {
-        let left = store.judgements().in_force(NoteKind::ReviewReasons).await.unwrap();
+        let left = store.notes().in_force(NoteKind::ReviewReasons).await.unwrap();
         assert_eq!(Vec::from_iter(left.iter().map(|note| &note.matter)), [kept]);
     }
 }
@@ -253,7 +253,7 @@ async fn the_tables_with_keys_are_rewritten_only_after_a_destruction_on_postgres
 async fn missing_kinds(store: &NationalStore) -> Vec<&'static str> {
     let mut missing = Vec::new();
     for &kind in NoteKind::ALL {
-        if store.judgements().in_force(kind).await.unwrap().is_empty() {
+        if store.notes().in_force(kind).await.unwrap().is_empty() {
             missing.push(kind.as_str());
         }
     }
@@ -269,7 +269,7 @@ async fn each_kind_of_note_is_erased_by_its_own_cause_and_no_other() {
     let entry: comity_core::list::EntryId = "CW-2026-0001".parse().unwrap();
     let document =
         canonical::to_vec(&GapNote { entry: Some(entry.clone()), because: id.clone(), ..GapNote::default() });
-    let note = |kind: &NoteKind| Judgement {
+    let note = |kind: &NoteKind| StoredNote {
         position: 0,
         kind: *kind,
         matter: id.clone(),
@@ -278,11 +278,11 @@ async fn each_kind_of_note_is_erased_by_its_own_cause_and_no_other() {
         at: at(1),
     };
     // The first note of each kind is superseded by the second.
-    store.judgements().add(NoteKind::ALL.iter().chain(NoteKind::ALL).map(note).collect(), None).await.unwrap();
+    store.notes().add(NoteKind::ALL.iter().chain(NoteKind::ALL).map(note).collect(), None).await.unwrap();
 
-    store.judgements().erase_for_annulled(&["CW-2026-0002".parse().unwrap()].into()).await.unwrap();
+    store.notes().erase_for_annulled(&["CW-2026-0002".parse().unwrap()].into()).await.unwrap();
     assert_eq!(missing_kinds(store).await, [""; 0]);
-    store.judgements().erase_for_annulled(&[entry].into()).await.unwrap();
+    store.notes().erase_for_annulled(&[entry].into()).await.unwrap();
     assert_eq!(missing_kinds(store).await, ["gap"]);
     store.eraser().erase_reasons(&id).await.unwrap();
     assert_eq!(missing_kinds(store).await, ["review_reasons", "gap"]);
@@ -297,7 +297,7 @@ async fn each_kind_of_note_is_erased_by_its_own_cause_and_no_other() {
 #[tokio::test]
 async fn an_upgrade_removes_the_names_from_notes_on_gaps_and_the_petitioners_without_a_request() {
     let test = TestStore::with_drafts(1).await;
-    let note = |kind, matter: String, document: &[u8], second| Judgement {
+    let note = |kind, matter: String, document: &[u8], second| StoredNote {
         position: 0,
         kind,
         matter,
@@ -315,12 +315,12 @@ async fn an_upgrade_removes_the_names_from_notes_on_gaps_and_the_petitioners_wit
         note(NoteKind::Petitioner, record("FR", 1).to_string(), b"KEPT", 3),
         note(NoteKind::Petitioner, record("FR", 2).to_string(), CANARY.as_bytes(), 4),
     ];
-    test.store.judgements().add(notes, None).await.unwrap();
+    test.store.notes().add(notes, None).await.unwrap();
     test.tamper(include_str!("../migrations/0033_notes_without_names.sql")).await;
     let test = test.reopen().await;
     assert_eq!(count(&test.store, CANARY).await, 0);
     assert_eq!(count(&test.store, "KEPT").await, 3);
-    let history = test.store.judgements().history(NoteKind::Gap, "G-1", None, 9).await.unwrap();
+    let history = test.store.notes().history(NoteKind::Gap, "G-1", None, 9).await.unwrap();
     assert_eq!(Vec::from_iter(history.iter().map(|note| (note.position, note.at))), [(2, at(2)), (1, at(1))]);
     let gap: GapNote = canonical::from_slice(&history[0].document).unwrap();
     assert_eq!((gap.kind.as_str(), gap.is_dismissed), ("review_due", true));

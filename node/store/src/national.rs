@@ -22,13 +22,13 @@ use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::expulsions::Expulsions;
 use crate::feed_steps::FeedSteps;
-use crate::judgements::{Judgements, gap_notes};
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
 use crate::lost::LostRecords;
 use crate::markings::Markings;
 use crate::metadata::StoreMetadata;
+use crate::notes::{NoteStore, gap_notes};
 use crate::official::OfficialLists;
 use crate::open_error::{OpenError, RotationError};
 use crate::outbox::Outbox;
@@ -74,7 +74,7 @@ struct Inner {
     party_groups: PartyGroups,
     policies: Policies,
     official_lists: OfficialLists,
-    judgements: Judgements,
+    notes: NoteStore,
     answered_calls: AnsweredCalls,
     witness: Witness,
     access_log: AccessLog,
@@ -147,7 +147,7 @@ impl NationalStore {
             party_groups: PartyGroups::new(database.clone()),
             policies: Policies::new(database.clone()),
             official_lists: OfficialLists::new(database.clone()),
-            judgements: Judgements::new(database.clone(), sealer.clone()),
+            notes: NoteStore::new(database.clone(), sealer.clone()),
             answered_calls: AnsweredCalls::new(database.clone(), sealer.clone()),
             witness: Witness::new(database.unwatched()),
             access_log,
@@ -276,8 +276,8 @@ impl NationalStore {
     }
 
     /// The encrypted notes of all services: people's decisions, and what a service must remember.
-    pub fn judgements(&self) -> &Judgements {
-        &self.inner.judgements
+    pub fn notes(&self) -> &NoteStore {
+        &self.inner.notes
     }
 
     /// Answers that are kept for repeated calls.

@@ -33,8 +33,8 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, Judgement};
 use crate::markings;
+use crate::notes::{self, StoredNote};
 use crate::page::Page;
 use crate::seal::Sealer;
 use crate::sql::{query, select_in};
@@ -70,13 +70,13 @@ impl Records {
     /// # Errors
     /// As [`Records::create`].
     #[boxed]
-    pub async fn create_with_notes(&self, new: NewRecord, notes: Vec<Judgement>) -> Result<StoredRecord, RecordError> {
+    pub async fn create_with_notes(&self, new: NewRecord, notes: Vec<StoredNote>) -> Result<StoredRecord, RecordError> {
         self.ensure_ours(&new)?;
         let sealer = self.sealer.clone();
         let database = self.database.changing([new.id]);
         let written = database.write(move |connection| {
             Box::pin(async move {
-                judgements::append(connection, &sealer, notes).await?;
+                notes::append(connection, &sealer, notes).await?;
                 create(connection, sealer, new).await
             })
         });

@@ -8,8 +8,8 @@ use crate::boxed::boxed;
 use crate::database::Database;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
-use crate::judgements::{self, Judgement, JudgementError};
 use crate::known_restrictions;
+use crate::notes::{self, NoteError, StoredNote};
 use crate::open_error::OpenError;
 use crate::records::raised_marking;
 use crate::restriction_lines::{Restriction, RestrictionLine};
@@ -27,30 +27,30 @@ pub struct Restrictions {
 pub enum StandIn {
     /// The store has nothing that it could restrict.
     Nothing,
-    Note(Judgement),
+    Note(StoredNote),
     /// An approval that counts as done, and the note that its dossier was written.
-    Dossier(Box<NewApproval>, Judgement),
+    Dossier(Box<NewApproval>, StoredNote),
     /// The marking that stands for the lost one.
     Marking(Marking),
 }
 
 impl Restrictions {
-    /// Adds notes as [`judgements::Judgements::add`] does, and the lines of the restrictions that they hold.
+    /// Adds notes as [`notes::Judgements::add`] does, and the lines of the restrictions that they hold.
     ///
     /// # Errors
     /// As that, or the file cannot be written.
     #[boxed]
     pub async fn add(
         &self,
-        notes: Vec<Judgement>,
+        notes: Vec<StoredNote>,
         expected: Option<u64>,
         restrictions: Vec<Restriction>,
-    ) -> Result<(), JudgementError> {
+    ) -> Result<(), NoteError> {
         let Self { sealer, erasures, .. } = self.clone();
         let lines: Vec<RestrictionLine> = restrictions.into_iter().map(RestrictionLine::now).collect();
         let written = self.database.write(move |connection| {
             Box::pin(async move {
-                judgements::add(connection, &sealer, notes, expected).await?;
+                notes::add(connection, &sealer, notes, expected).await?;
                 Ok(known_restrictions::append(connection, &erasures, &lines).await?)
             })
         });
@@ -75,10 +75,10 @@ impl Restrictions {
             Box::pin(async move {
                 match stand_in {
                     StandIn::Nothing => {}
-                    StandIn::Note(note) => judgements::append(connection, &sealer, vec![note]).await?,
+                    StandIn::Note(note) => notes::append(connection, &sealer, vec![note]).await?,
                     StandIn::Dossier(approval, note) => {
                         approvals::stand_in(connection, &sealer, *approval, line.at).await?;
-                        judgements::append(connection, &sealer, vec![note]).await?;
+                        notes::append(connection, &sealer, vec![note]).await?;
                     }
                     StandIn::Marking(marking) => raised_marking::replace(connection, &sealer, &line, &marking).await?,
                 }

@@ -7,7 +7,7 @@ use comity_core::list::{EntryId, PublicText};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Profile;
 use comity_core::subject::Subject;
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;
 use crate::agreed_list::names::NamedEntry;
@@ -19,7 +19,7 @@ const KIND: NoteKind = NoteKind::SameSubjectEntries;
 impl AgreedList {
     /// The entries that seemed to be about the subject of a delisted one when its last text was erased.
     pub(crate) async fn noted_entries_of(&self, former: &EntryId) -> Result<BTreeSet<EntryId>, AppError> {
-        let notes = self.store.judgements().history(KIND, &former.to_string(), None, 1).await;
+        let notes = self.store.notes().history(KIND, &former.to_string(), None, 1).await;
         let note = notes.map_err(InternalError::Store)?.pop();
         Ok(note.and_then(|note| canonical::from_slice(&note.document).ok()).unwrap_or_default())
     }
@@ -52,7 +52,7 @@ impl AgreedList {
         if entries.is_empty() {
             return Ok(());
         }
-        let note = Judgement {
+        let note = StoredNote {
             position: 0,
             kind: KIND,
             matter: former.to_string(),
@@ -60,6 +60,6 @@ impl AgreedList {
             author: self.members.node_id()?,
             at: comity_system::now(),
         };
-        Ok(self.store.judgements().add(vec![note], None).await?)
+        Ok(self.store.notes().add(vec![note], None).await?)
     }
 }

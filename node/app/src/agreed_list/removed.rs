@@ -5,7 +5,7 @@ use comity_core::gaps::{Removed, RemovedDigests};
 use comity_core::list::EntryId;
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;
 use crate::error::{AppError, InternalError};
@@ -45,7 +45,7 @@ impl AgreedList {
         let Some(present) = present else { return Ok(()) };
         let Some(present) = self.parsed_text(present).await? else { return Ok(()) };
         let digests = RemovedDigests::of(&earlier, &present, &*self.network().await?, fresh::salt()?);
-        let note = Judgement {
+        let note = StoredNote {
             position: 0,
             kind: KIND,
             matter: text.to_string(),
@@ -53,11 +53,11 @@ impl AgreedList {
             author: self.members.node_id()?,
             at: comity_system::now(),
         };
-        Ok(self.store.judgements().add(vec![note], None).await?)
+        Ok(self.store.notes().add(vec![note], None).await?)
     }
 
     async fn noted_removals(&self, text: Hex32) -> Result<Option<RemovedDigests>, AppError> {
-        let notes = self.store.judgements().history(KIND, &text.to_string(), None, 1).await;
+        let notes = self.store.notes().history(KIND, &text.to_string(), None, 1).await;
         let note = notes.map_err(InternalError::Store)?.pop();
         Ok(note.and_then(|note| canonical::from_slice(&note.document).ok()))
     }

@@ -4,7 +4,7 @@ use comity_core::canonical;
 use comity_core::list::{EntryId, PublicText};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{SubjectDigests, SuppressionList};
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;
 use crate::error::{AppError, InternalError};
@@ -25,7 +25,7 @@ impl AgreedList {
             Some(key) => key,
             None => fresh::salt()?,
         };
-        let note = Judgement {
+        let note = StoredNote {
             position: 0,
             kind: KIND,
             matter: entry.to_string(),
@@ -33,13 +33,13 @@ impl AgreedList {
             author: self.members.node_id()?,
             at: comity_system::now(),
         };
-        Ok(self.store.judgements().add(vec![note], None).await?)
+        Ok(self.store.notes().add(vec![note], None).await?)
     }
 
     pub(crate) async fn suppression_list(&self) -> Result<SuppressionList, AppError> {
         let corrupt = |problem: String| InternalError::Corrupt { what: "note on an annulment", problem };
         let mut list = SuppressionList::default();
-        for note in self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)? {
+        for note in self.store.notes().in_force(KIND).await.map_err(InternalError::Store)? {
             let entry = note.matter.parse::<EntryId>().map_err(|error| corrupt(error.to_string()))?;
             list.add(&entry, canonical::from_slice(&note.document).map_err(|error| corrupt(error.to_string()))?);
         }

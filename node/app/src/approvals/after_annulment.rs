@@ -88,6 +88,6 @@ impl Approvals {
             let ids = list.entries_after(None).map(|entry| &entry.id);
             ids.filter(|id| list.is_annulled(id)).cloned().collect()
         });
-        Ok(self.store.judgements().erase_for_annulled(&annulled).await.map_err(InternalError::Store)?)
+        Ok(self.store.notes().erase_for_annulled(&annulled).await.map_err(InternalError::Store)?)
     }
 }

@@ -15,7 +15,7 @@ use comity_core::marking::Compartment;
 use comity_core::outcome::Outcome;
 use comity_core::{FieldProblem, Marking, RecordKind, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::approvals::Approval;
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 use serde::{Deserialize, Serialize};
 
 use crate::action::ApprovalRequest;
@@ -66,7 +66,7 @@ pub struct ReviewReasonsView {
 
 impl ReviewReasons {
     /// The notes that are stored together with the approval.
-    pub(super) fn to_notes(&self, approval: &str, author: &SpiffeId) -> Vec<Judgement> {
+    pub(super) fn to_notes(&self, approval: &str, author: &SpiffeId) -> Vec<StoredNote> {
         let index = ReviewOfEntry { approval: approval.to_owned() };
         let of_entries = self.entries.keys().map(|entry| index.to_stored(entry.to_string(), author));
         of_entries.chain([self.to_stored(approval.to_owned(), author)]).collect()

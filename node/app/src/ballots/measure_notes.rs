@@ -5,7 +5,7 @@ use comity_core::approval::CautionCode;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{CommandId, EntryId, MeasureId};
 use comity_core::reason::Reason;
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;

@@ -9,7 +9,7 @@ use comity_core::list::{
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Mention, NameDigests};
 use comity_core::sha256;
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;

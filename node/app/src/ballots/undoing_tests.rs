@@ -6,7 +6,7 @@ use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use serde_json::{Value, json};
 
 use crate::action::ApprovalRequest;
@@ -188,9 +188,9 @@ async fn a_dismissal_goes_with_its_annulled_entry_and_does_not_return_with_a_bac
     let mut node = node;
     for _ in ["the annulment", "the restore"] {
         assert!(node.official_lists.dismissed_gaps(&operator()).await.unwrap().is_empty());
-        assert_eq!(node.store.judgements().in_force(NoteKind::Gap).await.unwrap().len(), 1);
+        assert_eq!(node.store.notes().in_force(NoteKind::Gap).await.unwrap().len(), 1);
         node.approvals.after_annulments(&mut Vec::new()).await.unwrap();
-        assert_eq!(node.store.judgements().in_force(NoteKind::Gap).await.unwrap(), []);
+        assert_eq!(node.store.notes().in_force(NoteKind::Gap).await.unwrap(), []);
         node = node.restore(&backup).await;
     }
 }

@@ -8,8 +8,8 @@ use comity_core::{FieldProblem, SpiffeId, Violations};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::judgements::check_because;
 use crate::official_lists::matches::{MatchDecided, stored};
+use crate::official_lists::notes::check_because;
 
 impl OfficialLists {
     /// Stores a person's decision on whether two records are the same subject. It replaces an earlier one on the same
@@ -52,7 +52,7 @@ impl OfficialLists {
         let new = stored(decision.clone(), false, author);
         let at = new.at;
         let withdrawals = contradicted.into_iter().map(|decision| stored(decision, true, author));
-        self.store.judgements().add(withdrawals.chain([new]).collect(), None).await?;
+        self.store.notes().add(withdrawals.chain([new]).collect(), None).await?;
         Ok((MatchDecided { decision, author: author.clone(), at }, earlier))
     }
 
@@ -96,7 +96,7 @@ impl OfficialLists {
         if !dry_run {
             let new = decisions.into_iter().zip(&results).filter(|(_, (outcome, _))| *outcome == PairOutcome::New);
             let new: Vec<_> = new.map(|(decision, _)| stored(in_order(decision), false, author)).collect();
-            self.store.judgements().add(new, None).await?;
+            self.store.notes().add(new, None).await?;
         }
         Ok(results)
     }

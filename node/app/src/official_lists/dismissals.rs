@@ -8,12 +8,12 @@ use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp};
-use comity_store::judgements::NoteKind;
-use comity_store::judgements::gap_notes::GapNote;
+use comity_store::notes::NoteKind;
+use comity_store::notes::gap_notes::GapNote;
 
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::judgements::parse_judgement;
+use crate::official_lists::notes::parse_note;
 use crate::official_lists::subjects::Subjects;
 
 /// The dismissal of a gap that counts, unless it has lapsed.
@@ -34,8 +34,8 @@ impl OfficialLists {
     /// The dismissals that nobody has reopened, as far as a person may know, oldest first.
     pub(super) async fn dismissals(&self, person: &SpiffeId) -> Result<Vec<Dismissal>, AppError> {
         let mut last = BTreeMap::<String, (u64, Dismissal)>::new();
-        for stored in self.store.judgements().in_force(NoteKind::Gap).await.map_err(InternalError::Store)? {
-            let note: GapNote = parse_judgement(&stored)?;
+        for stored in self.store.notes().in_force(NoteKind::Gap).await.map_err(InternalError::Store)? {
+            let note: GapNote = parse_note(&stored)?;
             // The notes of an annulled entry are deleted only a moment after its annulment, or after a start.
             if !note.entry.as_ref().is_some_and(|entry| self.consensus.read(|list| list.is_annulled(entry))) {
                 last.insert(stored.matter, (stored.position, Dismissal { note, author: stored.author, at: stored.at }));

@@ -8,15 +8,15 @@ use comity_core::gaps::{Gap, GapId, GapKind, Report};
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp, Violations, canonical};
-use comity_store::judgements::NoteKind;
-use comity_store::judgements::gap_notes::GapNote;
+use comity_store::notes::NoteKind;
+use comity_store::notes::gap_notes::GapNote;
 
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::dismissals::Dismissal;
 use crate::official_lists::gaps::SurveyResult;
-use crate::official_lists::judgements::{check_because, judgement};
+use crate::official_lists::notes::{check_because, new_note};
 use crate::official_lists::subjects::Subjects;
 
 /// What a person decided on a gap.
@@ -77,11 +77,11 @@ impl OfficialLists {
                     because: because.clone(),
                     is_dismissed: !reopen,
                 };
-                notes.push(judgement(NoteKind::Gap, id.to_string(), canonical::to_vec(&note), author));
+                notes.push(new_note(NoteKind::Gap, id.to_string(), canonical::to_vec(&note), author));
             }
             all.extend(notes.last().map(|note| GapJudged { gap: judged, author: author.clone(), at: note.at }));
         }
-        self.store.judgements().add(notes, None).await?;
+        self.store.notes().add(notes, None).await?;
         Ok(all)
     }
 

@@ -5,13 +5,13 @@
 use comity_core::same_subject::Decision;
 use comity_core::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp, canonical};
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::judgements::{judgement, parse_judgement};
+use crate::official_lists::notes::{new_note, parse_note};
 
 const KIND: NoteKind = NoteKind::Match;
 
@@ -44,26 +44,26 @@ impl OfficialLists {
     /// The store cannot be read.
     #[boxed]
     pub async fn match_decisions(&self) -> Result<Vec<MatchDecided>, AppError> {
-        let found = self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)?;
+        let found = self.store.notes().in_force(KIND).await.map_err(InternalError::Store)?;
         let newest = self.newest_snapshots().await?;
         let mut decided = Vec::with_capacity(found.len());
-        for judgement in found {
-            let StoredDecision { a, b, is_same, because, is_withdrawn } = parse_judgement(&judgement)?;
-            let at = judgement.at;
+        for note in found {
+            let StoredDecision { a, b, is_same, because, is_withdrawn } = parse_note(&note)?;
+            let at = note.at;
             if !is_withdrawn
                 && !self.is_id_reused(&a, at, &newest).await?
                 && !self.is_id_reused(&b, at, &newest).await?
             {
                 let decision = Decision { a, b, is_same, because };
-                decided.push(MatchDecided { decision, author: judgement.author, at });
+                decided.push(MatchDecided { decision, author: note.author, at });
             }
         }
         Ok(decided)
     }
 }
 
-pub(super) fn stored(decision: Decision, is_withdrawn: bool, author: &SpiffeId) -> Judgement {
+pub(super) fn stored(decision: Decision, is_withdrawn: bool, author: &SpiffeId) -> StoredNote {
     let Decision { a, b, is_same, because } = decision;
     let matter = format!("{a}={b}");
-    judgement(KIND, matter, canonical::to_vec(&StoredDecision { a, b, is_same, because, is_withdrawn }), author)
+    new_note(KIND, matter, canonical::to_vec(&StoredDecision { a, b, is_same, because, is_withdrawn }), author)
 }

@@ -6,13 +6,13 @@ use comity_core::action::CommandAction;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::list::{BallotState, EntryId};
 use comity_core::{MemberId, RecordId, SpiffeId};
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::records::RecordState;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::judgements::parse_judgement;
+use crate::official_lists::notes::parse_note;
 
 /// The kind of the stored judgement. Its key is the gap's id.
 pub(super) const KIND: NoteKind = NoteKind::GapDraft;
@@ -65,9 +65,9 @@ impl OfficialLists {
     pub(crate) async fn open_drafts(&self, person: &SpiffeId) -> Result<OpenDrafts, AppError> {
         let mut open = OpenDrafts::default();
         let mut drafts = Vec::new();
-        for judgement in self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)? {
-            let StoredDraft { draft, amends } = parse_judgement(&judgement)?;
-            drafts.extend(draft.parse::<RecordId>().ok().map(|id| (judgement.matter, id, amends)));
+        for note in self.store.notes().in_force(KIND).await.map_err(InternalError::Store)? {
+            let StoredDraft { draft, amends } = parse_note(&note)?;
+            drafts.extend(draft.parse::<RecordId>().ok().map(|id| (note.matter, id, amends)));
         }
         let undecided = self.undecided_among(person, drafts.iter().map(|(_, id, _)| *id).collect()).await?;
         for (gap, id, amends) in drafts.into_iter().filter(|(_, id, _)| undecided.contains(id)) {

@@ -9,7 +9,7 @@ use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, SpiffeId};
 use comity_store::approvals::ApprovalState;
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 
 use crate::approvals::view::ApprovalView;
 use crate::ballots::entry_cautions::GapsOfEntries;
@@ -140,7 +140,7 @@ impl OfficialLists {
         let snapshots = statuses.iter().map(|status| status.newest.clone()).collect();
         // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
         let kinds = [NoteKind::Match, NoteKind::Scope, NoteKind::Gap, NoteKind::AnnulledSubject];
-        let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
+        let judged = self.store.notes().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions {
             snapshots,

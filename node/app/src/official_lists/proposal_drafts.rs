@@ -16,7 +16,7 @@ use crate::official_lists::OfficialLists;
 use crate::official_lists::corrections::with_corrections;
 use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
 use crate::official_lists::gaps::SurveyResult;
-use crate::official_lists::judgements::judgement;
+use crate::official_lists::notes::new_note;
 use crate::official_lists::open_drafts::{KIND, StoredDraft};
 use crate::policies::annulled::Amends;
 use crate::records::notes::{Base, JoinedByName};
@@ -61,7 +61,7 @@ impl OfficialLists {
             };
             let record = self.records.new_record(author, document)?;
             let stored = canonical::to_vec(&StoredDraft { draft: record.id.to_string(), amends: gap.entry.clone() });
-            notes.extend(ids.iter().map(|id| judgement(KIND, id.to_string(), stored.clone(), author)));
+            notes.extend(ids.iter().map(|id| new_note(KIND, id.to_string(), stored.clone(), author)));
             amendments.extend(gap.entry.clone().map(|entry| (record.id, Amends { entry })));
             let amended = gap.entry.as_ref().and_then(|entry| surveyed.entry(entry)).map(|view| &view.entry);
             bases.extend(amended.map(|it| (record.id, Base { entry: it.id.clone(), text: it.public_part })));
@@ -72,7 +72,7 @@ impl OfficialLists {
             records.push(record);
         }
         // INVARIANT: the drafts are stored last. A note without its draft does not count, so after a crash each gap has one draft or none.
-        self.store.judgements().add(notes, None).await?;
+        self.store.notes().add(notes, None).await?;
         self.records.add_notes(author, bases).await?;
         self.records.add_notes(author, amendments).await?;
         self.records.add_notes(author, joined).await?;

@@ -4,12 +4,12 @@
 
 use comity_core::scope::Scope;
 use comity_core::{SpiffeId, Timestamp};
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::judgements::{judgement, parse_judgement};
+use crate::official_lists::notes::{new_note, parse_note};
 
 const KIND: NoteKind = NoteKind::Scope;
 
@@ -31,7 +31,7 @@ impl OfficialLists {
     /// The store cannot be read.
     #[boxed]
     pub async fn scope(&self) -> Result<Option<ScopeVersion>, AppError> {
-        let found = self.store.judgements().history(KIND, "", None, 1).await.map_err(InternalError::Store)?;
+        let found = self.store.notes().history(KIND, "", None, 1).await.map_err(InternalError::Store)?;
         found.into_iter().next().map(read).transpose()
     }
 
@@ -41,8 +41,8 @@ impl OfficialLists {
     /// There is none.
     #[boxed]
     pub async fn scope_version(&self, version: u64) -> Result<ScopeVersion, AppError> {
-        let found = self.store.judgements().history(KIND, "", Some(version.saturating_add(1)), 1).await;
-        let found = found.map_err(InternalError::Store)?.into_iter().find(|judgement| judgement.position == version);
+        let found = self.store.notes().history(KIND, "", Some(version.saturating_add(1)), 1).await;
+        let found = found.map_err(InternalError::Store)?.into_iter().find(|note| note.position == version);
         found.map_or(Err(AppError::NotFound("version of the scope")), read)
     }
 
@@ -52,7 +52,7 @@ impl OfficialLists {
     /// The store cannot be read.
     #[boxed]
     pub async fn scope_versions(&self, before: Option<u64>, limit: usize) -> Result<Vec<ScopeVersion>, AppError> {
-        let found = self.store.judgements().history(KIND, "", before, limit).await;
+        let found = self.store.notes().history(KIND, "", before, limit).await;
         found.map_err(InternalError::Store)?.into_iter().map(read).collect()
     }
 
@@ -73,12 +73,12 @@ impl OfficialLists {
             _ => {}
         }
         let document = comity_core::canonical::to_vec(&scope);
-        self.store.judgements().add(vec![judgement(KIND, String::new(), document, author)], Some(expected)).await?;
+        self.store.notes().add(vec![new_note(KIND, String::new(), document, author)], Some(expected)).await?;
         self.scope().await?.ok_or(AppError::NotFound("scope"))
     }
 }
 
-fn read(judgement: Judgement) -> Result<ScopeVersion, AppError> {
-    let scope = parse_judgement(&judgement)?;
-    Ok(ScopeVersion { version: judgement.position, scope, author: judgement.author, at: judgement.at })
+fn read(note: StoredNote) -> Result<ScopeVersion, AppError> {
+    let scope = parse_note(&note)?;
+    Ok(ScopeVersion { version: note.position, scope, author: note.author, at: note.at })
 }

@@ -10,7 +10,7 @@ use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
 use comity_core::scope::{Scope, Standing};
 use comity_core::subject::{NameQuality, Slug};
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::official::Snapshot;
 
 use crate::agreed_list::EntryView;
@@ -148,7 +148,7 @@ impl OfficialLists {
     async fn renew_joined(&self) -> Result<Arc<Joined>, AppError> {
         let mut kept = self.kept.lock().await;
         // INVARIANT: the versions are read before the data, so a change in between is seen by the next call.
-        let judged = self.store.judgements().last_position(&[NoteKind::Match, NoteKind::Scope]).await;
+        let judged = self.store.notes().last_position(&[NoteKind::Match, NoteKind::Scope]).await;
         let judged = judged.map_err(InternalError::Store)?;
         let (snapshots, agreed) = (self.snapshots(None, None).await?, self.agreed_list.names().await?);
         let (mut current, now) =

@@ -10,7 +10,7 @@ use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
 use comity_core::{RecordId, RecordKind, canonical};
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::outbox::Candidate;
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +45,7 @@ impl Policies {
             keyed.collect()
         });
         let keys: Vec<String> = drafts.keys().cloned().collect();
-        for note in self.store.judgements().last_of(NoteKind::Amends, &keys).await.map_err(InternalError::Store)? {
+        for note in self.store.notes().last_of(NoteKind::Amends, &keys).await.map_err(InternalError::Store)? {
             let Amends { entry } = canonical::from_slice(&note.document)
                 .map_err(|error| InternalError::Corrupt { what: "note on a draft", problem: error.to_string() })?;
             let annulment = origins.get(&LinkTarget::Entry(entry)).cloned();

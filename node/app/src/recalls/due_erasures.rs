@@ -15,7 +15,7 @@ use comity_core::erasure::{ErasureObstacle, Remainder};
 use comity_core::outcome::Outcome;
 use comity_core::recall::Answer;
 use comity_core::{Marking, RecordId, SpiffeId, VersionId};
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::records::{RecordError, StoredRecord};
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;

@@ -8,7 +8,7 @@ use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_policy::Cap;
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;
 use comity_store::restriction_lines::Restriction;
 
@@ -42,7 +42,7 @@ impl Records {
             return Err(Violations::one("id", Cause::RecordKind.explained("expected an evidence reference")).into());
         }
         // The position is read first, so that a colleague's change in between is a conflict.
-        let last = self.store.judgements().history(Conditions::KIND, &matter, None, 1).await;
+        let last = self.store.notes().history(Conditions::KIND, &matter, None, 1).await;
         let expected = last.map_err(InternalError::Store)?.first().map_or(0, |last| last.position);
         let mut conditions = self.stored_conditions(id).await?;
         let before = conditions.count();
@@ -123,7 +123,7 @@ impl Records {
     }
 
     async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<Widened, AppError> {
-        let notes = self.store.judgements().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
+        let notes = self.store.notes().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
         let with_conditions = Vec::from_iter(notes.iter().filter_map(|note| note.matter.parse().ok()));
         let mut widened = Widened::new();
         for (record, party, cap) in self.policies.gains_among(action, &with_conditions).await? {
@@ -155,7 +155,7 @@ impl Records {
 
     /// Whether a condition is in force on a record whose conditions have changed since then.
     pub(crate) async fn has_new_condition(&self, record: RecordId, since: Timestamp) -> Result<bool, AppError> {
-        let last = self.store.judgements().history(Conditions::KIND, &record.to_string(), None, 1).await;
+        let last = self.store.notes().history(Conditions::KIND, &record.to_string(), None, 1).await;
         let has_changed = last.map_err(InternalError::Store)?.first().is_some_and(|last| last.at > since);
         Ok(has_changed && self.has_condition(record).await?)
     }

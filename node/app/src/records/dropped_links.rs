@@ -2,7 +2,7 @@
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, canonical};
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};
 
@@ -43,7 +43,7 @@ impl Records {
     /// Those of versions that the person is cleared for. The caller must check that they may see the record as it is.
     pub(crate) async fn dropped_links(&self, person: &SpiffeId) -> Result<Vec<(RecordId, LinkTarget)>, AppError> {
         let mut found = Vec::new();
-        for note in self.store.judgements().in_force(DroppedLinks::KIND).await.map_err(InternalError::Store)? {
+        for note in self.store.notes().in_force(DroppedLinks::KIND).await.map_err(InternalError::Store)? {
             let read = note.matter.parse().ok().zip(canonical::from_slice(&note.document).ok());
             let corrupt = || InternalError::Corrupt { what: "note on evidence", problem: note.position.to_string() };
             let (record, DroppedLinks { mut links }) = read.ok_or_else(corrupt)?;

@@ -12,7 +12,7 @@ use comity_core::view::{Change, LinksView, ViewName};
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations, canonical};
 use comity_store::NationalStore;
 use comity_store::copies::ReceivedPage;
-use comity_store::judgements::NoteKind;
+use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};
 
@@ -225,7 +225,7 @@ pub(crate) async fn note_early_links_of_copies(
         }
     }
     if !notes.is_empty() {
-        store.judgements().add(notes, None).await?;
+        store.notes().add(notes, None).await?;
     }
     Ok(())
 }

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::{Marking, SpiffeId, Timestamp, canonical};
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
@@ -26,7 +26,7 @@ pub(crate) struct ErasedDraft {
 impl Records {
     /// The last erased draft that a person may know of, by the id of its gap.
     pub(crate) async fn erased_drafts(&self, person: &SpiffeId) -> Result<BTreeMap<String, ErasedDraft>, AppError> {
-        let notes = self.store.judgements();
+        let notes = self.store.notes();
         let mut found = BTreeMap::new();
         for last in notes.in_force(NoteKind::ErasedDraft).await.map_err(InternalError::Store)? {
             let mut known = self.if_known(person, &last)?;
@@ -40,7 +40,7 @@ impl Records {
         Ok(found)
     }
 
-    fn if_known(&self, person: &SpiffeId, note: &Judgement) -> Result<Option<ErasedDraft>, InternalError> {
+    fn if_known(&self, person: &SpiffeId, note: &StoredNote) -> Result<Option<ErasedDraft>, InternalError> {
         let marking = (!note.document.is_empty()).then(|| canonical::from_slice::<Marking>(&note.document)).transpose();
         let marking = marking
             .map_err(|error| InternalError::Corrupt { what: "note on an erased draft", problem: error.to_string() })?;

@@ -7,7 +7,7 @@ use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
 use comity_store::NationalStore;
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -20,8 +20,8 @@ use crate::records::Records;
 pub(crate) trait Note: Serialize + DeserializeOwned {
     const KIND: NoteKind;
 
-    fn to_stored(&self, key: String, author: &SpiffeId) -> Judgement {
-        Judgement {
+    fn to_stored(&self, key: String, author: &SpiffeId) -> StoredNote {
+        StoredNote {
             position: 0,
             kind: Self::KIND,
             matter: key,
@@ -130,12 +130,12 @@ impl Records {
             return Ok(());
         }
         let notes = notes.into_iter().map(|(key, note)| note.to_stored(key.to_string(), author)).collect();
-        Ok(self.store.judgements().add(notes, None).await?)
+        Ok(self.store.notes().add(notes, None).await?)
     }
 
     /// The newest notes with a key, newest first.
     pub(crate) async fn notes<T: Note>(&self, key: &str, limit: usize) -> Result<Vec<T>, AppError> {
-        let notes = self.store.judgements().history(T::KIND, key, None, limit).await.map_err(InternalError::Store)?;
+        let notes = self.store.notes().history(T::KIND, key, None, limit).await.map_err(InternalError::Store)?;
         notes.iter().map(read).collect()
     }
 
@@ -150,7 +150,7 @@ impl Records {
 
     /// The newest note with each key.
     pub(crate) async fn all_notes<T: Note>(&self) -> Result<BTreeMap<String, T>, AppError> {
-        let notes = self.store.judgements().in_force(T::KIND).await.map_err(InternalError::Store)?;
+        let notes = self.store.notes().in_force(T::KIND).await.map_err(InternalError::Store)?;
         notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
     }
 
@@ -185,11 +185,11 @@ pub(super) async fn last_notes<T: Note>(
     store: &NationalStore,
     keys: &[String],
 ) -> Result<BTreeMap<String, T>, AppError> {
-    let notes = store.judgements().last_of(T::KIND, keys).await.map_err(InternalError::Store)?;
+    let notes = store.notes().last_of(T::KIND, keys).await.map_err(InternalError::Store)?;
     notes.iter().map(|note| Ok((note.matter.clone(), read(note)?))).collect()
 }
 
-fn read<T: Note>(note: &Judgement) -> Result<T, AppError> {
+fn read<T: Note>(note: &StoredNote) -> Result<T, AppError> {
     let corrupt = |problem| InternalError::Corrupt { what: "note on a draft", problem };
     canonical::from_slice(&note.document).map_err(|error| corrupt(error.to_string()).into())
 }

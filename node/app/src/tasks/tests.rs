@@ -4,7 +4,7 @@ use comity_core::outcome::Outcome;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, Timestamp};
-use comity_store::judgements::{Judgement, NoteKind};
+use comity_store::notes::{NoteKind, StoredNote};
 use serde_json::json;
 
 use super::*;
@@ -139,7 +139,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
 #[tokio::test]
 async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notifications() {
     let (node, author) = (TestNode::new().await, operator());
-    let note = Judgement {
+    let note = StoredNote {
         position: 0,
         kind: NoteKind::StillNamed,
         matter: "still_named".into(),
@@ -147,7 +147,7 @@ async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notification
         author: author.clone(),
         at: comity_system::now(),
     };
-    node.store.judgements().add(vec![note], None).await.unwrap();
+    node.store.notes().add(vec![note], None).await.unwrap();
     let empty = page(&node, &author, TaskFilter::default()).await;
     assert_eq!((empty.tasks.len(), empty.incomplete), (0, vec![Incomplete::Failed { part: TaskSource::Annulments }]));
 

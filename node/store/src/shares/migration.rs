@@ -17,7 +17,7 @@ use super::{Pair, end_erased_grants};
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::judgements;
+use crate::notes;
 use crate::outbox::queue;
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
@@ -80,7 +80,7 @@ async fn move_notes(connection: &mut Connection, sealer: &Sealer, kind: &'static
     let mut facts = Vec::new();
     for note in &notes {
         let matter = columns::text(note, "matter")?;
-        let document = match judgements::document(sealer, note) {
+        let document = match notes::document(sealer, note) {
             Err(error) if error.is_damage() => Vec::new(),
             document => document?,
         };

@@ -6,7 +6,7 @@ use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, SqliteConnection
 use tempfile::TempDir;
 
 use super::*;
-use crate::judgements::{Judgement, NoteKind};
+use crate::notes::{NoteKind, StoredNote};
 use crate::schema::{self, LAST_WITHOUT_SHARE};
 use crate::seal::KeyFile;
 use crate::shares::table;
@@ -137,7 +137,7 @@ async fn with_old_notes(test: TestStore, notes: Vec<(&'static str, String, &str)
         _ => NoteKind::Exported,
     };
     let author = draft(1).author;
-    let note = |(kind, matter, document): (&'static str, String, &str)| Judgement {
+    let note = |(kind, matter, document): (&'static str, String, &str)| StoredNote {
         position: 0,
         kind: stand_in(kind),
         matter,
@@ -145,7 +145,7 @@ async fn with_old_notes(test: TestStore, notes: Vec<(&'static str, String, &str)
         author: author.clone(),
         at: at(3),
     };
-    test.store.judgements().add(notes.into_iter().map(note).collect(), None).await.unwrap();
+    test.store.notes().add(notes.into_iter().map(note).collect(), None).await.unwrap();
     test.tamper(
         "UPDATE judgement
          SET kind = CASE kind WHEN 'match' THEN 'last_terms' WHEN 'scope' THEN 'share_cap' ELSE 'shared_again' END;

@@ -3,18 +3,18 @@
 use comity_core::reason::Reason;
 use comity_core::scope::Scope;
 use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
-use comity_store::judgements::{Judgement, JudgementError, NoteKind};
+use comity_store::notes::{NoteError, NoteKind, StoredNote};
 
 use crate::error::{AppError, InternalError};
 
 /// A new judgement with the current time.
-pub(crate) fn judgement(kind: NoteKind, matter: String, document: Vec<u8>, author: &SpiffeId) -> Judgement {
-    Judgement { position: 0, kind, matter, document, author: author.clone(), at: comity_system::now() }
+pub(crate) fn new_note(kind: NoteKind, matter: String, document: Vec<u8>, author: &SpiffeId) -> StoredNote {
+    StoredNote { position: 0, kind, matter, document, author: author.clone(), at: comity_system::now() }
 }
 
 /// Parses a judgement's document.
-pub(crate) fn parse_judgement<T: serde::de::DeserializeOwned>(judgement: &Judgement) -> Result<T, InternalError> {
-    canonical::from_slice(&judgement.document)
+pub(crate) fn parse_note<T: serde::de::DeserializeOwned>(note: &StoredNote) -> Result<T, InternalError> {
+    canonical::from_slice(&note.document)
         .map_err(|error| InternalError::Corrupt { what: "judgement", problem: error.to_string() })
 }
 
@@ -28,16 +28,16 @@ pub(crate) fn check_because(because: &str, violations: &mut Violations) {
     }
 }
 
-impl From<JudgementError> for AppError {
-    fn from(error: JudgementError) -> Self {
+impl From<NoteError> for AppError {
+    fn from(error: NoteError) -> Self {
         let problem = error.to_string();
         match error {
-            JudgementError::Conflict => Self::Conflict {
+            NoteError::Conflict => Self::Conflict {
                 reason: Reason::VersionChanged,
                 problem: format!("{problem}: check its current state, then try again"),
             },
-            JudgementError::TooMany => Self::Exhausted { reason: Reason::TooMany, problem },
-            JudgementError::Store(error) => InternalError::Store(error).into(),
+            NoteError::TooMany => Self::Exhausted { reason: Reason::TooMany, problem },
+            NoteError::Store(error) => InternalError::Store(error).into(),
         }
     }
 }

@@ -9,7 +9,7 @@ use comity_core::list::EntryId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::{ErasedBy, Judgement, Judgements, NoteKind, insert, read};
+use super::{ErasedBy, NoteKind, NoteStore, StoredNote, insert, read};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Database};
@@ -51,7 +51,7 @@ struct NamedGapNote {
     is_dismissed: bool,
 }
 
-impl Judgements {
+impl NoteStore {
     /// Deletes the notes about these entries, which are annulled.
     #[boxed]
     pub async fn erase_for_annulled(&self, annulled: &BTreeSet<EntryId>) -> Result<(), StoreError> {
@@ -83,7 +83,7 @@ pub(crate) async fn remove_names(database: &Database, sealer: &Sealer) -> Result
             delete(connection, &ids).await?;
             for (note, NamedGapNote { id, kind, entry, because, is_dismissed, .. }) in notes {
                 let gap = GapNote { id, kind, entry, because, is_dismissed };
-                insert(connection, &sealer, Judgement { document: canonical::to_vec(&gap), ..note }).await?;
+                insert(connection, &sealer, StoredNote { document: canonical::to_vec(&gap), ..note }).await?;
             }
             query("DELETE FROM store_note WHERE name = $1").bind(HAS_NAMES).execute(connection).await.map(drop)
         })
@@ -96,7 +96,7 @@ async fn readable<T: DeserializeOwned>(
     connection: &mut Connection,
     sealer: &Sealer,
     kind: NoteKind,
-) -> Result<Vec<(Judgement, T)>, StoreError> {
+) -> Result<Vec<(StoredNote, T)>, StoreError> {
     let rows = query("SELECT * FROM judgement WHERE kind = $1").bind(kind.as_str()).fetch_all(connection).await?;
     let mut notes = Vec::new();
     for row in &rows {

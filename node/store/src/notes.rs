@@ -26,14 +26,14 @@ const DOCUMENT: &str = "document";
 
 /// Notes, by kind and matter. The store does not read their content.
 #[derive(Debug, Clone)]
-pub struct Judgements {
+pub struct NoteStore {
     database: Database,
     sealer: Sealer,
 }
 
 /// One decision.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Judgement {
+pub struct StoredNote {
     /// Later decisions have greater numbers. 0 for one that is not stored yet.
     pub position: u64,
     pub kind: NoteKind,
@@ -45,7 +45,7 @@ pub struct Judgement {
     pub at: Timestamp,
 }
 
-impl Judgement {
+impl StoredNote {
     /// The key of its row, and the owner of its encryption key.
     pub(crate) fn id(&self) -> String {
         format!("judgement/{}", self.position)
@@ -54,7 +54,7 @@ impl Judgement {
 
 /// Why nothing was added.
 #[derive(Debug, thiserror::Error)]
-pub enum JudgementError {
+pub enum NoteError {
     #[error("somebody has decided on it since you looked")]
     Conflict,
     #[error("{MATTERS_MAX} matters are decided on: no more can be")]
@@ -63,7 +63,7 @@ pub enum JudgementError {
     Store(#[from] StoreError),
 }
 
-impl Judgements {
+impl NoteStore {
     pub(crate) fn new(database: Database, sealer: Sealer) -> Self {
         Self { database, sealer }
     }
@@ -86,7 +86,7 @@ impl Judgements {
     /// # Errors
     /// There is another decision, there are too many, or the database failed.
     #[boxed]
-    pub async fn add(&self, new: Vec<Judgement>, expected: Option<u64>) -> Result<(), JudgementError> {
+    pub async fn add(&self, new: Vec<StoredNote>, expected: Option<u64>) -> Result<(), NoteError> {
         let sealer = self.sealer.clone();
         self.database
             .write(move |connection| Box::pin(async move { add(connection, &sealer, new, expected).await }))
@@ -95,7 +95,7 @@ impl Judgements {
 
     /// The last decision about each matter of a kind, oldest first.
     #[boxed]
-    pub async fn in_force(&self, kind: NoteKind) -> Result<Vec<Judgement>, StoreError> {
+    pub async fn in_force(&self, kind: NoteKind) -> Result<Vec<StoredNote>, StoreError> {
         let rows = query(
             "SELECT * FROM judgement j WHERE kind = $1 AND position =
              (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)
@@ -109,7 +109,7 @@ impl Judgements {
 
     /// The last decision about each of these matters.
     #[boxed]
-    pub async fn last_of(&self, kind: NoteKind, matters: &[String]) -> Result<Vec<Judgement>, StoreError> {
+    pub async fn last_of(&self, kind: NoteKind, matters: &[String]) -> Result<Vec<StoredNote>, StoreError> {
         if matters.is_empty() {
             return Ok(Vec::new());
         }
@@ -124,7 +124,7 @@ impl Judgements {
         matter: &str,
         before: Option<u64>,
         limit: usize,
-    ) -> Result<Vec<Judgement>, StoreError> {
+    ) -> Result<Vec<StoredNote>, StoreError> {
         let rows = query(
             "SELECT * FROM judgement WHERE kind = $1 AND matter = $2 AND position < $3 ORDER BY position DESC LIMIT $4",
         )
@@ -138,35 +138,35 @@ impl Judgements {
     }
 }
 
-/// [`Judgements::add`], as a part of a transaction.
+/// [`NoteStore::add`], as a part of a transaction.
 pub(crate) async fn add(
     connection: &mut Connection,
     sealer: &Sealer,
-    new: Vec<Judgement>,
+    new: Vec<StoredNote>,
     expected: Option<u64>,
-) -> Result<(), JudgementError> {
+) -> Result<(), NoteError> {
     let mut position = newest_position(connection).await?;
     // Counting reads all matters of a kind, so it is done once.
     let mut matters: BTreeMap<NoteKind, u64> = BTreeMap::new();
-    for judgement in new {
-        let last = last_position(connection, judgement.kind, &judgement.matter).await?;
+    for note in new {
+        let last = last_position(connection, note.kind, &note.matter).await?;
         if let Some(expected) = expected
-            && (expected != last || rows::is_erased(connection, &judgement.matter).await?)
+            && (expected != last || rows::is_erased(connection, &note.matter).await?)
         {
-            return Err(JudgementError::Conflict);
+            return Err(NoteError::Conflict);
         }
         if last == 0 {
-            let before = match matters.get(&judgement.kind) {
+            let before = match matters.get(&note.kind) {
                 Some(before) => *before,
-                None => count_matters(connection, judgement.kind).await?,
+                None => count_matters(connection, note.kind).await?,
             };
             if before >= MATTERS_MAX as u64 {
-                return Err(JudgementError::TooMany);
+                return Err(NoteError::TooMany);
             }
-            matters.insert(judgement.kind, before + 1);
+            matters.insert(note.kind, before + 1);
         }
         position += 1;
-        insert(connection, sealer, Judgement { position, ..judgement }).await?;
+        insert(connection, sealer, StoredNote { position, ..note }).await?;
     }
     Ok(())
 }
@@ -176,7 +176,7 @@ async fn last_of(
     sealer: &Sealer,
     kind: NoteKind,
     matters: &[String],
-) -> Result<Vec<Judgement>, StoreError> {
+) -> Result<Vec<StoredNote>, StoreError> {
     let select = "SELECT * FROM judgement j WHERE matter IN ";
     let is_last = " AND kind = $1 AND position =
                    (SELECT MAX(position) FROM judgement l WHERE l.kind = j.kind AND l.matter = j.matter)";
@@ -184,8 +184,8 @@ async fn last_of(
     rows.iter().map(|row| read(sealer, kind, row)).collect()
 }
 
-pub(crate) fn read(sealer: &Sealer, kind: NoteKind, row: &Row) -> Result<Judgement, StoreError> {
-    Ok(Judgement {
+pub(crate) fn read(sealer: &Sealer, kind: NoteKind, row: &Row) -> Result<StoredNote, StoreError> {
+    Ok(StoredNote {
         position: columns::count(row, "position")?,
         kind,
         matter: columns::text(row, "matter")?,
@@ -202,25 +202,21 @@ pub(crate) fn document(sealer: &Sealer, row: &Row) -> Result<Vec<u8>, StoreError
 }
 
 /// Stores a decision at its position.
-pub(crate) async fn insert(
-    connection: &mut Connection,
-    sealer: &Sealer,
-    judgement: Judgement,
-) -> Result<(), StoreError> {
-    let id = judgement.id();
+pub(crate) async fn insert(connection: &mut Connection, sealer: &Sealer, note: StoredNote) -> Result<(), StoreError> {
+    let id = note.id();
     let (key, wrapped) = sealer.new_key(&id)?;
     query(
         "INSERT INTO judgement (id, position, kind, matter, seal_key, document, author, at)
          VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
     )
     .bind(id)
-    .bind(sql_int(judgement.position))
-    .bind(judgement.kind.as_str())
-    .bind(judgement.matter)
+    .bind(sql_int(note.position))
+    .bind(note.kind.as_str())
+    .bind(note.matter)
     .bind(wrapped)
-    .bind(key.seal(DOCUMENT, &judgement.document)?)
-    .bind(judgement.author.to_string())
-    .bind(judgement.at.as_micros())
+    .bind(key.seal(DOCUMENT, &note.document)?)
+    .bind(note.author.to_string())
+    .bind(note.at.as_micros())
     .execute(connection)
     .await
     .map(drop)
@@ -236,11 +232,11 @@ pub(crate) async fn newest_position(connection: &mut Connection) -> Result<u64, 
 pub(crate) async fn append(
     connection: &mut Connection,
     sealer: &Sealer,
-    notes: Vec<Judgement>,
+    notes: Vec<StoredNote>,
 ) -> Result<(), StoreError> {
     for note in notes {
         let position = newest_position(connection).await? + 1;
-        insert(connection, sealer, Judgement { position, ..note }).await?;
+        insert(connection, sealer, StoredNote { position, ..note }).await?;
     }
     Ok(())
 }
@@ -261,8 +257,8 @@ mod tests {
     use super::*;
     use crate::test_store::{TestStore, at, person};
 
-    fn judged(kind: NoteKind, matter: &str, says: &str, second: i64) -> Judgement {
-        Judgement {
+    fn judged(kind: NoteKind, matter: &str, says: &str, second: i64) -> StoredNote {
+        StoredNote {
             position: 0,
             kind,
             matter: matter.to_owned(),
@@ -272,46 +268,46 @@ mod tests {
         }
     }
 
-    fn says(found: &[Judgement]) -> Vec<(&str, &str)> {
+    fn says(found: &[StoredNote]) -> Vec<(&str, &str)> {
         found.iter().map(|j| (j.matter.as_str(), std::str::from_utf8(&j.document).unwrap())).collect()
     }
 
     #[tokio::test]
     async fn the_latest_judgement_counts_and_earlier_ones_are_kept() {
         let test = TestStore::new().await;
-        let judgements = test.store.judgements();
+        let notes = test.store.notes();
         let first = vec![judged(NoteKind::Match, "a=b", "same", 1), judged(NoteKind::Match, "a=c", "same", 1)];
-        judgements.add(first, None).await.unwrap();
-        judgements.add(vec![judged(NoteKind::Gap, "a=b", "none", 2)], None).await.unwrap();
-        judgements.add(vec![judged(NoteKind::Match, "a=b", "different", 3)], Some(1)).await.unwrap();
+        notes.add(first, None).await.unwrap();
+        notes.add(vec![judged(NoteKind::Gap, "a=b", "none", 2)], None).await.unwrap();
+        notes.add(vec![judged(NoteKind::Match, "a=b", "different", 3)], Some(1)).await.unwrap();
         let test = test.reopen().await;
-        let judgements = test.store.judgements();
-        assert_eq!(says(&judgements.in_force(NoteKind::Match).await.unwrap()), [("a=c", "same"), ("a=b", "different")]);
-        assert_eq!(says(&judgements.in_force(NoteKind::Gap).await.unwrap()), [("a=b", "none")]);
-        let history = judgements.history(NoteKind::Match, "a=b", None, 10).await.unwrap();
+        let notes = test.store.notes();
+        assert_eq!(says(&notes.in_force(NoteKind::Match).await.unwrap()), [("a=c", "same"), ("a=b", "different")]);
+        assert_eq!(says(&notes.in_force(NoteKind::Gap).await.unwrap()), [("a=b", "none")]);
+        let history = notes.history(NoteKind::Match, "a=b", None, 10).await.unwrap();
         assert_eq!(says(&history), [("a=b", "different"), ("a=b", "same")]);
         assert_eq!((history[0].position, history[0].at, &history[0].author), (4, at(3), &person("operator", "desk-7")));
-        let before = judgements.history(NoteKind::Match, "a=b", Some(4), 10).await.unwrap();
+        let before = notes.history(NoteKind::Match, "a=b", Some(4), 10).await.unwrap();
         assert_eq!(says(&before), [("a=b", "same")]);
     }
 
     #[tokio::test]
     async fn a_judgement_based_on_an_old_position_is_refused() {
         let test = TestStore::new().await;
-        let judgements = test.store.judgements();
-        judgements.add(vec![judged(NoteKind::Scope, "", "one", 1)], Some(0)).await.unwrap();
+        let notes = test.store.notes();
+        notes.add(vec![judged(NoteKind::Scope, "", "one", 1)], Some(0)).await.unwrap();
         let two = vec![judged(NoteKind::Scope, "", "two", 2), judged(NoteKind::Scope, "other", "two", 2)];
-        assert!(matches!(judgements.add(two, Some(0)).await, Err(JudgementError::Conflict)));
-        assert_eq!(says(&judgements.in_force(NoteKind::Scope).await.unwrap()), [("", "one")]);
+        assert!(matches!(notes.add(two, Some(0)).await, Err(NoteError::Conflict)));
+        assert_eq!(says(&notes.in_force(NoteKind::Scope).await.unwrap()), [("", "one")]);
     }
 
     #[tokio::test]
     async fn reasons_are_encrypted_and_readable_after_a_key_rotation() {
         let test = TestStore::new().await;
-        test.store.judgements().add(vec![judged(NoteKind::Gap, "G-1", "a quiet reason", 1)], None).await.unwrap();
+        test.store.notes().add(vec![judged(NoteKind::Gap, "G-1", "a quiet reason", 1)], None).await.unwrap();
         assert_eq!(test.store.rotate_key().await.unwrap(), 1);
         let test = test.reopen().await;
-        assert_eq!(says(&test.store.judgements().in_force(NoteKind::Gap).await.unwrap()), [("G-1", "a quiet reason")]);
+        assert_eq!(says(&test.store.notes().in_force(NoteKind::Gap).await.unwrap()), [("G-1", "a quiet reason")]);
         if test.is_on_sqlite() {
             let path = test.path();
             test.store.close().await;
