@@ -6,7 +6,7 @@ use comity_core::{RecordKind, VersionId};
 
 use super::*;
 use crate::outbox::{
-    Candidate, Decided, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
+    Decided, DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
 };
 use crate::recalls::RecallError;
 use crate::records::{LostVersion, NewRecord, NewShare, RecordError, Revision, StoredShare};
@@ -15,7 +15,7 @@ use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, rec
 /// Allows only what is shared. Returns what is released to the party: number, record, and whether the party may have it.
 async fn told(test: &TestStore, party: MemberId) -> Vec<(u64, RecordId, bool)> {
     let outbox = test.store.outbox();
-    let access = |c: &Candidate| {
+    let access = |c: &DeliveryCandidate| {
         c.share.is_some().then_some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None })
     };
     let queued = outbox.pending(party, None, 100).await.unwrap();

@@ -35,7 +35,8 @@ pub use last_items::LastItem;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::Release;
 pub use types::{
-    Candidate, Decided, HeldDecisions, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange,
+    Decided, DeliveryCandidate, HeldDecisions, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt,
+    ReleasedChange,
 };
 pub use withheld::Restored;
 
@@ -107,7 +108,7 @@ impl Outbox {
         party: MemberId,
         after: Option<RecordId>,
         limit: usize,
-    ) -> Result<Vec<Candidate>, StoreError> {
+    ) -> Result<Vec<DeliveryCandidate>, StoreError> {
         let connection = &mut self.database.read().await?;
         candidates::pending(connection, &self.markings, &self.sealer, party, after, limit).await
     }
@@ -120,7 +121,11 @@ impl Outbox {
 
     /// The data for a decision on records and a party, whether or not they are queued. Records of other members are left out.
     #[boxed]
-    pub async fn candidates(&self, party: MemberId, records: &[RecordId]) -> Result<Vec<Candidate>, StoreError> {
+    pub async fn candidates(
+        &self,
+        party: MemberId,
+        records: &[RecordId],
+    ) -> Result<Vec<DeliveryCandidate>, StoreError> {
         candidates::of(&mut self.database.read().await?, &self.markings, &self.sealer, party, records, false).await
     }
 
@@ -130,7 +135,7 @@ impl Outbox {
         &self,
         party: MemberId,
         records: &[RecordId],
-    ) -> Result<Vec<Candidate>, StoreError> {
+    ) -> Result<Vec<DeliveryCandidate>, StoreError> {
         let connection = &mut self.database.read().await?;
         candidates::of(connection, &self.markings, &self.sealer, party, records, true).await
     }
@@ -174,8 +179,8 @@ impl Outbox {
 
     /// The documents of a candidate's version. `None` if there is a newer version, or if they were destroyed.
     #[boxed]
-    pub async fn documents(&self, candidate: &Candidate) -> Result<Option<Views>, StoreError> {
-        let Candidate { record, version, sealed, .. } = candidate;
+    pub async fn documents(&self, candidate: &DeliveryCandidate) -> Result<Option<Views>, StoreError> {
+        let DeliveryCandidate { record, version, sealed, .. } = candidate;
         let opened = sealed.as_ref().map(|s| rows::open_views(&self.sealer, *record, *version, &s.key, &s.views));
         if let Some(Ok(views)) = opened {
             return Ok(Some(views));

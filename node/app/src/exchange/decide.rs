@@ -8,7 +8,7 @@ use comity_core::no_access::NoAccess;
 use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, DeliveryInputs, Level, PartyCopyState};
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
@@ -22,7 +22,7 @@ impl Exchange {
     pub(super) async fn decide_all(
         &self,
         party: &Party,
-        candidates: &[Candidate],
+        candidates: &[DeliveryCandidate],
         situations: &[DeliveryInputs],
         reading: Reading,
     ) -> Result<Vec<Decision>, AppError> {
@@ -55,8 +55,8 @@ impl Exchange {
     pub(super) async fn decide_rows(
         &self,
         party: &Party,
-        rows: Vec<Candidate>,
-    ) -> Result<Vec<(Candidate, Decision)>, AppError> {
+        rows: Vec<DeliveryCandidate>,
+    ) -> Result<Vec<(DeliveryCandidate, Decision)>, AppError> {
         let situations = self.policies.situations(party, &rows, Reading::NEW_ITEMS).await?;
         let decisions = self.decide_all(party, &rows, &situations, Reading::NEW_ITEMS).await?;
         let mut decided = Vec::with_capacity(rows.len());
@@ -94,7 +94,7 @@ impl Exchange {
     async fn note_reported_copies(
         &self,
         party: MemberId,
-        rows: &[Candidate],
+        rows: &[DeliveryCandidate],
         decisions: &[Decision],
     ) -> Result<(), AppError> {
         let mut ended = Vec::new();
@@ -116,7 +116,7 @@ impl Exchange {
     async fn discovered_targets(
         &self,
         party: &Party,
-        candidates: &[Candidate],
+        candidates: &[DeliveryCandidate],
         reading: Reading,
     ) -> Result<BTreeSet<RecordId>, AppError> {
         let links = candidates.iter().flat_map(|candidate| &candidate.links);

@@ -5,7 +5,7 @@ use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
 use comity_core::view::Terms;
 use comity_policy::Delivery;
-use comity_store::outbox::{Candidate, Numbered, PartyAccess};
+use comity_store::outbox::{DeliveryCandidate, Numbered, PartyAccess};
 
 use crate::policies::terms::shown;
 
@@ -28,7 +28,7 @@ impl Decision {
 /// A numbered row, with its candidate and the decision on it.
 pub(super) struct Released {
     pub(super) row: Numbered,
-    pub(super) candidate: Option<Candidate>,
+    pub(super) candidate: Option<DeliveryCandidate>,
     pub(super) decision: Decision,
 }
 

@@ -9,7 +9,7 @@ use comity_core::release::ReleaseLevel;
 use comity_core::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
 use comity_policy::{Delivery, HeldCopy, PartyCopyState};
-use comity_store::outbox::{Candidate, HeldDecisions, HeldRecord, PartyAccess};
+use comity_store::outbox::{DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess};
 use comity_store::records::StoredShare;
 use ed25519_dalek::VerifyingKey;
 
@@ -163,7 +163,7 @@ impl Exchange {
     }
 }
 
-fn holding(candidate: &Candidate, copy: &HeldRecord) -> PartyCopyState {
+fn holding(candidate: &DeliveryCandidate, copy: &HeldRecord) -> PartyCopyState {
     PartyCopyState::Copy(HeldCopy {
         view: copy.access.level,
         is_present_version: candidate.version == copy.version,

@@ -8,7 +8,7 @@ use std::time::Duration;
 use comity_core::peer_problem::ExchangeProblem;
 use comity_core::view::PAGE_MAX_ITEMS;
 use comity_core::{RecordId, Timestamp, VersionId};
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
@@ -100,9 +100,9 @@ impl Refusals {
     }
 
     /// Leaves out the rows that were refused already and not queued again since.
-    pub(super) fn without(&self, mut pending: Vec<Candidate>) -> Vec<Candidate> {
+    pub(super) fn without(&self, mut pending: Vec<DeliveryCandidate>) -> Vec<DeliveryCandidate> {
         let waiting = self.waiting();
-        let is_settled = |row: &Candidate| {
+        let is_settled = |row: &DeliveryCandidate| {
             waiting.get(&row.record).is_some_and(|it| it.kind == Refusal::Silent && it.ticket == row.ticket)
         };
         pending.retain(|row| !is_settled(row));

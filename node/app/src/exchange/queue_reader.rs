@@ -2,7 +2,7 @@
 
 use comity_core::{MemberId, RecordId};
 use comity_store::StoreError;
-use comity_store::outbox::{Candidate, Outbox};
+use comity_store::outbox::{DeliveryCandidate, Outbox};
 use tokio::task::JoinHandle;
 
 /// INVARIANT: it gives the rows that are queued now. Whether they were read ahead depends on hidden rows, so older rows
@@ -19,7 +19,7 @@ pub(super) struct QueueReader {
 struct ReadAhead {
     /// The queue's last ticket before the rows were read.
     last_ticket: u64,
-    rows: Vec<Candidate>,
+    rows: Vec<DeliveryCandidate>,
 }
 
 impl QueueReader {
@@ -39,7 +39,7 @@ impl QueueReader {
         after: Option<RecordId>,
         limit: usize,
         next_limit: usize,
-    ) -> Result<Vec<Candidate>, StoreError> {
+    ) -> Result<Vec<DeliveryCandidate>, StoreError> {
         let rows = match self.take_current(outbox, partner, after).await? {
             Some(rows) => rows,
             None => outbox.pending(partner, after, limit).await?,
@@ -59,7 +59,7 @@ impl QueueReader {
         outbox: &Outbox,
         partner: MemberId,
         after: Option<RecordId>,
-    ) -> Result<Option<Vec<Candidate>>, StoreError> {
+    ) -> Result<Option<Vec<DeliveryCandidate>>, StoreError> {
         let Some((start, task)) = self.ahead.take() else { return Ok(None) };
         if Some(start) != after {
             return Ok(None);

@@ -3,7 +3,7 @@
 
 use comity_core::MemberId;
 use comity_core::access::Touched;
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -21,7 +21,7 @@ impl Exchange {
         &self,
         partner: MemberId,
         state: &PartnerState,
-        decided: &[(Candidate, Decision)],
+        decided: &[(DeliveryCandidate, Decision)],
         kind: Refusal,
     ) -> Result<(), AppError> {
         let is_full = {

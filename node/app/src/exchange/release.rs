@@ -17,7 +17,7 @@ use comity_core::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
 use comity_core::{MemberId, RecordId, merkle};
 use comity_policy::Delivery;
-use comity_store::outbox::{Candidate, Decided, ReleasedChange};
+use comity_store::outbox::{Decided, DeliveryCandidate, ReleasedChange};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -217,9 +217,9 @@ impl Exchange {
         &self,
         party: &Party,
         state: &PartnerState,
-        rows: Vec<Candidate>,
+        rows: Vec<DeliveryCandidate>,
         turn: Turn,
-    ) -> Result<Vec<(Candidate, Decision)>, AppError> {
+    ) -> Result<Vec<(DeliveryCandidate, Decision)>, AppError> {
         let mut rows = state.refusals.without(rows);
         rows.retain(|row| turn != Turn::Withdrawals || row.taken_back);
         if rows.is_empty() {
@@ -246,7 +246,7 @@ impl Exchange {
         &self,
         partner: MemberId,
         state: &PartnerState,
-        rows: Vec<(Candidate, Decision)>,
+        rows: Vec<(DeliveryCandidate, Decision)>,
     ) -> Result<Vec<Released>, AppError> {
         self.defer_refusals(partner, state, &rows, Refusal::Retraction).await?;
         let decisions = rows.iter().map(|(candidate, decision)| Decided {
@@ -316,7 +316,12 @@ fn has_ended_whatever_the_policy(delivery: Delivery) -> bool {
     matches!(delivery, Delivery::Nothing(Withdrawn | NotReleasable | Expired | AboveCeiling))
 }
 
-fn upsert(views: Option<Views>, level: ReleaseLevel, candidate: &Candidate, decision: Decision) -> (Change, Touched) {
+fn upsert(
+    views: Option<Views>,
+    level: ReleaseLevel,
+    candidate: &DeliveryCandidate,
+    decision: Decision,
+) -> (Change, Touched) {
     // INVARIANT: the version that was decided on is sent, even if the record has changed since.
     let Some(views) = views else {
         return (Change::Retract, retracted(candidate.record, vec!["overtaken".into()]));

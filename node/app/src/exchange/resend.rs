@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::RecordId;
 use comity_core::release::Party;
-use comity_store::outbox::{Candidate, Numbered, ReleasedChange};
+use comity_store::outbox::{DeliveryCandidate, Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Decision, Released, denied};
@@ -28,7 +28,7 @@ impl Exchange {
         let reading = Reading::ForPage { asked_after: Some(sent) };
         let situations = self.policies.situations(party, &candidates, reading).await?;
         let decisions = self.decide_all(party, &candidates, &situations, reading).await?;
-        let mut known: BTreeMap<RecordId, (Candidate, Decision)> =
+        let mut known: BTreeMap<RecordId, (DeliveryCandidate, Decision)> =
             candidates.into_iter().zip(decisions).map(|(c, d)| (c.record, (c, d))).collect();
         let (mut released, mut forbidden) = (Vec::with_capacity(rows.len()), Vec::new());
         for mut row in rows {

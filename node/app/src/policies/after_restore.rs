@@ -8,7 +8,7 @@ use comity_core::reason::Reason;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, DeliveryInputs, PartyCopyState};
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
@@ -76,7 +76,7 @@ impl Policies {
     }
 }
 
-fn of(candidate: &Candidate, situation: &DeliveryInputs, delivery: Delivery) -> Option<AfterRestore> {
+fn of(candidate: &DeliveryCandidate, situation: &DeliveryInputs, delivery: Delivery) -> Option<AfterRestore> {
     if situation.keeps_last_copy(delivery) {
         return Some(AfterRestore::LostVersion);
     }

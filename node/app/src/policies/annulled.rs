@@ -11,7 +11,7 @@ use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
 use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::notes::NoteKind;
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
@@ -57,12 +57,13 @@ impl Policies {
     /// The annulled entry of each of the shared candidates that is its proposal or its evidence.
     pub(super) async fn annulments_of_shared(
         &self,
-        candidates: &[Candidate],
+        candidates: &[DeliveryCandidate],
     ) -> Result<BTreeMap<RecordId, EntryId>, AppError> {
         let shared = || candidates.iter().filter(|candidate| candidate.share.is_some());
         let records: Vec<LinkTarget> = shared().flat_map(|it| with_links(it.record, &it.links)).collect();
         let origins = self.annulled_origins(&records).await?;
-        let annulled = |it: &Candidate| Some((it.record, annulment_of(&origins, it.record, &it.links)?.entry.clone()));
+        let annulled =
+            |it: &DeliveryCandidate| Some((it.record, annulment_of(&origins, it.record, &it.links)?.entry.clone()));
         Ok(shared().filter_map(annulled).collect())
     }
 }

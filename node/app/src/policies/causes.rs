@@ -9,7 +9,7 @@ use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs};
 use comity_store::markings::MarkedVersion;
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
@@ -19,7 +19,7 @@ impl Policies {
     pub(super) async fn cause_for(
         &self,
         reader: &SpiffeId,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
         delivery: Delivery,
     ) -> Result<Option<NoAccess>, AppError> {
@@ -35,7 +35,7 @@ impl Policies {
         &self,
         reader: &SpiffeId,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         delivery: Delivery,
     ) -> Result<Option<Obstacle>, AppError> {
         let record = candidate.record;
@@ -63,7 +63,11 @@ impl Policies {
     }
 
     /// Whether a person who sees a record can tell that it is about an annulled entry.
-    pub(super) async fn may_know_annulment(&self, reader: &SpiffeId, candidate: &Candidate) -> Result<bool, AppError> {
+    pub(super) async fn may_know_annulment(
+        &self,
+        reader: &SpiffeId,
+        candidate: &DeliveryCandidate,
+    ) -> Result<bool, AppError> {
         if candidate.record.kind() == RecordKind::Proposal {
             return Ok(true);
         }
@@ -86,7 +90,7 @@ impl Policies {
             || self.may_discover_version(reader, proposal, version)
     }
 
-    pub(crate) fn may_discover(&self, person: &SpiffeId, candidate: &Candidate) -> bool {
+    pub(crate) fn may_discover(&self, person: &SpiffeId, candidate: &DeliveryCandidate) -> bool {
         self.may_see(person, ReleaseLevel::Discover, &self.candidate_header(candidate), None)
     }
 }

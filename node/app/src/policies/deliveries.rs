@@ -10,7 +10,7 @@ use comity_policy::{
     Comparison, Delivery, DeliveryInputs, Explanation, Level, PartyCopyState, Permission, Policies as PolicySet, Step,
     compare, deliver, ends_pause_of_restore,
 };
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 
 use crate::error::AppError;
 use crate::policies::Policies;
@@ -20,7 +20,7 @@ impl Policies {
     pub(crate) fn delivery(
         &self,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
     ) -> (Delivery, Level) {
         let now = comity_system::now();
@@ -33,7 +33,7 @@ impl Policies {
         &self,
         party: &Party,
         records: &[RecordId],
-    ) -> Result<Vec<(Candidate, DeliveryInputs, Delivery)>, AppError> {
+    ) -> Result<Vec<(DeliveryCandidate, DeliveryInputs, Delivery)>, AppError> {
         let decided = self.situations_of(party, records).await?.into_iter().map(|(candidate, situation)| {
             let (delivery, _) = self.delivery(party, &candidate, &situation);
             (candidate, situation, delivery)
@@ -42,7 +42,7 @@ impl Policies {
     }
 
     /// Whether a party has shown that a share from a backup gives it nothing new.
-    pub(crate) fn ends_pause(&self, party: &Party, candidate: &Candidate, situation: &DeliveryInputs) -> bool {
+    pub(crate) fn ends_pause(&self, party: &Party, candidate: &DeliveryCandidate, situation: &DeliveryInputs) -> bool {
         situation.pauses.by_restore && ends_pause_of_restore(situation, &self.permissions(party, candidate, situation))
     }
 
@@ -50,7 +50,7 @@ impl Policies {
     pub(super) fn permissions(
         &self,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
     ) -> Vec<(Timestamp, Permission)> {
         let in_force = self.in_force.load();
@@ -62,7 +62,7 @@ impl Policies {
     pub(super) fn ends_of_answers(
         &self,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         mut situation: DeliveryInputs,
     ) -> BTreeMap<ReleaseLevel, Timestamp> {
         let in_force = self.in_force.load();
@@ -93,7 +93,7 @@ impl Policies {
         &self,
         new: &PolicySet,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
     ) -> Comparison {
         let in_force = self.in_force.load();
@@ -110,7 +110,7 @@ impl Policies {
         &self,
         policies: &PolicySet,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
         at: Timestamp,
     ) -> (Permission, Level) {
@@ -126,7 +126,7 @@ impl Policies {
     pub(super) fn explain_rules(
         &self,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
     ) -> Explanation {
         let header = self.candidate_header(candidate);
@@ -135,7 +135,7 @@ impl Policies {
     }
 
     /// The input of access decisions for a candidate.
-    pub(super) fn candidate_header(&self, candidate: &Candidate) -> RecordHeader {
+    pub(super) fn candidate_header(&self, candidate: &DeliveryCandidate) -> RecordHeader {
         let header = RecordHeader::new(candidate.record, candidate.marking.as_ref().clone());
         let tier = self.equivalences.tier(candidate.record.originator(), &header.marking, candidate.written);
         RecordHeader { tier, about: candidate.about, document_version: candidate.document_version, ..header }

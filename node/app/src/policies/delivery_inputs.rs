@@ -6,7 +6,7 @@ use comity_core::release::{Party, PartyStatus};
 use comity_core::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, ShareState};
-use comity_store::outbox::{Candidate, LastItem, ResumePoint};
+use comity_store::outbox::{DeliveryCandidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
@@ -34,7 +34,7 @@ impl Policies {
     pub(crate) async fn situations(
         &self,
         party: &Party,
-        candidates: &[Candidate],
+        candidates: &[DeliveryCandidate],
         reading: Reading,
     ) -> Result<Vec<DeliveryInputs>, AppError> {
         if candidates.is_empty() {
@@ -54,7 +54,7 @@ impl Policies {
             let pauses = Pauses::of(row_of(record), annulled.get(&record));
             Pauses { by_restore: pauses.by_restore || not_yet_paused.contains(&record), ..pauses }
         };
-        let needs_last_item = |candidate: &&Candidate| {
+        let needs_last_item = |candidate: &&DeliveryCandidate| {
             let pauses = pauses_of(candidate.record);
             let is_paused = pauses.by_restore || pauses.freezing().is_some();
             !is_active || reading == Reading::ForPeople || is_paused || candidate.reported.is_some()
@@ -88,14 +88,14 @@ impl Policies {
         &self,
         party: &Party,
         records: &[RecordId],
-    ) -> Result<Vec<(Candidate, DeliveryInputs)>, AppError> {
+    ) -> Result<Vec<(DeliveryCandidate, DeliveryInputs)>, AppError> {
         let candidates = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
         let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
         Ok(candidates.into_iter().zip(situations).collect())
     }
 
     /// The copy that the party has reported, unless a later item has replaced or retracted it, or a share covers it.
-    fn lost_copy(&self, candidate: &Candidate, last_item: Option<&LastItem>) -> Option<LostCopy> {
+    fn lost_copy(&self, candidate: &DeliveryCandidate, last_item: Option<&LastItem>) -> Option<LostCopy> {
         let reported = candidate.reported?;
         let is_shared = candidate.share.as_ref().is_some_and(|share| share.holds(comity_system::now()));
         let loss = Loss::of(reported, candidate.version, is_shared)?;
@@ -128,7 +128,7 @@ impl Policies {
 }
 
 /// The terms of a copy are compared only where a pause asks for them.
-fn holding(candidate: &Candidate, last_item: Option<&LastItem>, pauses: Pauses) -> PartyCopyState {
+fn holding(candidate: &DeliveryCandidate, last_item: Option<&LastItem>, pauses: Pauses) -> PartyCopyState {
     let Some(item) = last_item else { return PartyCopyState::Nothing };
     if item.is_retracted {
         return PartyCopyState::Retracted;

@@ -11,7 +11,7 @@ use comity_core::reason::Reason;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel, Share};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs, Explanation, deliver, gains_by_share};
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
@@ -122,7 +122,7 @@ impl Policies {
         party: &Party,
         records: &[RecordId],
         proposed: Proposed<'_>,
-    ) -> Result<Vec<(Candidate, DeliveryInputs)>, AppError> {
+    ) -> Result<Vec<(DeliveryCandidate, DeliveryInputs)>, AppError> {
         let candidates = self.store.outbox().candidates(party.member, records).await;
         let mut candidates = candidates.map_err(InternalError::Store)?;
         if let Proposed::Revision(Some(document)) = proposed {

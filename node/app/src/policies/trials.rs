@@ -12,7 +12,7 @@ use comity_policy::{
     Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,
     When,
 };
-use comity_store::outbox::Candidate;
+use comity_store::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -194,7 +194,7 @@ impl Policies {
         &self,
         new: &PolicySet,
         party: &Party,
-        candidate: &Candidate,
+        candidate: &DeliveryCandidate,
         situation: &DeliveryInputs,
         simulation: &mut Simulation,
     ) {

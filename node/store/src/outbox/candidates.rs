@@ -10,7 +10,7 @@ use crate::columns::{self, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::markings::Markings;
-use crate::outbox::types::{Candidate, SealedDocuments};
+use crate::outbox::types::{DeliveryCandidate, SealedDocuments};
 use crate::records::rows::VIEWS;
 use crate::seal::Sealer;
 use crate::shares::{codec, table};
@@ -42,7 +42,7 @@ pub(super) async fn pending(
     party: MemberId,
     after: Option<RecordId>,
     limit: usize,
-) -> Result<Vec<Candidate>, StoreError> {
+) -> Result<Vec<DeliveryCandidate>, StoreError> {
     let rows = query(select!(
         "q.ticket",
         "CASE WHEN LENGTH(v.views) <= 16384 THEN v.views END",
@@ -67,7 +67,7 @@ pub(super) async fn of(
     party: MemberId,
     records: &[RecordId],
     documents: bool,
-) -> Result<Vec<Candidate>, StoreError> {
+) -> Result<Vec<DeliveryCandidate>, StoreError> {
     let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
     let select = match documents {
         true => select!(
@@ -91,7 +91,7 @@ async fn read_all(
     markings: &Markings,
     sealer: &Sealer,
     rows: &[Row],
-) -> Result<Vec<Candidate>, StoreError> {
+) -> Result<Vec<DeliveryCandidate>, StoreError> {
     let mut found = Vec::with_capacity(rows.len());
     for row in rows {
         let record: RecordId = columns::parsed(row, "id")?;
@@ -111,7 +111,7 @@ async fn read_all(
             None => None,
         };
         let recalled = columns::instant_if_any(row, "recalled_at")?.is_some();
-        found.push(Candidate {
+        found.push(DeliveryCandidate {
             record,
             ticket: columns::count(row, "ticket")?,
             version: columns::parsed(row, "version")?,

@@ -239,7 +239,8 @@ async fn links_to_a_record_are_decided_again_when_its_terms_change() {
     let tell = async |level: Option<ReleaseLevel>, shown: Option<u8>| {
         let queued = outbox.pending(de, None, 10).await.unwrap();
         let access = level.map(|level| PartyAccess { level, shown: shown.map(|n| Hex32([n; 32])), until: None });
-        let decided = |q: &Candidate| Decided { record: q.record, ticket: q.ticket, version: version(1), access };
+        let decided =
+            |q: &DeliveryCandidate| Decided { record: q.record, ticket: q.ticket, version: version(1), access };
         outbox.release(de, queued.iter().map(decided).collect(), usize::MAX, at(1)).await.unwrap().len()
     };
     assert_eq!(tell(Some(ReleaseLevel::Read), Some(1)).await, 2);

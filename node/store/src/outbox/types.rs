@@ -14,7 +14,7 @@ use crate::error::StoreError;
 
 /// A record and a party to decide on, with all data for the decision.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Candidate {
+pub struct DeliveryCandidate {
     pub record: RecordId,
     /// Copy this into [`Decided`]. The decision counts only if the record was not queued again since. 0 if the record is not queued.
     pub ticket: u64,
@@ -39,7 +39,7 @@ pub struct Candidate {
     pub(crate) sealed: Option<SealedDocuments>,
 }
 
-impl Candidate {
+impl DeliveryCandidate {
     /// The reported copy, if it has the present version.
     pub fn reported_as_present(&self) -> Option<ReportedCopy> {
         self.reported.filter(|copy| copy.version == self.version)
@@ -89,7 +89,7 @@ impl fmt::Debug for SealedDocuments {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Decided {
     pub record: RecordId,
-    /// From [`Candidate`].
+    /// From [`DeliveryCandidate`].
     pub ticket: u64,
     /// The version that was decided on.
     pub version: VersionId,

@@ -105,7 +105,7 @@ impl World<'_> {
 
     async fn decide(&self, party: MemberId, limit: usize) -> Vec<Decided> {
         let queued = self.outbox.pending(party, None, limit).await.unwrap();
-        let decided = queued.into_iter().map(|Candidate { record, ticket, .. }| {
+        let decided = queued.into_iter().map(|DeliveryCandidate { record, ticket, .. }| {
             let (version, level) = self.may(party, record);
             let access = level.map(|level| PartyAccess { level, shown: None, until: None });
             Decided { record, ticket, version, access }
