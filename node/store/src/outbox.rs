@@ -18,9 +18,9 @@ pub(crate) mod queue;
 pub(crate) mod refused;
 pub(crate) mod release;
 mod reports;
+pub(crate) mod restore_pause;
 mod resume;
 pub(crate) mod types;
-pub(crate) mod withheld;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,13 +32,13 @@ use tokio::sync::watch;
 pub use handle::Outbox;
 pub use holders::SentCopy;
 pub use last_items::LastItem;
+pub use restore_pause::Restored;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::Release;
 pub use types::{
     Decided, DeliveryCandidate, HeldDecisions, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt,
     ReleasedChange,
 };
-pub use withheld::Restored;
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};

@@ -9,8 +9,8 @@ use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::handle::Outbox;
 use crate::outbox::held;
+use crate::outbox::restore_pause::{self, Restored};
 use crate::outbox::types::{HeldDecisions, HeldRecord};
-use crate::outbox::withheld::{self, Restored};
 use crate::outbox::{holders, queue};
 use crate::seal::Sealer;
 use crate::sql::query;
@@ -183,7 +183,7 @@ async fn resume_after_unknown(
     let PartyPosition { number, cursor, cannot_say } = arrival;
     if let Some(restored) = restored {
         // It is unknown what the party's numbers stand for, so nothing counts as released.
-        withheld::withhold(connection, sealer, party, restored, 0).await?;
+        restore_pause::pause_after_restore(connection, sealer, party, restored, 0).await?;
     }
     // Creates the row of the party, if there is none.
     queue::tickets(connection, party, 0).await?;
@@ -195,7 +195,7 @@ async fn resume_after_unknown(
     holders::set_acknowledged(connection, party, number).await?;
     query("UPDATE outbox_item SET unsure = 1 WHERE party = $1").bind(party.as_str()).execute(&mut *connection).await?;
     queue::enqueue_everything(connection, party).await?;
-    withheld::unqueue_withheld(connection, party, cannot_say).await?;
+    restore_pause::unqueue_withheld(connection, party, cannot_say).await?;
     query(
         "INSERT INTO outbox_taken_up (party, number, page_cursor, incarnation, cannot_say) VALUES ($1, $2, $3, $4, $5)
          ON CONFLICT (party) DO UPDATE
@@ -220,7 +220,7 @@ async fn resume_after_known(
     arrival: PartyPosition,
     restored: Restored,
 ) -> Result<(), StoreError> {
-    withheld::withhold(connection, sealer, party, restored, arrival.number).await?;
+    restore_pause::pause_after_restore(connection, sealer, party, restored, arrival.number).await?;
     queue::tickets(connection, party, 0).await?;
     // A party at number 0 has nothing, and one at a known number has what was released up to it. But a party whose node cannot say what
     // it has and begins again at 0 may have everything.

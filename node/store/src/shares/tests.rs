@@ -7,7 +7,7 @@ use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};
 
 use super::*;
-use crate::outbox::{lost_copies, withheld};
+use crate::outbox::{lost_copies, restore_pause};
 use crate::records::{NewRecord, NewShare, lost_shares, sharing};
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, record, version};
 use crate::{NationalStore, late_erasures};
@@ -173,8 +173,8 @@ async fn no_frequent_statement_reads_the_ordinary_shares_on_sqlite() {
     let connection = &mut test.store.eraser().database.read().await.unwrap();
     for (statement, parameters) in [
         (queue::ENDED, 2),
-        (withheld::UNDECIDED, 2),
-        (withheld::COUNTS, 1),
+        (restore_pause::UNDECIDED, 2),
+        (restore_pause::COUNTS, 1),
         (lost_copies::ANY_OF_PARTY, 1),
         (lost_shares::ALL, 0),
         (sharing::CAPPED, 0),

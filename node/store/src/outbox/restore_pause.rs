@@ -143,7 +143,7 @@ macro_rules! unreleased {
 
 /// Withholds the records that the copy shares with a party and that were not released to it by the number `released_up_to`. This is done
 /// once for each incarnation, because later the party may have lost records itself. Queued records do not count as released.
-pub(super) async fn withhold(
+pub(super) async fn pause_after_restore(
     connection: &mut Connection,
     sealer: &Sealer,
     party: MemberId,
