@@ -12,7 +12,7 @@ use crate::erasures::{Erasures, Lines, TakenBack};
 use crate::error::StoreError;
 use crate::outbox::queue;
 use crate::records::lost_version;
-use crate::records::rows::{self, Doubt};
+use crate::records::rows::{self, LostVersionState};
 use crate::seal::Sealer;
 use crate::shares::{self, Pair};
 use crate::sql::{query, select_in};
@@ -92,7 +92,7 @@ pub(crate) async fn take_back_again(
         }
         // A version that was saved after the restore is later than every lost one.
         if !is_replaced && restored.is_some_and(|restored| written > restored) {
-            rows::set_doubt(connection, record, Doubt::SavedAgain).await?;
+            rows::set_lost_version_state(connection, record, LostVersionState::SavedAgain).await?;
         } else {
             lost_version::note_replaced(connection, sealer, record).await?;
         }

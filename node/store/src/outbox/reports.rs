@@ -12,7 +12,7 @@ use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::records::lost_version;
-use crate::records::rows::{self, Doubt};
+use crate::records::rows::{self, LostVersionState};
 use crate::records::types::RecordState;
 use crate::seal::Sealer;
 use crate::shares;
@@ -86,7 +86,7 @@ async fn note_lost_version(connection: &mut Connection, sealer: &Sealer, copy: &
     }
     // A version that is newer than the copy was saved after the restore.
     if row.written > copy.released_at {
-        rows::set_doubt(connection, row.id, Doubt::SavedAgain).await
+        rows::set_lost_version_state(connection, row.id, LostVersionState::SavedAgain).await
     } else {
         lost_version::note_replaced(connection, sealer, row.id).await
     }

@@ -5,7 +5,7 @@
 use comity_core::RecordId;
 use comity_core::share_row::ShareEvent;
 
-use super::rows::{self, Doubt};
+use super::rows::{self, LostVersionState};
 use super::types::{LostVersion, RecordError, StoredRecord};
 use crate::database::Connection;
 use crate::erasures::Erasures;
@@ -39,5 +39,5 @@ pub(crate) async fn note_replaced(
     record: RecordId,
 ) -> Result<(), StoreError> {
     shares::apply_to_record(connection, sealer, record, |_| ShareEvent::VersionReplaced).await?;
-    rows::set_doubt(connection, record, Doubt::Replaced).await
+    rows::set_lost_version_state(connection, record, LostVersionState::Replaced).await
 }

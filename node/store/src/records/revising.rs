@@ -6,7 +6,7 @@ use comity_core::canonical::Hex32;
 use comity_core::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, VersionId};
 
-use super::rows::{self, Doubt};
+use super::rows::{self, LostVersionState};
 use super::types::{RecordError, RecordState, Revision, StoredRecord};
 use super::{lost_version, raised_marking};
 use crate::database::Connection;
@@ -63,7 +63,7 @@ pub(super) async fn revise(
     shares::apply_to_record(connection, sealer, id, revised).await?;
     rows::set_version(connection, id, &revision, marking).await?;
     if found.lost_version.is_some() {
-        rows::set_doubt(connection, id, Doubt::SavedAgain).await?;
+        rows::set_lost_version_state(connection, id, LostVersionState::SavedAgain).await?;
     }
     if keeps_any_share {
         rows::set_state(connection, id, RecordState::Shared, revision.at).await?;

@@ -224,16 +224,16 @@ fn read(
 
 async fn lost_version(connection: &mut Connection, row: &Row, id: RecordId) -> Result<Option<LostVersion>, StoreError> {
     let doubt: i64 = row.get("in_doubt")?;
-    if doubt == Doubt::None as i64 {
+    if doubt == LostVersionState::None as i64 {
         return Ok(None);
     }
     let holders = lost_copies::among(connection, &[id]).await?.into_iter().map(|(_, party)| party).collect();
-    Ok(Some(LostVersion { holders, is_saved_again: doubt == Doubt::SavedAgain as i64 }))
+    Ok(Some(LostVersion { holders, is_saved_again: doubt == LostVersionState::SavedAgain as i64 }))
 }
 
 /// The values of the column `in_doubt`.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Doubt {
+pub(crate) enum LostVersionState {
     None = 0,
     /// The present version was replaced or withdrawn after the backup.
     Replaced = 1,
@@ -241,7 +241,11 @@ pub(crate) enum Doubt {
     SavedAgain = 2,
 }
 
-pub(crate) async fn set_doubt(connection: &mut Connection, id: RecordId, doubt: Doubt) -> Result<(), StoreError> {
+pub(crate) async fn set_lost_version_state(
+    connection: &mut Connection,
+    id: RecordId,
+    doubt: LostVersionState,
+) -> Result<(), StoreError> {
     let update = query("UPDATE record SET in_doubt = $2 WHERE id = $1");
     update.bind(id.to_string()).bind(doubt as i64).execute(connection).await.map(drop)
 }

@@ -13,7 +13,7 @@ use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::outbox::refused;
 use crate::records::later_decisions::{self, LaterDecision};
-use crate::records::rows::{self, Doubt};
+use crate::records::rows::{self, LostVersionState};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
 use crate::records::{Records, insert, lost_version};
 use crate::seal::Sealer;
@@ -174,7 +174,7 @@ async fn mark_as_shared(
         lost_version::expect_up_to_date(erasures, &found)?;
         // Both people have been told of the lost version, so the record is no longer in doubt.
         if found.lost_version.is_some() {
-            rows::set_doubt(connection, *id, Doubt::None).await?;
+            rows::set_lost_version_state(connection, *id, LostVersionState::None).await?;
         }
         if found.state == RecordState::Draft {
             rows::set_state(connection, *id, RecordState::Shared, new.at).await?;
