@@ -16,7 +16,7 @@ use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Database, Dialect};
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::notes::{self, ErasedBy, NoteKind, StoredNote};
 use crate::open_error::OpenError;
@@ -32,7 +32,7 @@ use crate::{approvals, recalls, shares};
 pub struct Eraser {
     pub(crate) database: Database,
     pub(crate) sealer: Sealer,
-    pub(crate) erasures: Erasures,
+    pub(crate) erasures: ErasureJournal,
 }
 
 impl Eraser {

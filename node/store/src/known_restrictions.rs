@@ -10,7 +10,7 @@ use comity_core::sha256;
 
 use crate::columns;
 use crate::database::Connection;
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::restriction_lines::RestrictionLine;
 use crate::sql::{Value, insert_rows, select_in};
@@ -19,7 +19,7 @@ use crate::sql::{Value, insert_rows, select_in};
 /// the next start makes stand-ins.
 pub(crate) async fn append(
     connection: &mut Connection,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     lines: &[RestrictionLine],
 ) -> Result<(), StoreError> {
     if lines.is_empty() {

@@ -10,7 +10,7 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use crate::access_log::AccessLogError;
 use crate::boxed::boxed;
 use crate::erasing::Eraser;
-use crate::erasures::{is_whole, parse_share};
+use crate::erasure_journal::{is_whole, parse_share};
 use crate::error::StoreError;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;

@@ -48,7 +48,7 @@ mod database_files;
 mod deleted;
 mod dump_scope;
 mod erasing;
-mod erasures;
+mod erasure_journal;
 mod error;
 pub mod expulsions;
 mod history;

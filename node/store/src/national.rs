@@ -18,7 +18,7 @@ use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
 use crate::erasing::Eraser;
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::expulsions::Expulsions;
 use crate::feed_steps::FeedSteps;
@@ -119,7 +119,7 @@ impl NationalStore {
         federation: Hex32,
     ) -> Result<Self, OpenError> {
         let last_write = erasures.with_file_name("last-write");
-        let erasures = Erasures::at(erasures);
+        let erasures = ErasureJournal::at(erasures);
         let (lock, database) = match location {
             StoreLocation::File(path) => Self::open_file(path).await?,
             StoreLocation::Server(options) => (None, Database::open_server(PgConnectOptions::clone(options)).await?),
@@ -352,7 +352,7 @@ impl NationalStore {
 async fn prepare(
     database: &Database,
     key_file: &KeyFile,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     last_write: PathBuf,
     member: MemberId,
     federation: Hex32,
@@ -407,7 +407,7 @@ async fn prepare(
 /// Returns how many records the store had not taken back.
 ///
 /// INVARIANT: this is done before anybody reads, whichever backup the database comes from.
-async fn repeat_erasures(database: &Database, sealer: &Sealer, erasures: &Erasures) -> Result<usize, OpenError> {
+async fn repeat_erasures(database: &Database, sealer: &Sealer, erasures: &ErasureJournal) -> Result<usize, OpenError> {
     let lines = erasures.lines_after(taken_back::known(&mut database.writer().await?).await?)?;
     let sealer = sealer.clone();
     let written = database.write(move |connection| {

@@ -24,7 +24,7 @@ use self::reasons::ReasonOf;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::outbox::queue;
 use crate::records::{self, NewRecord, rows};
@@ -41,11 +41,11 @@ const ANSWER_MAX_MICROS: i64 = 60_000_000;
 pub struct Recalls {
     database: Database,
     sealer: Sealer,
-    erasures: Erasures,
+    erasures: ErasureJournal,
 }
 
 impl Recalls {
-    pub(crate) fn new(database: Database, sealer: Sealer, erasures: Erasures) -> Self {
+    pub(crate) fn new(database: Database, sealer: Sealer, erasures: ErasureJournal) -> Self {
         Self { database, sealer, erasures }
     }
 
@@ -181,7 +181,7 @@ impl Recalls {
 async fn start(
     connection: &mut Connection,
     sealer: &Sealer,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     recall: NewRecord,
 ) -> Result<StoredRecall, RecallError> {
     let Document::Recall(document) = &recall.document else {

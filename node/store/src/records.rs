@@ -31,7 +31,7 @@ use self::revising::{Change, revise};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::markings;
 use crate::notes::{self, StoredNote};
@@ -48,11 +48,11 @@ pub struct Records {
     database: Database,
     sealer: Sealer,
     member: MemberId,
-    erasures: Erasures,
+    erasures: ErasureJournal,
 }
 
 impl Records {
-    pub(crate) fn new(database: Database, sealer: Sealer, member: MemberId, erasures: Erasures) -> Self {
+    pub(crate) fn new(database: Database, sealer: Sealer, member: MemberId, erasures: ErasureJournal) -> Self {
         Self { database, sealer, member, erasures }
     }
 
@@ -400,7 +400,7 @@ async fn create_all(connection: &mut Connection, sealer: &Sealer, new: Vec<NewRe
 async fn save_all(
     connection: &mut Connection,
     sealer: &Sealer,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     new: Vec<NewRecord>,
     revised: Vec<(RecordId, VersionId, Revision)>,
 ) -> Result<BTreeMap<RecordId, VersionId>, RecordError> {

@@ -4,7 +4,7 @@ use comity_core::Timestamp;
 use comity_core::share_row::ShareEvent;
 
 use crate::database::Connection;
-use crate::erasures::Lines;
+use crate::erasure_journal::Lines;
 use crate::error::StoreError;
 use crate::recalls::{lost_holds, received};
 use crate::seal::Sealer;

@@ -158,7 +158,7 @@ fn parsed<T: FromStr>(word: &str) -> Option<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::erasures::is_whole;
+    use crate::erasure_journal::is_whole;
     use crate::is_erasures;
     use crate::test_store::{at, record, version};
 

@@ -6,7 +6,7 @@ use comity_core::Marking;
 use crate::approvals::{self, NewApproval};
 use crate::boxed::boxed;
 use crate::database::Database;
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::known_restrictions;
 use crate::notes::{self, NoteError, StoredNote};
@@ -19,7 +19,7 @@ use crate::seal::Sealer;
 pub struct Restrictions {
     pub(crate) database: Database,
     pub(crate) sealer: Sealer,
-    pub(crate) erasures: Erasures,
+    pub(crate) erasures: ErasureJournal,
 }
 
 /// What takes the place of a lost restriction.

@@ -8,7 +8,7 @@ use comity_core::{RecordId, Timestamp, VersionId};
 
 use crate::columns;
 use crate::database::Connection;
-use crate::erasures::{Erasures, Lines, TakenBack};
+use crate::erasure_journal::{ErasureJournal, Lines, TakenBack};
 use crate::error::StoreError;
 use crate::outbox::queue;
 use crate::records::lost_version;
@@ -24,7 +24,7 @@ const KNOWN: &str = "erasures_known";
 /// record is taken back at the next start and waits for a decision. `None` stands for every version.
 pub(crate) async fn note(
     connection: &mut Connection,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     record: RecordId,
     version: Option<VersionId>,
 ) -> Result<(), StoreError> {
@@ -35,7 +35,7 @@ pub(crate) async fn note(
 /// Appends the lines that changes of shares call for. This is the last step of their transaction.
 pub(crate) async fn note_shares(
     connection: &mut Connection,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     lines: &[(Pair, ShareLine)],
 ) -> Result<(), StoreError> {
     if lines.is_empty() {

@@ -10,7 +10,7 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::replaced;
 use crate::database::{Connection, Database};
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
@@ -22,7 +22,7 @@ use crate::{known_restrictions, markings};
 pub struct ReceivedRecalls {
     database: Database,
     sealer: Sealer,
-    erasures: Erasures,
+    erasures: ErasureJournal,
 }
 
 /// Selects recalls with their encrypted answers.
@@ -33,7 +33,7 @@ macro_rules! select {
 }
 
 impl ReceivedRecalls {
-    pub(crate) fn new(database: Database, sealer: Sealer, erasures: Erasures) -> Self {
+    pub(crate) fn new(database: Database, sealer: Sealer, erasures: ErasureJournal) -> Self {
         Self { database, sealer, erasures }
     }
 

@@ -8,7 +8,7 @@ use comity_core::share_row::ShareEvent;
 use super::rows::{self, LostVersionState};
 use super::types::{LostVersion, RecordError, StoredRecord};
 use crate::database::Connection;
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::seal::Sealer;
 use crate::sql::select_in;
@@ -22,7 +22,7 @@ pub(super) async fn among(connection: &mut Connection, records: &[RecordId]) -> 
 }
 
 /// Refuses a record whose present version must go nowhere.
-pub(super) fn expect_up_to_date(erasures: &Erasures, row: &StoredRecord) -> Result<(), RecordError> {
+pub(super) fn expect_up_to_date(erasures: &ErasureJournal, row: &StoredRecord) -> Result<(), RecordError> {
     match &row.lost_version {
         Some(_) if erasures.has_taken_back(&(row.id, None)) => Err(RecordError::WithdrawnAfterBackup { id: row.id }),
         Some(LostVersion { holders, is_saved_again: false }) => {

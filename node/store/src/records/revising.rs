@@ -10,7 +10,7 @@ use super::rows::{self, LostVersionState};
 use super::types::{RecordError, RecordState, Revision, StoredRecord};
 use super::{lost_version, raised_marking};
 use crate::database::Connection;
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::markings::{self, MarkedVersion};
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
@@ -30,7 +30,7 @@ pub(super) struct Change {
 pub(super) async fn revise(
     connection: &mut Connection,
     sealer: &Sealer,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     id: RecordId,
     expected: VersionId,
     revision: Revision,

@@ -9,7 +9,7 @@ use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
 use crate::database::Connection;
-use crate::erasures::Erasures;
+use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::outbox::refused;
 use crate::records::later_decisions::{self, LaterDecision};
@@ -135,7 +135,7 @@ fn events_of(
     share: &NewShare,
     annulled: &BTreeMap<RecordId, EntryId>,
     approval: Option<u64>,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
 ) -> Vec<(Pair, ShareEvent)> {
     let last_lines = erasures.last_lines();
     let event = |pair @ (record, _): Pair| ShareEvent::Share {
@@ -164,7 +164,7 @@ async fn create_missing(connection: &mut Connection, sealer: &Sealer, new: Vec<N
 async fn mark_as_shared(
     connection: &mut Connection,
     sealer: &Sealer,
-    erasures: &Erasures,
+    erasures: &ErasureJournal,
     new: &NewShare,
 ) -> Result<(), RecordError> {
     for (id, expected) in &new.records {

@@ -27,7 +27,7 @@ use crate::restriction_lines::RestrictionLine;
 /// is approved, and may have to wait, stands with the seed of that approval between [`ERASE`] and [`APPROVED`].
 /// All other lines are [`RestrictionLine`]s.
 #[derive(Debug, Clone)]
-pub(crate) struct Erasures {
+pub(crate) struct ErasureJournal {
     path: PathBuf,
     /// The own records in the file.
     taken_back: Arc<Mutex<BTreeSet<TakenBack>>>,
@@ -64,7 +64,7 @@ pub(crate) struct Lines {
     pub(crate) length: u64,
 }
 
-impl Erasures {
+impl ErasureJournal {
     /// The file is created at the first erasure.
     pub(crate) fn at(path: PathBuf) -> Self {
         Self { path, taken_back: Arc::default(), approved: Arc::default(), last_lines: Arc::default() }
