@@ -28,7 +28,7 @@ pub use self::batch_kind::BatchKind;
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
-pub use self::recalls::{Erasure, Erasures, RecallAction, TakeBack};
+pub use self::recalls::{BulkErasure, Erasure, RecallAction, TakeBack};
 pub use self::records::{Correction, PlannedReply, RecordAction, SharedVersion};
 use crate::{Marking, RecordId, RecordKind, VersionId};
 

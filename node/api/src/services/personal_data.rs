@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
 use comity_core::access::Touched;
-use comity_core::action::Erasures;
+use comity_core::action::BulkErasure;
 use comity_core::approval::ApprovalId;
 use comity_core::holdings::{Ended, NotSearched, inventory};
 use comity_core::release::ReleaseLevel;
@@ -142,8 +142,8 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
 }
 
 fn chosen(field: &'static str, ids: &[String], scope: &AccessScope) -> Result<BTreeSet<RecordId>, Status> {
-    if ids.len() > Erasures::RECORDS_MAX {
-        return Err(status::field(field, FieldProblem::TooMany { max: Erasures::RECORDS_MAX }));
+    if ids.len() > BulkErasure::RECORDS_MAX {
+        return Err(status::field(field, FieldProblem::TooMany { max: BulkErasure::RECORDS_MAX }));
     }
     ids.iter().map(|id| record_id(field, id, scope)).collect()
 }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use comity_core::access::{APPROVER_PREFIX, RECORD_ERASED, Touched};
-use comity_core::action::Erasures;
+use comity_core::action::BulkErasure;
 use comity_core::canonical::Hex32;
 use comity_core::document::Recall;
 use comity_core::dossier::DossierChange;
@@ -37,7 +37,7 @@ pub(crate) struct DueErasure {
     version: VersionId,
     author: SpiffeId,
     approver: SpiffeId,
-    /// The seed of the approved [`Erasures`], which is the same for all records of one approval.
+    /// The seed of the approved [`BulkErasure`], which is the same for all records of one approval.
     seed: Hex32,
     /// Whether the node has given up this erasure, so that people must decide again.
     is_stopped: bool,
@@ -67,7 +67,7 @@ enum Step {
 impl Recalls {
     pub(super) async fn begin_erasures(
         &self,
-        erasures: &Erasures,
+        erasures: &BulkErasure,
         author: &SpiffeId,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {

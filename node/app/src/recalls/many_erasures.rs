@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Erasures, RecallAction};
+use comity_core::action::{BulkErasure, RecallAction};
 use comity_core::document::Document;
 use comity_core::erasure::{ErasureObstacle, PlannedErasure, Remainder};
 use comity_core::reason::Reason;
@@ -56,7 +56,7 @@ impl Recalls {
     ) -> Result<ApprovalRequest, AppError> {
         let rows = self.chosen_rows(author, records).await?;
         rows.iter().try_for_each(|row| ensure_fit_reason(&reason, row))?;
-        let erasures = Erasures { records: versions(&rows), reason, seed: fresh::salt()? };
+        let erasures = BulkErasure { records: versions(&rows), reason, seed: fresh::salt()? };
         self.plan_erasures(PlanContext::Request(author), &erasures).await?;
         let summary =
             format!("erase {} for good, and first recall those that have left", counted(rows.len(), "record"));
@@ -65,7 +65,11 @@ impl Recalls {
 
     /// Refuses the request if any record has an obstacle. After the request, an obstacle stops only the erasure of its
     /// own record.
-    pub(super) async fn plan_erasures(&self, occasion: PlanContext<'_>, erasures: &Erasures) -> Result<(), AppError> {
+    pub(super) async fn plan_erasures(
+        &self,
+        occasion: PlanContext<'_>,
+        erasures: &BulkErasure,
+    ) -> Result<(), AppError> {
         let PlanContext::Request(author) = occasion else { return Ok(()) };
         let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
         let mut problems = Vec::new();
@@ -142,8 +146,8 @@ impl Recalls {
         person: &SpiffeId,
         records: &BTreeSet<RecordId>,
     ) -> Result<Vec<StoredRecord>, AppError> {
-        if !(1..=Erasures::RECORDS_MAX).contains(&records.len()) {
-            let problem = FieldProblem::none_or_too_many(records.len(), Erasures::RECORDS_MAX);
+        if !(1..=BulkErasure::RECORDS_MAX).contains(&records.len()) {
+            let problem = FieldProblem::none_or_too_many(records.len(), BulkErasure::RECORDS_MAX);
             return Err(Violations::one("records", problem).into());
         }
         let mut rows = Vec::new();

@@ -48,7 +48,7 @@ pub enum RecallAction {
     /// Erase an own record.
     Erase(Erasure),
     /// Erase several own records, each as soon as those who have it have given it up.
-    EraseMany(Erasures),
+    EraseMany(BulkErasure),
     /// Erase the reasons of a review.
     EraseReasons {
         /// The id of the review's approval.
@@ -98,7 +98,7 @@ pub struct Erasure {
 /// The decision to erase several own records, and first to recall those that have left.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Erasures {
+pub struct BulkErasure {
     /// The records to erase, each with the version that the author saw.
     pub records: BTreeMap<RecordId, VersionId>,
     /// Why, for this member's own people. It outlasts the records.
@@ -107,7 +107,7 @@ pub struct Erasures {
     pub seed: Hex32,
 }
 
-impl Erasures {
+impl BulkErasure {
     /// The most records of one request.
     pub const RECORDS_MAX: usize = 100;
 }
