@@ -2,19 +2,19 @@
 
 use comity_client::Coded;
 use comity_core::MemberId;
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 
 const USUAL: &str =
     "backups, exports, other records with the name, and traces such as its id; see docs/personal-data.md";
 
-pub(crate) fn line(remainder: &Remainder) -> Option<String> {
-    if *remainder == Remainder::OtherSources {
+pub(crate) fn line(remainder: &ErasureResidue) -> Option<String> {
+    if *remainder == ErasureResidue::OtherSources {
         return Some(USUAL.to_owned());
     }
     remainder.has_own_line().then(|| remainder.to_string())
 }
 
-pub(crate) fn coded_line(remainder: &Coded<Remainder>) -> Option<String> {
+pub(crate) fn coded_line(remainder: &Coded<ErasureResidue>) -> Option<String> {
     remainder.code.as_ref().map_or_else(|| Some(remainder.english.clone()), line)
 }
 

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::approval::{ApprovalId, LateEffect};
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
 use comity_core::reason::Reason;
 
@@ -94,7 +94,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         Outcome::DossierApproved => Some(format!("another person, its requester, runs  comity dossier write {id} DIR")),
         Outcome::VoteNotCounted { .. } => Some(CORRECT_VOTE.to_owned()),
         Outcome::Erased { remains, .. } | Outcome::ErasuresBegun { remains, .. } => (remains
-            .contains(&Remainder::DatabaseServer))
+            .contains(&ErasureResidue::DatabaseServer))
         .then(|| "an administrator runs  comity node rotate-store-key".to_owned()),
         Outcome::Recalled { recall, .. } => Some(format!("comity recall status {recall}")),
         Outcome::TakenBack { party, .. } => Some(format!("comity recall held --party {party}")),

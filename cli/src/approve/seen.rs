@@ -9,7 +9,7 @@ use comity_client::answer::{Approval, BatchItem};
 use comity_console::{Language, Warnings};
 use comity_core::approval::{ApprovalId, CautionCode, Details};
 use comity_core::canonical::Hex32;
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
@@ -46,7 +46,7 @@ fn is_warning(caution: &Coded<CautionCode>) -> bool {
 fn why_it_must_be_read(has_warning: bool, details: Option<&Details>, is_unknown: bool) -> Option<&'static str> {
     if is_unknown {
         Some("details that this version of comity does not know")
-    } else if details.is_some_and(|details| details.remains.iter().any(Remainder::is_outside_copy)) {
+    } else if details.is_some_and(|details| details.remains.iter().any(ErasureResidue::is_outside_copy)) {
         Some("a record of which somebody else still has a copy")
     } else {
         has_warning.then_some("a warning")

@@ -39,7 +39,7 @@ crate::code::codes! {
 crate::code::codes! {
     /// Something that an erasure does not remove.
     #[derive(thiserror::Error)]
-    pub enum Remainder {
+    pub enum ErasureResidue {
         #[error("{party} retains a copy")]
         Retained = "RETAINED" { party: MemberId },
         #[error("{party} cannot comply with the recall, so a copy exists")]
@@ -76,7 +76,7 @@ crate::code::codes! {
     }
 }
 
-crate::code::serialized_as_raw!(Remainder);
+crate::code::serialized_as_raw!(ErasureResidue);
 
 /// What becomes of one of several records that are erased together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,7 +92,7 @@ pub struct PlannedErasure {
     pub is_stopped: bool,
 }
 
-impl Remainder {
+impl ErasureResidue {
     /// Whether people get a line for it. One line, that of `OtherSources`, stands for what every erasure leaves.
     pub const fn has_own_line(&self) -> bool {
         !matches!(self, Self::Traces | Self::Backups { .. })

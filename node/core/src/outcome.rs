@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::edtf::PartialDate;
-use crate::erasure::Remainder;
+use crate::erasure::ErasureResidue;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::no_access::NoAccess;
@@ -108,15 +108,15 @@ crate::code::codes! {
         CopyRetained = "COPY_RETAINED" { record: RecordId },
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
         CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
-        Erased = "ERASED" { record: RecordId, remains: Vec<Remainder> },
+        Erased = "ERASED" { record: RecordId, remains: Vec<ErasureResidue> },
         /// `review` is the id of its approval.
-        ReasonsErased = "REASONS_ERASED" { review: String, remains: Vec<Remainder> },
+        ReasonsErased = "REASONS_ERASED" { review: String, remains: Vec<ErasureResidue> },
         /// The node erases those that are `waiting` by itself. Each that is `stopped` is a task. No dossier is named.
         ErasuresBegun = "ERASURES_BEGUN" {
             erased: Vec<RecordId>,
             waiting: Vec<RecordId>,
             stopped: Vec<RecordId>,
-            remains: Vec<Remainder>,
+            remains: Vec<ErasureResidue>,
         },
         /// It has no count, because its readers may be cleared for fewer records than its approver.
         TakenBack = "TAKEN_BACK" { party: MemberId, is_all: bool },

@@ -1,7 +1,7 @@
 //! What prevents the erasure of a record, and what is left of it afterwards.
 
 use comity_core::dossier::DossierChange;
-use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId};
@@ -81,7 +81,7 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
     node.erase(record).await;
 
     let remains = node.recalls.preview_erasure(&operator(), record).await.unwrap().remains;
-    assert!(matches!(&remains[0], Remainder::Dossier { to } if to.authority == "The prosecutor"), "{remains:?}");
+    assert!(matches!(&remains[0], ErasureResidue::Dossier { to } if to.authority == "The prosecutor"), "{remains:?}");
     let dossiers = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap();
     assert_eq!(dossiers[0].changes[0].change, DossierChange::ExhibitWithdrawn { exhibit: 1, record });
 
@@ -193,6 +193,6 @@ async fn the_preview_names_evidence_under_a_delisted_entry_before_and_after_its_
         let asked = node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Why.".into()).await;
         adopt(&node, asked.unwrap()).await;
         let remains = node.recalls.preview_erasure(&operator(), id).await.unwrap().remains;
-        assert!(remains.contains(&Remainder::Record { record: tape }), "{remains:?}");
+        assert!(remains.contains(&ErasureResidue::Record { record: tape }), "{remains:?}");
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{Action, RecallAction};
 use comity_core::approval::ApprovalKind;
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::holdings::{Place, Searched};
 use comity_core::{Marking, RecordId, SpiffeId, canonical};
 use comity_store::approvals::Approval;
@@ -54,7 +54,7 @@ impl Approvals {
         &self,
         person: &SpiffeId,
         records: &BTreeSet<RecordId>,
-    ) -> Result<Vec<(Remainder, Option<Marking>)>, AppError> {
+    ) -> Result<Vec<(ErasureResidue, Option<Marking>)>, AppError> {
         let candidates = Candidates::new(None);
         // Approvals about an erased record are left out, because the erasure removes their texts.
         let erased: Vec<_> = records.iter().map(|id| self.recalls.with_ballots(*id)).collect();
@@ -64,7 +64,7 @@ impl Approvals {
             ids.extend(self.recalls.ids_that_lose_their_name(person, *id).await?);
         }
         let others = candidates.mentioning(&ids).await?.into_iter().take(REFERENCES_MAX);
-        Ok(others.map(|other| (Remainder::Approval { approval: other.id }, other.marking)).collect())
+        Ok(others.map(|other| (ErasureResidue::Approval { approval: other.id }, other.marking)).collect())
     }
 
     /// Sends each wanted approval that a person may see.

@@ -1,5 +1,5 @@
 use comity_core::conditions::ConditionChange;
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordKind, Tier};
 use serde_json::json;
@@ -80,7 +80,7 @@ async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_it
     adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
     assert!(has_file("Ada Doe").await);
     let remains = node.approvals.preview_erasure(&who, id).await.unwrap().remains;
-    assert!(remains.contains(&Remainder::Record { record: file.id }), "{remains:?}");
+    assert!(remains.contains(&ErasureResidue::Record { record: file.id }), "{remains:?}");
 }
 
 #[tokio::test]
@@ -98,7 +98,7 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
     assert!(ids.contains(&note.id.to_string()), "{ids:?}");
     assert!(ids.contains(&review), "{ids:?}");
 
-    let remainders = [Remainder::Record { record: note.id }, Remainder::Approval { approval: review }];
+    let remainders = [ErasureResidue::Record { record: note.id }, ErasureResidue::Approval { approval: review }];
     let remaining = async || {
         let remains = node.approvals.preview_erasure(&who, id).await.unwrap().remains;
         remainders.iter().filter(|it| remains.contains(it)).count()
@@ -170,6 +170,6 @@ async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_e
     adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
     let remains = node.approvals.preview_erasure(&who, first).await.unwrap().remains;
     for record in [second, drafted, file.id] {
-        assert!(remains.contains(&Remainder::Record { record }), "{record}: {remains:?}");
+        assert!(remains.contains(&ErasureResidue::Record { record }), "{record}: {remains:?}");
     }
 }

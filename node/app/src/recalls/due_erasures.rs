@@ -11,7 +11,7 @@ use comity_core::action::BulkErasure;
 use comity_core::canonical::Hex32;
 use comity_core::document::Recall;
 use comity_core::dossier::DossierChange;
-use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::outcome::Outcome;
 use comity_core::recall::Answer;
 use comity_core::{Marking, RecordId, SpiffeId, VersionId};
@@ -98,9 +98,10 @@ impl Recalls {
             records.filter(|record| due.get(record).map(|due| due.is_stopped) == is_stopped).collect()
         };
         // The outcome's readers may not know of every dossier.
-        remains.retain(|remainder| !matches!(remainder, Remainder::Dossier { .. }));
+        remains.retain(|remainder| !matches!(remainder, ErasureResidue::Dossier { .. }));
         // The node goes on trying, and warns its administrator.
-        remains.extend((!self.store.eraser().empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
+        remains
+            .extend((!self.store.eraser().empty_log().await.unwrap_or(false)).then_some(ErasureResidue::WriteAheadLog));
         let remains = each_once(remains);
         Ok(Outcome::ErasuresBegun {
             erased: with(None),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Erasure, RecallAction};
 use comity_core::document::Document;
-use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::list::{Case, CaseId, Delisting};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
@@ -36,7 +36,7 @@ pub struct ErasurePreview {
     /// Empty if it can be erased.
     pub obstacles: Vec<ErasureObstacle>,
     /// Copies outside the ministry come first.
-    pub remains: Vec<Remainder>,
+    pub remains: Vec<ErasureResidue>,
     /// It covers the record and the others that are named.
     pub marking: Marking,
 }
@@ -67,7 +67,7 @@ impl Recalls {
         &self,
         person: &SpiffeId,
         erased: &[RecordId],
-    ) -> Result<Vec<(Remainder, Marking)>, AppError> {
+    ) -> Result<Vec<(ErasureResidue, Marking)>, AppError> {
         let candidates = Candidates::new(None);
         self.send_own_records(person, BTreeMap::new(), &candidates).await?;
         self.send_copies(person, &candidates).await?;
@@ -80,7 +80,7 @@ impl Recalls {
             // A recall is a part of its record.
             let other = holding.id.parse::<RecordId>().ok();
             let other = other.filter(|it| !erased.contains(it) && it.kind() != RecordKind::Recall);
-            found.extend(other.map(|record| Remainder::Record { record }).zip(holding.marking));
+            found.extend(other.map(|record| ErasureResidue::Record { record }).zip(holding.marking));
         }
         found.truncate(REFERENCES_MAX);
         Ok(found)
@@ -165,7 +165,7 @@ impl Recalls {
         let mut remains = self.remains(None, record).await?;
         eraser.erase(self.with_ballots(record), erasure.version, comity_system::now()).await?;
         // The node goes on trying, and warns its administrator.
-        remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
+        remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(ErasureResidue::WriteAheadLog));
         Ok(Outcome::Erased { record, remains })
     }
 
@@ -173,14 +173,14 @@ impl Recalls {
         let eraser = self.store.eraser();
         eraser.erase_reasons(review).await.map_err(InternalError::Store)?;
         let mut remains = self.remains_in_storage();
-        remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
+        remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(ErasureResidue::WriteAheadLog));
         Ok(Outcome::ReasonsErased { review: review.to_owned(), remains })
     }
 
     /// What every erasure leaves for a time.
-    fn remains_in_storage(&self) -> Vec<Remainder> {
-        let backups = (self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days });
-        let rows = self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer);
+    fn remains_in_storage(&self) -> Vec<ErasureResidue> {
+        let backups = (self.backup_days > 0).then_some(ErasureResidue::Backups { days: self.backup_days });
+        let rows = self.store.eraser().keeps_deleted_rows().then_some(ErasureResidue::DatabaseServer);
         backups.into_iter().chain(rows).collect()
     }
 
@@ -203,7 +203,11 @@ impl Recalls {
     }
 
     /// What an erasure leaves, as a reader may know it. Without a reader, it names every dossier.
-    pub(crate) async fn remains(&self, reader: Option<&SpiffeId>, id: RecordId) -> Result<Vec<Remainder>, AppError> {
+    pub(crate) async fn remains(
+        &self,
+        reader: Option<&SpiffeId>,
+        id: RecordId,
+    ) -> Result<Vec<ErasureResidue>, AppError> {
         let (mut remains, mut days) = (Vec::new(), 0);
         let parties = self.parties_of(id).await?;
         let mut unasked = self.may_hold_since_loss(id).await?;
@@ -212,29 +216,29 @@ impl Recalls {
             unasked.extend(self.store.outbox().ever_received(id).await.map_err(InternalError::Store)?);
         }
         unasked.retain(|party| parties.iter().all(|asked| asked.party != *party));
-        remains.extend(unasked.into_iter().map(|party| Remainder::Unanswered { party }));
+        remains.extend(unasked.into_iter().map(|party| ErasureResidue::Unanswered { party }));
         for PartyAnswer { party, answer, envelope, .. } in parties {
             match answer {
                 Some(Answer::Destroyed) => {
                     days = days.max(envelope.as_deref().and_then(answer_statement).map_or(0, |it| it.backup_days));
                 }
-                Some(Answer::Retained) => remains.push(Remainder::Retained { party }),
-                Some(Answer::CannotComply) => remains.push(Remainder::CannotComply { party }),
-                None => remains.push(Remainder::Unanswered { party }),
+                Some(Answer::Retained) => remains.push(ErasureResidue::Retained { party }),
+                Some(Answer::CannotComply) => remains.push(ErasureResidue::CannotComply { party }),
+                None => remains.push(ErasureResidue::Unanswered { party }),
             }
         }
         let authorities = self.dossiers.addressees_of(reader, id).await?.named;
-        remains.extend(authorities.into_iter().map(|to| Remainder::Dossier { to }));
-        remains.extend((days > 0).then_some(Remainder::PartnersBackups { days }));
-        remains.extend(self.entries_with_text(id).into_iter().map(|entry| Remainder::Entry { entry }));
-        remains.extend((!self.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
+        remains.extend(authorities.into_iter().map(|to| ErasureResidue::Dossier { to }));
+        remains.extend((days > 0).then_some(ErasureResidue::PartnersBackups { days }));
+        remains.extend(self.entries_with_text(id).into_iter().map(|entry| ErasureResidue::Entry { entry }));
+        remains.extend((!self.with_ballots(id).ballots.is_empty()).then_some(ErasureResidue::Ballots));
         remains.extend(self.remains_in_storage());
         if id.kind() == RecordKind::Proposal
             && self.store.eraser().may_dismiss(id).await.map_err(InternalError::Store)?
         {
-            remains.push(Remainder::Dismissal);
+            remains.push(ErasureResidue::Dismissal);
         }
-        remains.extend([Remainder::Traces, Remainder::OtherSources]);
+        remains.extend([ErasureResidue::Traces, ErasureResidue::OtherSources]);
         Ok(remains)
     }
 

@@ -2,7 +2,7 @@
 
 use comity_core::action::{Action, RecallAction};
 use comity_core::code::Code as _;
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::outcome::Outcome;
 use comity_core::{Marking, SpiffeId};
 use comity_store::approvals::{Approval, StoredOutcome};
@@ -37,7 +37,7 @@ impl Recalls {
         let outcome = approval.outcome.as_ref().and_then(|stored| Outcome::from_raw(stored.code.as_ref()?));
         if let Some(Outcome::Erased { record, mut remains }) = outcome {
             let count = remains.len();
-            remains.retain(|it| !matches!(it, Remainder::Dossier { to } if !addressees.named.contains(to)));
+            remains.retain(|it| !matches!(it, ErasureResidue::Dossier { to } if !addressees.named.contains(to)));
             if remains.len() < count {
                 approval.outcome = Some(StoredOutcome::from(&Outcome::Erased { record, remains }));
             }

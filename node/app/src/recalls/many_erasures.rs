@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{BulkErasure, RecallAction};
 use comity_core::document::Document;
-use comity_core::erasure::{ErasureObstacle, PlannedErasure, Remainder};
+use comity_core::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
 use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, counted};
@@ -25,7 +25,7 @@ pub struct ErasuresPreview {
     /// Each record's plan, with the obstacles that would make the node refuse the request.
     pub records: Vec<(PlannedErasure, Vec<ErasureObstacle>)>,
     /// What remains of any of the records after their erasure.
-    pub remains: Vec<Remainder>,
+    pub remains: Vec<ErasureResidue>,
     /// A marking that covers the records, and the other records and the dossiers that the preview names.
     pub marking: Option<Marking>,
 }
@@ -132,11 +132,12 @@ impl Recalls {
         &self,
         reader: Option<&SpiffeId>,
         record: RecordId,
-    ) -> Result<Vec<Remainder>, AppError> {
+    ) -> Result<Vec<ErasureResidue>, AppError> {
         let asked = self.parties_of(record).await?;
         let mut remains = self.remains(reader, record).await?;
-        remains
-            .retain(|it| !matches!(it, Remainder::Unanswered { party } if asked.iter().any(|it| it.party == *party)));
+        remains.retain(
+            |it| !matches!(it, ErasureResidue::Unanswered { party } if asked.iter().any(|it| it.party == *party)),
+        );
         Ok(remains)
     }
 
@@ -174,7 +175,7 @@ pub(super) fn passes(obstacle: &ErasureObstacle, row: &StoredRecord, chosen: &BT
     }
 }
 
-pub(super) fn each_once(remains: Vec<Remainder>) -> Vec<Remainder> {
+pub(super) fn each_once(remains: Vec<ErasureResidue>) -> Vec<ErasureResidue> {
     let mut once = Vec::new();
     for remainder in remains {
         if !once.contains(&remainder) {

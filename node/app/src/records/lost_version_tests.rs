@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::approval::CautionCode;
 use comity_core::document::{GrantDecision, IntendedUse};
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::holder::AfterRestore;
 use comity_core::obstacle::Obstacle;
 use comity_core::reason::Reason;
@@ -278,7 +278,7 @@ async fn an_erasure_after_a_restore_names_the_partners_that_have_not_reported() 
     let record = node.draft().await.id;
     let node = node.restart_after(|folder| std::fs::write(folder.join(comity_store::RESTORED_FILE), "").unwrap()).await;
     let remains = async || node.recalls.remains(None, record).await.unwrap();
-    let germany = Remainder::Unanswered { party: de() };
+    let germany = ErasureResidue::Unanswered { party: de() };
     assert!(!remains().await.contains(&germany));
 
     for witness in ["DE", "CA"] {

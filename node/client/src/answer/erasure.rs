@@ -1,7 +1,7 @@
 //! The erasure of an own record, or of a review's reasons.
 
 use comity_core::approval::ApprovalId;
-use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;
@@ -20,7 +20,7 @@ pub struct ErasurePreview {
     pub banner: String,
     pub is_erased: bool,
     pub obstacles: Vec<Coded<ErasureObstacle>>,
-    pub remains: Vec<Coded<Remainder>>,
+    pub remains: Vec<Coded<ErasureResidue>>,
 }
 
 impl ErasurePreview {
@@ -65,7 +65,7 @@ impl ErasurePreview {
 pub struct ErasuresPreview {
     pub banner: String,
     pub records: Vec<PlannedErasure>,
-    pub remains: Vec<Coded<Remainder>>,
+    pub remains: Vec<Coded<ErasureResidue>>,
 }
 
 /// What becomes of one of several records that are erased together.

@@ -14,7 +14,7 @@ use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, FormPage, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-use crate::{remainder, signatures};
+use crate::{erasure_residue, signatures};
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/approvals/{id}/erase-reasons",
@@ -165,7 +165,7 @@ async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let id: ApprovalId = visit.parsed_id("id")?;
     let reasons = ReviewReasons::of_approval(visit.node(), &id).await?.ok_or(Problem::Missing)?;
-    let reason = visit.field("reason", remainder::Words::of(language).reason).hint(words.erase_hint).rows(3);
+    let reason = visit.field("reason", erasure_residue::Words::of(language).reason).hint(words.erase_hint).rows(3);
     let confirm = Confirm::new(language, words.erase_sentence, record_page::Words::of(language).request_approval);
     let page = FormPage {
         intro: fill(words.erase_intro, &[id.as_str(), &reasons.entries.len().to_string()]),

@@ -8,7 +8,7 @@ use crate::canonical::{self, Hex32};
 use crate::digest::sha256;
 use crate::document::{Document, Stance};
 use crate::dossier::Addressee;
-use crate::erasure::{PlannedErasure, Remainder};
+use crate::erasure::{ErasureResidue, PlannedErasure};
 use crate::list::{Choice, Measure, Motion};
 use crate::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
@@ -65,7 +65,7 @@ pub struct Details {
     pub dossiers: Vec<Addressee>,
     /// For an erasure that waits: what it will not remove.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub remains: Vec<Remainder>,
+    pub remains: Vec<ErasureResidue>,
     /// For an erasure of several records that waits.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub erasures: Vec<PlannedErasure>,

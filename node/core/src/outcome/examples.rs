@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::canonical::Hex32;
-use crate::erasure::Remainder;
+use crate::erasure::ErasureResidue;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::no_access::NoAccess;
@@ -80,13 +80,19 @@ impl Outcome {
             Self::CopyRetained { record },
             Self::CopyNoLongerRetained { record },
             Self::CannotComply { originator: party, record },
-            Self::Erased { record, remains: vec![Remainder::Retained { party }, Remainder::Backups { days: 30 }] },
-            Self::ReasonsErased { review: "A-7K3M9QXT".to_owned(), remains: vec![Remainder::Backups { days: 30 }] },
+            Self::Erased {
+                record,
+                remains: vec![ErasureResidue::Retained { party }, ErasureResidue::Backups { days: 30 }],
+            },
+            Self::ReasonsErased {
+                review: "A-7K3M9QXT".to_owned(),
+                remains: vec![ErasureResidue::Backups { days: 30 }],
+            },
             Self::ErasuresBegun {
                 erased: vec![record],
                 waiting: vec![record],
                 stopped: vec![record],
-                remains: vec![Remainder::Dismissal],
+                remains: vec![ErasureResidue::Dismissal],
             },
             Self::TakenBack { party, is_all: true },
             Self::PolicyApplied { party, version: 3, is_copy_written: false },

@@ -4,11 +4,11 @@ use comity_client::answer::Titles;
 use comity_core::action::{Action, RecallAction, TakeBack};
 use comity_core::approval::Details;
 
+use crate::erasure_residue;
 use crate::language::Language;
 use crate::pages::record_page::{address_of, name_of};
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
-use crate::remainder;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -62,7 +62,7 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
         Action::Recall(RecallAction::Recall { recall, .. }) => &recall.reason,
         Action::Recall(RecallAction::RecallLost { reason, .. }) => reason,
         Action::Recall(RecallAction::Erase(erasure)) => {
-            let words = remainder::Words::of(language);
+            let words = erasure_residue::Words::of(language);
             let facts = [
                 Fact::several(words.reason, [&erasure.reason]),
                 Fact::several(words.overruled, erasure.overruled.iter().map(|party| language.member(party.as_str()))),
@@ -75,10 +75,10 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
         }
         Action::Recall(RecallAction::EraseReasons { review, reason, .. }) => {
             let link = Cell::link(review, format!("/approvals/{review}"));
-            return vec![Fact::new(words.review, link), Fact::new(remainder::Words::of(language).reason, reason)];
+            return vec![Fact::new(words.review, link), Fact::new(erasure_residue::Words::of(language).reason, reason)];
         }
         Action::Recall(RecallAction::EraseMany(erasures)) => {
-            let words = remainder::Words::of(language);
+            let words = erasure_residue::Words::of(language);
             let fates = details.erasures.iter().map(|planned| {
                 let link = Cell::link(planned.record.to_string(), address_of(planned.record).unwrap_or_default());
                 link.note(language.fate(&planned.parties, &planned.authorities, planned.is_stopped))

@@ -1,7 +1,7 @@
 //! What is done with the records that were ticked in a search: their erasure, or a copy for the applicant.
 
 use comity_client::answer::{ApplicantCopy, ErasuresPreview, Titles};
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 use comity_core::{RecordId, Role};
 
 use crate::applicant_copy::applicant_copy;
@@ -13,7 +13,7 @@ use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-use crate::{remainder, signatures};
+use crate::{erasure_residue, signatures};
 
 /// The name of the checkboxes.
 pub(super) const IDS: &str = "ids";
@@ -69,7 +69,7 @@ pub(super) async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> 
         _ => ErasuresPreview::get(visit.node(), &ids).await?,
     };
     let titles = Titles::get(visit.node(), ids.iter().copied()).await?;
-    let common = remainder::Words::of(language);
+    let common = erasure_residue::Words::of(language);
     let fates = preview.records.iter().map(|planned| {
         let id = planned.record;
         let title = titles.of(id).map_or_else(|| id.to_string(), |it| format!("{} ({id})", language.title(&it.title)));
@@ -88,7 +88,7 @@ pub(super) async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> 
     } else {
         words.not_yet.clone_into(&mut page.warning);
     }
-    let remains = preview.remains.iter().filter(|it| it.code.as_ref().is_none_or(Remainder::has_own_line));
+    let remains = preview.remains.iter().filter(|it| it.code.as_ref().is_none_or(ErasureResidue::has_own_line));
     let facts = [
         Fact::several(common.records, fates),
         Fact::several(common.remains, remains.map(|it| remaining(language, it))),

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::{ErasurePreview, Record};
 use comity_core::document::Document;
-use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::same_subject::Mention;
 use comity_core::{MemberId, RecordId, Role};
 
@@ -15,7 +15,7 @@ use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-use crate::{remainder, signatures};
+use crate::{erasure_residue, signatures};
 
 texts! { struct Words {
     title: "Erase this record", "Effacer ce document";
@@ -58,10 +58,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let (language, words, common) = (visit.language, Words::of(visit.language), remainder::Words::of(visit.language));
+    let (language, words, common) =
+        (visit.language, Words::of(visit.language), erasure_residue::Words::of(visit.language));
     let mut preview = ErasurePreview::get(visit.node(), visit.parsed_id("id")?).await?;
     let (id, silent) = (preview.record, preview.overrule(|_| true));
-    preview.remains.retain(|remainder| remainder.code.as_ref().is_none_or(Remainder::has_own_line));
+    preview.remains.retain(|remainder| remainder.code.as_ref().is_none_or(ErasureResidue::has_own_line));
     let about = [
         Fact::several(words.first, preview.obstacles.iter().map(|it| next_step(language, id, it))),
         Fact::several(common.remains, preview.remains.iter().map(|it| remaining(language, it))),
@@ -84,7 +85,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// `silent` are the parties that have not answered the recall.
 fn form(visit: &Visit, silent: &[MemberId]) -> CompleteForm {
-    let (language, words, common) = (visit.language, Words::of(visit.language), remainder::Words::of(visit.language));
+    let (language, words, common) =
+        (visit.language, Words::of(visit.language), erasure_residue::Words::of(visit.language));
     let mut items = vec![visit.field("reason", common.reason).hint(words.reason_hint).rows(3).into()];
     if !silent.is_empty() {
         let parties = silent.iter().map(|party| Choice::new(party.as_str(), language.member(party.as_str())));
@@ -113,11 +115,11 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
-pub(in crate::pages) fn remaining(language: Language, remainder: &Coded<Remainder>) -> Cell {
+pub(in crate::pages) fn remaining(language: Language, remainder: &Coded<ErasureResidue>) -> Cell {
     let Some(code) = &remainder.code else { return Cell::from(&remainder.english) };
     let to = match code {
-        Remainder::Record { record } => address_of(*record),
-        Remainder::Approval { approval } => Some(format!("/approvals/{approval}")),
+        ErasureResidue::Record { record } => address_of(*record),
+        ErasureResidue::Approval { approval } => Some(format!("/approvals/{approval}")),
         _ => None,
     };
     Cell::link(language.remainder(code), to.unwrap_or_default())

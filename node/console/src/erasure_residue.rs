@@ -1,7 +1,7 @@
 //! The sentences for what an erasure does not remove.
 
 use comity_core::MemberId;
-use comity_core::erasure::Remainder;
+use comity_core::erasure::ErasureResidue;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};
@@ -67,22 +67,24 @@ impl Language {
         }
     }
 
-    pub(crate) fn remainder(self, remainder: &Remainder) -> String {
+    pub(crate) fn remainder(self, remainder: &ErasureResidue) -> String {
         let words = Words::of(self);
         match remainder {
-            Remainder::Retained { party } => fill(words.retained, &[&self.the(party.as_str())]),
-            Remainder::CannotComply { party } => fill(words.cannot_comply, &[&self.the(party.as_str())]),
-            Remainder::Unanswered { party } => fill(words.unanswered, &[&self.the(party.as_str())]),
-            Remainder::PartnersBackups { days } => fill(words.partners_backups, &[&days.to_string()]),
-            Remainder::Dossier { to } => fill(words.dossier, &[&to.to_string()]),
-            Remainder::Entry { entry } => fill(words.entry, &[&entry.to_string()]),
-            Remainder::Ballots => words.ballots.to_owned(),
-            Remainder::Record { record } => fill(words.record, &[&record.to_string()]),
-            Remainder::Approval { approval } => fill(words.approval, &[approval]),
-            Remainder::Dismissal => words.dismissal.to_owned(),
-            Remainder::OtherSources | Remainder::Traces | Remainder::Backups { .. } => words.other_sources.to_owned(),
-            Remainder::DatabaseServer => words.server.to_owned(),
-            Remainder::WriteAheadLog => words.log.to_owned(),
+            ErasureResidue::Retained { party } => fill(words.retained, &[&self.the(party.as_str())]),
+            ErasureResidue::CannotComply { party } => fill(words.cannot_comply, &[&self.the(party.as_str())]),
+            ErasureResidue::Unanswered { party } => fill(words.unanswered, &[&self.the(party.as_str())]),
+            ErasureResidue::PartnersBackups { days } => fill(words.partners_backups, &[&days.to_string()]),
+            ErasureResidue::Dossier { to } => fill(words.dossier, &[&to.to_string()]),
+            ErasureResidue::Entry { entry } => fill(words.entry, &[&entry.to_string()]),
+            ErasureResidue::Ballots => words.ballots.to_owned(),
+            ErasureResidue::Record { record } => fill(words.record, &[&record.to_string()]),
+            ErasureResidue::Approval { approval } => fill(words.approval, &[approval]),
+            ErasureResidue::Dismissal => words.dismissal.to_owned(),
+            ErasureResidue::OtherSources | ErasureResidue::Traces | ErasureResidue::Backups { .. } => {
+                words.other_sources.to_owned()
+            }
+            ErasureResidue::DatabaseServer => words.server.to_owned(),
+            ErasureResidue::WriteAheadLog => words.log.to_owned(),
         }
     }
 }
