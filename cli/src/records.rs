@@ -14,7 +14,9 @@ mod withdrawing;
 
 use clap::{Args, ValueEnum};
 use comity_client::Node;
-use comity_client::answer::{ProposalStatus, Reached, Record, RecordChange, RecordFilter, RecordState, ShareRequest};
+use comity_client::answer::{
+    ProposalStatus, Record, RecordChange, RecordFilter, RecordState, ReleasePreview, ShareRequest,
+};
 use comity_core::document::{Document, LinkTarget};
 use comity_core::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId, RecordKind, counted};
@@ -284,7 +286,7 @@ pub(crate) async fn warn_if_hidden_from(session: &mut Session<'_>, node: &Node, 
 }
 
 /// Warns of the partners that would see nothing of a record, with the reasons.
-fn warn_of_hidden_records(session: &mut Session<'_>, reached: &[Reached]) {
+fn warn_of_hidden_records(session: &mut Session<'_>, reached: &[ReleasePreview]) {
     reached.iter().filter_map(view::hidden_warning).for_each(|warning| session.output.note(&warning));
 }
 

@@ -5,7 +5,7 @@ use comity_client::changes::{Difference, differences};
 use comity_core::action::Action;
 use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::edtf::DateRange;
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::whole_text::Amendment;
 use comity_core::word_runs::differing_places;
 use comity_offline::member_codes;
@@ -53,7 +53,7 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     if !reaches.is_empty() || !parties.is_empty() {
         page.heading("Whom it reaches");
     }
-    for (parties, Reached { record, sees, missing, .. }) in Reached::grouped(&reaches) {
+    for (parties, ReleasePreview { record, sees, missing, .. }) in ReleasePreview::grouped(&reaches) {
         let sees = match sees {
             None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
             Some(sees) => crate::policy_preview::seen(*record, *sees),

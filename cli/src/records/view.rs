@@ -1,7 +1,7 @@
 //! A record as it is shown.
 
 use comity_client::Coded;
-use comity_client::answer::{AccessLevel, ProposalStatus, Reached, Record, RecordState, Share};
+use comity_client::answer::{AccessLevel, ProposalStatus, Record, RecordState, ReleasePreview, Share};
 use comity_client::wire::text_or_empty;
 use comity_core::document::Title;
 use comity_offline::page::{Page, Style, clean};
@@ -103,8 +103,8 @@ pub(crate) fn title(title: &Coded<Title>) -> String {
 }
 
 /// Says why a party would see nothing of a record, and what to do. `None` if it would see something.
-pub(super) fn hidden_warning(reached: &Reached) -> Option<String> {
-    let Reached { party, record, sees, obstacle } = reached;
+pub(super) fn hidden_warning(reached: &ReleasePreview) -> Option<String> {
+    let ReleasePreview { party, record, sees, obstacle } = reached;
     let why = obstacle.as_ref().map(|obstacle| format!(": {}", clean(&obstacle.english))).unwrap_or_default();
     let next = if reached.is_held_back() {
         format!("ask {party} to upgrade its node")
@@ -125,13 +125,13 @@ mod tests {
         let (party, record) = ("DE".parse().unwrap(), "FR-O-8K3M9QXT2V4N6R7W".parse().unwrap());
         let warning = |obstacle: Obstacle| {
             let obstacle = Some(Coded { english: obstacle.to_string(), code: Some(obstacle) });
-            hidden_warning(&Reached { party, record, sees: AccessLevel::Nothing, obstacle }).unwrap()
+            hidden_warning(&ReleasePreview { party, record, sees: AccessLevel::Nothing, obstacle }).unwrap()
         };
         let too_old =
             Obstacle::DocumentVersion { party, needed: DocumentVersion::CURRENT, supported: DocumentVersion::FIRST };
         assert!(warning(too_old).ends_with("next:  ask DE to upgrade its node"));
         assert!(warning(Obstacle::NoPolicy { party }).ends_with("policy explain FR-O-8K3M9QXT2V4N6R7W --party DE"));
-        assert_eq!(hidden_warning(&Reached { party, record, sees: AccessLevel::Read, obstacle: None }), None);
+        assert_eq!(hidden_warning(&ReleasePreview { party, record, sees: AccessLevel::Read, obstacle: None }), None);
     }
 
     #[test]

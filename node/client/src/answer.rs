@@ -45,11 +45,11 @@ mod policy_trial;
 mod proposal_status;
 mod publication;
 mod quorum;
-mod reached;
 mod recall;
 mod record;
 mod refused_page;
 mod release;
+mod release_preview;
 mod review_reasons;
 mod revocations;
 mod screening;
@@ -112,7 +112,6 @@ pub use self::policy_trial::{
 pub use self::proposal_status::ProposalStatus;
 pub use self::publication::{InvalidPublication, ListWatch, ListWatchEvent, PublicLeaf, Publication, PublicationJson};
 pub use self::quorum::Quorum;
-pub use self::reached::{Reached, ShareRequest};
 pub use self::recall::{
     ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall, RetainedCopy,
 };
@@ -123,6 +122,7 @@ pub use self::record::filtered::{Filtered, NeedsItsId};
 pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
 pub use self::refused_page::PageRefusal;
 pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
+pub use self::release_preview::{ReleasePreview, ShareRequest};
 pub use self::review_reasons::{ExaminedEntry, NewReviewReasons, ReviewReasons};
 pub use self::revocations::{RevocationListInfo, RevocationStatus, SubmittedRevocationList};
 pub use self::screening::{NotChecked, Screening, ScreeningHit};

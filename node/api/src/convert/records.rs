@@ -8,8 +8,8 @@ use comity_core::access::Touched;
 use comity_core::document::Purpose;
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
-use comity_core::reached::Reached;
 use comity_core::release::ReleaseLevel;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{Cause, MemberId, RecordKind, Timestamp};
 use comity_proto::v1;
@@ -72,7 +72,7 @@ pub(crate) fn standing(field: &str, number: i32) -> Result<Option<RecordStanding
     }))
 }
 
-pub(crate) fn reached(reached: Reached) -> v1::Reached {
+pub(crate) fn reached(reached: ReleasePreview) -> v1::Reached {
     v1::Reached {
         party: reached.party.to_string(),
         record: reached.record.to_string(),

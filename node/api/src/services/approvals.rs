@@ -13,7 +13,7 @@ use comity_core::canonical;
 use comity_core::code::Code as _;
 use comity_core::list::Motion;
 use comity_core::outcome::Outcome;
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 use comity_proto::v1;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
@@ -40,7 +40,7 @@ fn listed_already(ListedAlready { id, is_entry, name }: ListedAlready) -> v1::Li
     v1::ListedAlready { entry, ballot, name }
 }
 
-fn obstacles(reached: Reached) -> v1::ApprovalObstacles {
+fn obstacles(reached: ReleasePreview) -> v1::ApprovalObstacles {
     let codes = reached.missing_codes.into_iter().map(convert::raw_code).collect();
     v1::ApprovalObstacles { codes, widens: reached.widens }
 }

@@ -3,8 +3,8 @@
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::CautionCode;
 use comity_core::document::{Document, GrantDecision};
-use comity_core::reached::Reached;
 use comity_core::release::Share;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::approvals::Approval;
 
@@ -64,7 +64,7 @@ impl Approvals {
         shown: Shown<'_>,
         page: &[RecordId],
         inactive: Inactive,
-    ) -> Result<Vec<Reached>, AppError> {
+    ) -> Result<Vec<ReleasePreview>, AppError> {
         let waiting = waiting_text(shown.approval, shown.action)?;
         let Some(giving) = Giving::of(shown.action, Some(page), waiting.as_ref()) else { return Ok(Vec::new()) };
         self.policies.reached(reader, &giving.parties, &giving.records, giving.proposed, inactive).await

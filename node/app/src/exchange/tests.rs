@@ -3,7 +3,7 @@ use comity_core::approval::CautionCode;
 use comity_core::document::DocumentVersion;
 use comity_core::list::Ground;
 use comity_core::obstacle::Obstacle;
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::testing::member;
 use comity_core::view::{Change, PageItem, ViewName};
 use comity_core::{RecordId, RecordKind, canonical};
@@ -165,7 +165,10 @@ async fn what_a_partner_cannot_read_gets_no_number_until_its_upgrade() {
     let (newer, readable) = (shared_refusal(&node).await, shared(&node).await);
     let preview = node.records.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap().reached;
     let (needed, supported) = (DocumentVersion::SECOND, DocumentVersion::FIRST);
-    assert_eq!(preview, [Reached::new(de, newer, None, &[Obstacle::DocumentVersion { party: de, needed, supported }])]);
+    assert_eq!(
+        preview,
+        [ReleasePreview::new(de, newer, None, &[Obstacle::DocumentVersion { party: de, needed, supported }])]
+    );
     assert_eq!(first_page(&node, "DE").await, [(1, readable, vec![ViewName::Discover])]);
     node.exchange.record_refusals(de).await.unwrap();
     assert!(node.exchange.next_page(de, 1).await.unwrap().is_none());

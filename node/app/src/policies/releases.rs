@@ -6,9 +6,9 @@ use comity_core::approval::CautionCode;
 use comity_core::document::Document;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
-use comity_core::reached::Reached;
 use comity_core::reason::Reason;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel, Share};
+use comity_core::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs, Explanation, deliver, gains_by_share};
 use comity_store::outbox::DeliveryCandidate;
@@ -68,7 +68,7 @@ impl Policies {
         records: &[RecordId],
         proposed: Proposed<'_>,
         inactive: Inactive,
-    ) -> Result<Vec<Reached>, AppError> {
+    ) -> Result<Vec<ReleasePreview>, AppError> {
         let mut reached = Vec::new();
         let mut explained = 0;
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
@@ -89,7 +89,7 @@ impl Policies {
                 } else {
                     Vec::new()
                 };
-                reached.push(Reached::new(party.member, candidate.record, delivery.view(), &missing));
+                reached.push(ReleasePreview::new(party.member, candidate.record, delivery.view(), &missing));
             }
         }
         Ok(reached)

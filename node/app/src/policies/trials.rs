@@ -5,8 +5,8 @@
 use comity_core::action::PolicyAction;
 use comity_core::approval::CautionCode;
 use comity_core::obstacle::Obstacle;
-use comity_core::reached::Reached;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel};
+use comity_core::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
     Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,
@@ -120,7 +120,7 @@ impl Policies {
         approver: &SpiffeId,
         party: MemberId,
         text: &str,
-    ) -> Result<(Vec<Reached>, u64), AppError> {
+    ) -> Result<(Vec<ReleasePreview>, u64), AppError> {
         let simulation = match self.simulate_policy(approver, party, text).await {
             Ok(Ok(simulation)) => simulation,
             // The error is reported when the policy is approved.
@@ -130,7 +130,7 @@ impl Policies {
         let reached = simulation.changes.into_iter().map(|change| {
             let missing = change.after.is_none().then_some(Obstacle::EndedByNewPolicy);
             let widens = Some(change.after > change.before);
-            Reached { widens, ..Reached::new(party, change.record, change.after, missing.as_slice()) }
+            ReleasePreview { widens, ..ReleasePreview::new(party, change.record, change.after, missing.as_slice()) }
         });
         Ok((reached.collect(), simulation.unnamed))
     }

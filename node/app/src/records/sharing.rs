@@ -8,9 +8,9 @@ use comity_core::document::{Document, IntendedUse};
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::outcome::{Outcome, PartlyHidden};
-use comity_core::reached::Reached;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
 use comity_store::records::StoredRecord;
 
@@ -28,7 +28,7 @@ const SHARE_MAX_RECORDS: usize = 1_000;
 #[derive(Debug, Clone)]
 pub struct SharePreview {
     /// What each party would get of each record.
-    pub reached: Vec<Reached>,
+    pub reached: Vec<ReleasePreview>,
     /// The terms and the lost versions that it would replace.
     pub cautions: Vec<CautionCode>,
 }
@@ -94,7 +94,7 @@ impl Records {
                 false => [Obstacle::VersionLost { record }],
             };
             for reached in reached.iter_mut().filter(|reached| reached.record == record) {
-                *reached = Reached::new(reached.party, record, None, &missing);
+                *reached = ReleasePreview::new(reached.party, record, None, &missing);
             }
         }
         let mut cautions = self.replaced_terms_in_preview(author, &records, &parties, until).await?;

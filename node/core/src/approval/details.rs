@@ -13,8 +13,8 @@ use crate::list::{Choice, Measure, Motion};
 use crate::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
 use crate::proposal::PublicPart;
-use crate::reached::Reached;
 use crate::record::{RecordId, RecordKind};
+use crate::release_preview::ReleasePreview;
 use crate::view::ViewName;
 use crate::whole_text::{Amendment, Supplies, WholeText};
 
@@ -37,7 +37,7 @@ pub struct Details {
     pub change: Option<Change>,
     /// What each affected partner sees under the policies in force.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub reaches: Vec<Reached>,
+    pub reaches: Vec<ReleasePreview>,
     /// How many more records a policy affects than are listed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reaches_more: Option<u64>,

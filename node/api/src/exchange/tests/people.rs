@@ -8,7 +8,7 @@ use comity_core::conditions::ConditionChange;
 use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, Consequence, EntryId};
 use comity_core::outcome::Outcome;
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::approvals::ApprovalState;
@@ -31,7 +31,7 @@ pub(super) struct Desk {
 #[derive(Debug)]
 pub(super) struct Approved {
     pub(super) is_shown_as_futile: bool,
-    pub(super) reaches: Vec<Reached>,
+    pub(super) reaches: Vec<ReleasePreview>,
     pub(super) cautions: Vec<CautionCode>,
     pub(super) outcome: Result<Option<Outcome>, String>,
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::MemberId;
 use comity_core::action::{ActKind, BatchKind};
 use comity_core::approval::Details;
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};
@@ -85,9 +85,9 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
     let words = Words::of(language);
     let Some(details) = details else { return fill(words.other, &[title]) };
     let act = details.action.act();
-    let receivers = |is_one: fn(&Reached) -> bool| receivers(language, &details.reaches, is_one);
+    let receivers = |is_one: fn(&ReleasePreview) -> bool| receivers(language, &details.reaches, is_one);
     match act.kind {
-        ActKind::Share => match (receivers(|it| it.sees.is_some()), receivers(Reached::is_held_back)) {
+        ActKind::Share => match (receivers(|it| it.sees.is_some()), receivers(ReleasePreview::is_held_back)) {
             (Some(now), _) => fill(words.share, &[&now]),
             (None, Some(later)) => fill(words.share_later, &[&later]),
             (None, None) => words.share_nobody.to_owned(),
@@ -136,7 +136,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
 }
 
 /// `None` if there are none.
-fn receivers(language: Language, reaches: &[Reached], is_one: fn(&Reached) -> bool) -> Option<String> {
+fn receivers(language: Language, reaches: &[ReleasePreview], is_one: fn(&ReleasePreview) -> bool) -> Option<String> {
     let parties: BTreeSet<&str> = reaches.iter().filter(|it| is_one(it)).map(|it| it.party.as_str()).collect();
     (!parties.is_empty()).then(|| language.to_states(parties))
 }
@@ -157,11 +157,12 @@ mod tests {
     #[test]
     fn only_partners_with_access_are_named_as_receivers() {
         let (record, [de, ca]) = ("FR-P-0000000000000000".parse().unwrap(), ["DE", "CA"].map(|it| it.parse().unwrap()));
-        let english = |reaches: Vec<Reached>| {
+        let english = |reaches: Vec<ReleasePreview>| {
             let share = RecordAction::Share { records: Vec::new(), parties: vec![de, ca], until: None };
             sentence(Language::English, "", Some(&Details { reaches, ..Details::new(share.into()) }))
         };
-        let (reads, denied) = (Reached::new(de, record, Some(Read), &[]), Reached::new(ca, record, None, &[]));
+        let (reads, denied) =
+            (ReleasePreview::new(de, record, Some(Read), &[]), ReleasePreview::new(ca, record, None, &[]));
         assert!(
             english(vec![reads.clone(), denied.clone(), reads]).contains("immediately to Germany. It can be recalled")
         );
@@ -171,7 +172,7 @@ mod tests {
             needed: DocumentVersion::CURRENT,
             supported: DocumentVersion::FIRST,
         };
-        assert!(english(vec![Reached::new(ca, record, None, &[old])]).ends_with("it will be sent to Canada."));
+        assert!(english(vec![ReleasePreview::new(ca, record, None, &[old])]).ends_with("it will be sent to Canada."));
 
         assert!(sentence(Language::English, "open a door", None).ends_with("open a door"));
     }

@@ -12,7 +12,7 @@ use comity_core::common_words::{common_words, in_public};
 use comity_core::document::Document;
 use comity_core::obstacle::Obstacle;
 use comity_core::proposal::{Proposal, PublicPart};
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::{RecordId, release};
 use serde_json::Value;
 
@@ -246,7 +246,7 @@ fn without_codes(language: Language, mut fact: Fact) -> Fact {
 }
 
 /// The first obstacle. The node does not explain every record of a long list.
-fn why_nothing(language: Language, reached: &Reached) -> String {
+fn why_nothing(language: Language, reached: &ReleasePreview) -> String {
     match (reached.missing_codes.first(), reached.missing.first()) {
         (Some(code), Some(english)) => {
             language.obstacle(&Coded { code: Obstacle::from_raw(code), english: english.clone() })
@@ -260,7 +260,7 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
     let (words, records) = (Words::of(language), details.records.len());
     let title = |it: &RecordDetails| Some((it.id, it.document.get("title")?.as_str()?.to_owned()));
     let titles = BTreeMap::from_iter(details.records.iter().filter_map(title));
-    let rows = Reached::grouped(&details.reaches).into_iter().map(|(parties, reached)| {
+    let rows = ReleasePreview::grouped(&details.reaches).into_iter().map(|(parties, reached)| {
         let has_assessment =
             proposals.iter().any(|(id, proposal)| *id == reached.record && proposal.assessment.is_some());
         let sees = match reached.sees {

@@ -2,7 +2,7 @@
 
 use comity_client::Coded;
 use comity_core::approval::{CautionCode, RecordDetails};
-use comity_core::reached::Reached;
+use comity_core::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, release};
 
 use crate::language::Language;
@@ -25,7 +25,7 @@ const LOCATOR: &str = "locator";
 /// What the parties of an approval get.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Sent<'a> {
-    pub(super) reaches: &'a [Reached],
+    pub(super) reaches: &'a [ReleasePreview],
     /// The approval's cautions, which say who gets more when a rule ends.
     pub(super) cautions: &'a [Coded<CautionCode>],
 }
@@ -37,7 +37,8 @@ impl Sent<'_> {
         // A party whose node is too old may get them after its upgrade.
         let reached = self.reaches.iter().filter(|reached| reached.record == record && !reached.is_held_back());
         let without = reached.filter(|reached| reached.sees != Some(release::ReleaseLevel::ReadSources));
-        let (later, never): (Vec<&Reached>, _) = without.partition(|reached| self.gets_more_later(reached.party));
+        let (later, never): (Vec<&ReleasePreview>, _) =
+            without.partition(|reached| self.gets_more_later(reached.party));
         let mut sentences = Vec::new();
         for (sentence, reached) in [(words.not_sent, never), (words.not_yet, later)] {
             if !reached.is_empty() {

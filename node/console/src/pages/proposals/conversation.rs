@@ -3,7 +3,7 @@
 //! Delisting requests and their refusals are shown among them.
 
 use askama::Template;
-use comity_client::answer::{AccessLevel, ProposalStatus, Reached, Record, RecordFilter, ShareRequest};
+use comity_client::answer::{AccessLevel, ProposalStatus, Record, RecordFilter, ReleasePreview, ShareRequest};
 use comity_core::document::{Document, LinkTarget, Opinion, ReadBody, Stance};
 use comity_core::marking::Marking;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
@@ -279,7 +279,7 @@ async fn answer(visit: &Visit, proposal: &Record) -> Result<Done, Problem> {
 }
 
 /// Adds who would see nothing of the message, and why.
-fn with_warnings(visit: &Visit, mut done: Done, reached: &[Reached]) -> Done {
+fn with_warnings(visit: &Visit, mut done: Done, reached: &[ReleasePreview]) -> Done {
     let (language, words) = (visit.language, Words::of(visit.language));
     for hidden in reached.iter().filter(|reached| reached.sees == AccessLevel::Nothing) {
         let why = hidden.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();

@@ -1,7 +1,7 @@
 //! Shows who will read which parts of a proposal before it is shared: the public and each partner.
 
 use askama::Template;
-use comity_client::answer::{AccessLevel, Reached, Record, ShareRequest};
+use comity_client::answer::{AccessLevel, Record, ReleasePreview, ShareRequest};
 use comity_core::MemberId;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::document::{Document, SourcesBody};
@@ -132,7 +132,7 @@ fn with_sources(visit: &Visit, proposal: &Proposal) -> Case {
 }
 
 /// What partners would see according to the policies. The node only gives this for partners in the marking.
-async fn reached(visit: &Visit, record: &Record, parties: Vec<MemberId>) -> Result<Vec<Reached>, Problem> {
+async fn reached(visit: &Visit, record: &Record, parties: Vec<MemberId>) -> Result<Vec<ReleasePreview>, Problem> {
     if parties.is_empty() {
         return Ok(Vec::new());
     }

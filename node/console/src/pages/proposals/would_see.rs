@@ -1,7 +1,7 @@
 //! What a partner would see of a record if it were shared, in one sentence.
 
 use comity_client::Coded;
-use comity_client::answer::{AccessLevel, Reached};
+use comity_client::answer::{AccessLevel, ReleasePreview};
 use comity_core::RecordKind;
 use comity_core::approval::CautionCode;
 
@@ -29,7 +29,7 @@ texts! { struct Words {
         empreinte.";
 } }
 
-pub(super) fn would_see(language: Language, reached: &Reached, has_assessment: bool) -> String {
+pub(super) fn would_see(language: Language, reached: &ReleasePreview, has_assessment: bool) -> String {
     let (words, is_evidence) = (Words::of(language), reached.record.kind() == RecordKind::Evidence);
     match reached.sees {
         AccessLevel::Nothing => {
@@ -48,7 +48,11 @@ pub(super) fn would_see(language: Language, reached: &Reached, has_assessment: b
 }
 
 /// A sentence for the terms and for the last copy that a share would replace, of one record and one partner.
-pub(super) fn would_replace(language: Language, reached: &Reached, cautions: &[Coded<CautionCode>]) -> Vec<String> {
+pub(super) fn would_replace(
+    language: Language,
+    reached: &ReleasePreview,
+    cautions: &[Coded<CautionCode>],
+) -> Vec<String> {
     let is_about = |caution: &&Coded<CautionCode>| match caution.code {
         Some(CautionCode::ReplacesTerms { record, party, .. } | CautionCode::LastCopy { record, party, .. }) => {
             record == reached.record && party == reached.party

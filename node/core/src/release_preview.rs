@@ -12,7 +12,7 @@ use crate::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Reached {
+pub struct ReleasePreview {
     pub party: MemberId,
     pub record: RecordId,
     /// `None` if it sees nothing.
@@ -28,7 +28,7 @@ pub struct Reached {
     pub widens: Option<bool>,
 }
 
-impl Reached {
+impl ReleasePreview {
     pub fn new(party: MemberId, record: RecordId, sees: Option<ReleaseLevel>, missing: &[Obstacle]) -> Self {
         let missing_codes = missing.iter().map(Obstacle::to_raw).collect();
         let missing = missing.iter().map(ToString::to_string).collect();

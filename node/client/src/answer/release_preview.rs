@@ -29,7 +29,7 @@ impl ShareRequest {
     }
 
     /// What each party would see of each record. Nothing is shared.
-    pub async fn preview(&self, node: &Node) -> Result<Vec<Reached>, CallError> {
+    pub async fn preview(&self, node: &Node) -> Result<Vec<ReleasePreview>, CallError> {
         Ok(self.preview_with_cautions(node).await?.0)
     }
 
@@ -37,9 +37,9 @@ impl ShareRequest {
     pub async fn preview_with_cautions(
         &self,
         node: &Node,
-    ) -> Result<(Vec<Reached>, Vec<Coded<CautionCode>>), CallError> {
+    ) -> Result<(Vec<ReleasePreview>, Vec<Coded<CautionCode>>), CallError> {
         let answer = node.records().preview_share(self.to_wire(String::new())).await?.into_inner();
-        let reached = answer.reached.into_iter().map(Reached::read).collect::<Result<_, _>>()?;
+        let reached = answer.reached.into_iter().map(ReleasePreview::read).collect::<Result<_, _>>()?;
         Ok((reached, read_cautions(answer.cautions)))
     }
 
@@ -62,7 +62,7 @@ impl ShareRequest {
 
 /// What a party would see of a record.
 #[derive(Debug, Clone)]
-pub struct Reached {
+pub struct ReleasePreview {
     pub party: MemberId,
     pub record: RecordId,
     pub sees: AccessLevel,
@@ -70,7 +70,7 @@ pub struct Reached {
     pub obstacle: Option<Coded<Obstacle>>,
 }
 
-impl Reached {
+impl ReleasePreview {
     pub(crate) fn read(reached: v1::Reached) -> Result<Self, CallError> {
         let code = reached.missing_codes.into_iter().next();
         Ok(Self {
