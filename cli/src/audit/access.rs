@@ -63,12 +63,12 @@ pub(super) fn cells(seen: &Seen) -> [String; 3] {
 #[cfg(test)]
 pub(super) mod tests {
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, Touched};
+    use comity_core::access::{AccessRecord, AccessedResource};
 
     use super::*;
 
     /// A test access whose time is derived from its leaf number.
-    pub(in crate::audit) fn access(leaf: u64, who: &str, action: &str, touched: Vec<Touched>) -> Access {
+    pub(in crate::audit) fn access(leaf: u64, who: &str, action: &str, touched: Vec<AccessedResource>) -> Access {
         let at = Timestamp::from_micros(1_800_000_000_000_000 + leaf as i64 * 1_000_000).unwrap();
         let who = (!who.is_empty()).then(|| format!("spiffe://fr.comity.example/{who}").parse().unwrap());
         let member = Some("FR".parse().unwrap());

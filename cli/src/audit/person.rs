@@ -160,7 +160,7 @@ impl ActivityView {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::Touched;
+    use comity_core::access::AccessedResource;
 
     use super::super::access::tests::access;
     use super::*;
@@ -169,7 +169,12 @@ mod tests {
     fn accesses_are_counted_by_action_record_and_outcome() {
         let mut did = Activity::default();
         let read = |leaf| {
-            access(leaf, "operator/desk-1", "GetRecord", vec![Touched::resource("R-1"), Touched::resource("R-1")])
+            access(
+                leaf,
+                "operator/desk-1",
+                "GetRecord",
+                vec![AccessedResource::resource("R-1"), AccessedResource::resource("R-1")],
+            )
         };
         let mut denied = read(3);
         denied.record.outcome = Outcome::Denied;

@@ -7,7 +7,7 @@ use comfy_table::Table;
 use comity_client::accesses::host;
 use comity_core::access::certificate::{Port, names_certificate};
 use comity_core::access::routine::calls_by_member;
-use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::counted;
 use comity_core::{MemberId, RecordId};
 use comity_offline::failure::Failure;
@@ -76,7 +76,7 @@ struct Count {
 }
 
 impl Count {
-    fn add(&mut self, record: &AccessRecord, touched: &[&Touched]) {
+    fn add(&mut self, record: &AccessRecord, touched: &[&AccessedResource]) {
         let counter = match record.outcome {
             Outcome::Allowed => &mut self.allowed,
             Outcome::Denied => &mut self.denied,
@@ -148,10 +148,10 @@ impl Summary {
     }
 
     /// The distinct keys under which an access is counted, each with its resources.
-    fn keys<'a>(&self, access: &'a Access) -> BTreeMap<String, Vec<&'a Touched>> {
+    fn keys<'a>(&self, access: &'a Access) -> BTreeMap<String, Vec<&'a AccessedResource>> {
         let record = &access.record;
         let one = |key: String| BTreeMap::from([(key, record.touched.iter().collect())]);
-        let mut several = BTreeMap::<String, Vec<&Touched>>::new();
+        let mut several = BTreeMap::<String, Vec<&AccessedResource>>::new();
         match self.by {
             By::Partner => one(record.member.map_or_else(|| "nobody known".to_owned(), |member| member.to_string())),
             By::Person => one(match &record.who {
@@ -316,8 +316,11 @@ mod tests {
     use super::super::access::tests::access;
     use super::*;
 
-    fn touched(resource: &str, because: &[&str]) -> Touched {
-        Touched { because: because.iter().map(|b| (*b).to_owned()).collect(), ..Touched::resource(resource) }
+    fn touched(resource: &str, because: &[&str]) -> AccessedResource {
+        AccessedResource {
+            because: because.iter().map(|b| (*b).to_owned()).collect(),
+            ..AccessedResource::resource(resource)
+        }
     }
 
     fn counted(by: By) -> Vec<(String, u64, u64, usize)> {
@@ -353,7 +356,7 @@ mod tests {
 
     #[test]
     fn a_shared_leaf_is_counted_for_each_partner() {
-        let callers = vec![Touched::resource("callers").by("CA 90, DE 88")];
+        let callers = vec![AccessedResource::resource("callers").by("CA 90, DE 88")];
         let mut shared = access(1, "", "LineService/Greet", callers);
         (shared.record.member, shared.record.from, shared.record.count) = (None, "several nodes".to_owned(), 178);
         let mut summary = Summary::new(By::Partner, TimeZone::UTC);

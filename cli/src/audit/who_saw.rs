@@ -285,7 +285,7 @@ fn short(name: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::{Outcome, PAGE_SENT, Touched};
+    use comity_core::access::{AccessedResource, Outcome, PAGE_SENT};
 
     use super::super::access::tests::access;
     use super::*;
@@ -308,7 +308,10 @@ mod tests {
             ("ApprovalService/ListApprovals", "title", 0),
         ] {
             let mut seen = nobody();
-            seen.take(RECORD, &access(1, "operator/desk-1", action, vec![Touched::record(record, None).by(view)]));
+            seen.take(
+                RECORD,
+                &access(1, "operator/desk-1", action, vec![AccessedResource::record(record, None).by(view)]),
+            );
             assert_eq!((seen.view().refused.len(), seen.view().people.len()), (refused, 1 - refused), "{action}");
         }
     }
@@ -318,7 +321,7 @@ mod tests {
         let ids = ["CW-2026-0001".to_owned(), RECORD.to_owned(), "ab".repeat(32)];
         let mut seen = WhoSaw { watched: Watched { ids: ids.to_vec() }, rows: Tally::default() };
         for id in &ids {
-            seen.take(id, &access(1, "operator/desk-1", "TaskService/ListTasks", vec![Touched::resource(id)]));
+            seen.take(id, &access(1, "operator/desk-1", "TaskService/ListTasks", vec![AccessedResource::resource(id)]));
         }
         let view = seen.view();
         let mut rows = Vec::from_iter(view.people.iter().map(|row| (row.id.as_deref().unwrap(), row.view.as_str())));
@@ -330,12 +333,13 @@ mod tests {
     #[test]
     fn parties_people_and_refusals_are_listed_separately() {
         let record: RecordId = RECORD.parse().unwrap();
-        let touched = |view: &str, because: &[&str]| Touched {
+        let touched = |view: &str, because: &[&str]| AccessedResource {
             because: because.iter().map(|b| (*b).to_owned()).collect(),
             version: Some("00000000000000000000000000000001".parse().unwrap()),
-            ..Touched::record(record, None).by(view)
+            ..AccessedResource::record(record, None).by(view)
         };
-        let mut page = access(1, "", PAGE_SENT, vec![touched("read", &["reads"]), Touched::resource("FR-P-other")]);
+        let mut page =
+            access(1, "", PAGE_SENT, vec![touched("read", &["reads"]), AccessedResource::resource("FR-P-other")]);
         page.record.member = Some("DE".parse().unwrap());
         let mut back = page.clone();
         back.record.touched = vec![touched("retract", &["withdrawn"])];
@@ -343,9 +347,10 @@ mod tests {
             3,
             "operator/desk-1",
             "RecordService/GetRecord",
-            vec![Touched::record(record, None), touched("read", &[])],
+            vec![AccessedResource::record(record, None), touched("read", &[])],
         );
-        let mut denied = access(4, "approver/desk-2", "RecordService/GetRecord", vec![Touched::record(record, None)]);
+        let mut denied =
+            access(4, "approver/desk-2", "RecordService/GetRecord", vec![AccessedResource::record(record, None)]);
         denied.record.outcome = Outcome::Denied;
         let mut seen = nobody();
         [&page, &page, &back, &own, &denied].into_iter().for_each(|access| seen.take(RECORD, access));

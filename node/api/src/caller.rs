@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_app::{Author, Node};
 use comity_core::access::certificate::Port;
-use comity_core::access::{AccessRecord, BEGIN_PREFIX, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, BEGIN_PREFIX};
 use comity_identity::peer::Peer;
 use comity_identity::revocation::CertificateId;
 use tokio::sync::OnceCell;
@@ -59,7 +59,7 @@ impl Caller {
         node: &Node,
         rpc: &Rpc,
         scope: &AccessScope,
-        touched: Vec<Touched>,
+        touched: Vec<AccessedResource>,
     ) -> Result<(), Status> {
         let record = AccessRecord {
             who: Some(self.peer.id.clone()),
@@ -80,7 +80,7 @@ impl Caller {
 /// Collects the resources that a handler touched. The layer records them durably before the answer is sent.
 #[derive(Debug, Clone, Default)]
 pub struct AccessScope {
-    touched: Arc<Mutex<Vec<Touched>>>,
+    touched: Arc<Mutex<Vec<AccessedResource>>>,
     is_request_id_used: Arc<AtomicBool>,
     has_begun: Arc<AtomicBool>,
 }
@@ -90,7 +90,7 @@ impl AccessScope {
     pub const MAX_TOUCHED: usize = 1_001;
 
     /// Notes a resource that the call accessed.
-    pub fn touch(&self, touched: Touched) {
+    pub fn touch(&self, touched: AccessedResource) {
         let mut all = self.touched.lock().unwrap_or_else(PoisonError::into_inner);
         if all.len() < Self::MAX_TOUCHED {
             all.push(touched);
@@ -98,7 +98,7 @@ impl AccessScope {
     }
 
     /// Notes several resources.
-    pub fn touch_all(&self, touched: impl IntoIterator<Item = Touched>) {
+    pub fn touch_all(&self, touched: impl IntoIterator<Item = AccessedResource>) {
         touched.into_iter().for_each(|t| self.touch(t));
     }
 
@@ -117,11 +117,12 @@ impl AccessScope {
     }
 
     /// A title or a name is left out if the leaf says that more was shown of the same thing, or says the same already.
-    pub(crate) fn take(&self) -> Vec<Touched> {
-        let mut all: Vec<Touched> = std::mem::take(&mut self.touched.lock().unwrap_or_else(PoisonError::into_inner));
+    pub(crate) fn take(&self) -> Vec<AccessedResource> {
+        let mut all: Vec<AccessedResource> =
+            std::mem::take(&mut self.touched.lock().unwrap_or_else(PoisonError::into_inner));
         let has_view =
-            |touched: &Touched, views: &[&str]| touched.view.as_deref().is_some_and(|it| views.contains(&it));
-        let key = |touched: &Touched| (touched.resource.clone(), touched.version);
+            |touched: &AccessedResource, views: &[&str]| touched.view.as_deref().is_some_and(|it| views.contains(&it));
+        let key = |touched: &AccessedResource| (touched.resource.clone(), touched.version);
         let texts = all.iter().filter(|touched| has_view(touched, &["read", "read_sources", "public_part"]));
         let mut named: HashSet<_> = texts.map(key).collect();
         all.retain(|touched| !has_view(touched, &["title", "name"]) || named.insert(key(touched)));

@@ -14,7 +14,7 @@ use std::task::{Context, Poll};
 
 use comity_app::{Node, ServingState, Unrecorded};
 use comity_core::access::certificate::Port;
-use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::{MemberId, SpiffeId};
 use comity_identity::SharedTrust;
 use futures::FutureExt as _;
@@ -140,7 +140,7 @@ fn needs_revocations(rpc: &Rpc) -> bool {
 }
 
 /// Whether a call is counted and gets no leaf of its own.
-fn is_counted(rpc: &Rpc, outcome: Outcome, touched: &[Touched]) -> bool {
+fn is_counted(rpc: &Rpc, outcome: Outcome, touched: &[AccessedResource]) -> bool {
     match rpc.recording {
         Recording::EachCall => false,
         Recording::ByConnection => true,
@@ -218,7 +218,7 @@ impl Shared {
             // INVARIANT: the record of a refused call names the ids in its request.
             let ids = asked.map(|asked| asked.ids(&action)).unwrap_or_default();
             let unnamed = ids.into_iter().filter(|id| touched.iter().all(|touched| touched.resource != *id));
-            let unnamed: Vec<Touched> = unnamed.map(Touched::resource).collect();
+            let unnamed: Vec<AccessedResource> = unnamed.map(AccessedResource::resource).collect();
             touched.extend(unnamed);
         }
         // INVARIANT: the leaf of a decision names the key itself. Two connections can have the same address.
@@ -315,7 +315,7 @@ impl Shared {
         }
         let (head, body) = request.into_parts();
         let body = asked.read_ahead(body).await;
-        let touched = asked.ids(rpc.name).into_iter().map(Touched::resource).collect();
+        let touched = asked.ids(rpc.name).into_iter().map(AccessedResource::resource).collect();
         caller.record_begin(&self.node, rpc, scope, touched).await?;
         Ok(Request::from_parts(head, body))
     }
@@ -423,7 +423,7 @@ mod tests {
     fn a_routine_call_is_listed_if_it_fails_or_touches_something() {
         let recalls = Rpc::named("PeerService/FetchRecalls");
         assert!(is_counted(recalls, Outcome::Allowed, &[]) && needs_log(recalls));
-        assert!(!is_counted(recalls, Outcome::Allowed, &[Touched::resource("FR-P-0000000000000000")]));
+        assert!(!is_counted(recalls, Outcome::Allowed, &[AccessedResource::resource("FR-P-0000000000000000")]));
         assert!(!is_counted(recalls, Outcome::Denied, &[]) && !is_counted(recalls, Outcome::Failed, &[]));
         assert!(!is_counted(Rpc::named("RecordService/ListRecords"), Outcome::Allowed, &[]));
     }

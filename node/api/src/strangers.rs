@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use comity_app::Node;
 use comity_core::access::certificate::PRESENTED;
-use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::canonical;
 use comity_identity::{Presented, RefusedHandshakes};
 
@@ -156,7 +156,7 @@ fn record(listener: Listener, (source, reason, presented): &Kind, count: u64) ->
     let now = comity_system::now();
     // INVARIANT: it is not in `who`. Certificates are no secret, and this one was refused before its key had signed.
     let named = |it: &Presented| {
-        let name = it.id.as_ref().map(|id| Touched::resource(id.to_string()));
+        let name = it.id.as_ref().map(|id| AccessedResource::resource(id.to_string()));
         name.into_iter().chain(it.certificate.touched())
     };
     AccessRecord {

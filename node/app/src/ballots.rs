@@ -45,7 +45,7 @@ mod waiting_measures;
 pub(crate) mod wording;
 
 use comity_consensus::{Consensus, MissingSegment};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::list::{Ballot, BallotId, PublicText, Refusal};
 use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
@@ -114,8 +114,8 @@ pub struct BallotView {
 
 impl BallotView {
     /// For the access log. A ballot without a view there means that its reader saw the subject's name.
-    pub fn touched(&self) -> Touched {
-        let touched = Touched::resource(self.ballot.id.to_string());
+    pub fn touched(&self) -> AccessedResource {
+        let touched = AccessedResource::resource(self.ballot.id.to_string());
         let is_about_subject = self.ballot.motion.has_subject() || self.ballot.motion.entry().is_some();
         if is_about_subject && self.subject.is_empty() { touched.by("no_text") } else { touched }
     }

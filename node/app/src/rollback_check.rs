@@ -15,7 +15,7 @@ use std::sync::{Mutex, PoisonError};
 
 use comity_consensus::{AccessLogMark, Consensus};
 use comity_core::access::witness::answers_needed;
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, AccessedResource};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::dsse::PublicKey;
 use comity_core::peer_problem::WitnessProblem;
@@ -279,7 +279,7 @@ impl RollbackCheck {
         self.access_log
             .record_now_or_later(AccessRecord {
                 member: Some(self.members.member()),
-                touched: vec![Touched::resource("access-log").by(served)],
+                touched: vec![AccessedResource::resource("access-log").by(served)],
                 ..AccessRecord::new(comity_system::now(), "this node", LOG_CONFIRMED)
             })
             .await;
@@ -346,7 +346,7 @@ impl RollbackCheck {
         };
         check_reason(reason)?;
         // Record the whole reason for later readers. Its length was checked above.
-        let touched = Touched { view: Some(reason.to_owned()), ..Touched::resource("access-log") };
+        let touched = AccessedResource { view: Some(reason.to_owned()), ..AccessedResource::resource("access-log") };
         let action = format!("start unconfirmed, {heard} of {needed} heard");
         let (now, by) = (comity_system::now(), person.clone());
         let record = AccessRecord {

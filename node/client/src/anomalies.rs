@@ -123,7 +123,7 @@ pub fn scan_start(rules: &Rules, since: Option<jiff::Timestamp>) -> Option<jiff:
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::{AccessRecord, Outcome, Touched};
+    use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 
     use super::*;
 
@@ -149,7 +149,7 @@ mod tests {
         {
             let record = AccessRecord {
                 who: "spiffe://fr.example/operator/desk-7".parse().ok(),
-                touched: (0..90).map(|n| Touched::resource(format!("{prefix}{n:0digits$}"))).collect(),
+                touched: (0..90).map(|n| AccessedResource::resource(format!("{prefix}{n:0digits$}"))).collect(),
                 ..AccessRecord::new("2026-11-24T03:00:00Z".parse().unwrap(), "x", action)
             };
             let mut search = AnomalySearch::new(thresholds::parse("").unwrap(), Start::default());
@@ -166,7 +166,7 @@ mod tests {
         for (leaf, (name, view, count)) in (0..).zip(reads) {
             let record = AccessRecord {
                 who: format!("spiffe://fr.example/operator/{name}").parse().ok(),
-                touched: (0..count).map(|n| Touched::resource(format!("FR-P-{n:016}")).by(view)).collect(),
+                touched: (0..count).map(|n| AccessedResource::resource(format!("FR-P-{n:016}")).by(view)).collect(),
                 ..AccessRecord::new("2026-11-24T03:00:00Z".parse().unwrap(), "x", "RecordService/ListRecords")
             };
             search.take(&Access { leaf, record });

@@ -58,7 +58,7 @@ impl Outcome {
 /// A record or other object that an access touched.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Touched {
+pub struct AccessedResource {
     /// The id of the record, entry, ballot or approval.
     pub resource: String,
     /// The version, if the object has versions.
@@ -72,7 +72,7 @@ pub struct Touched {
     pub because: Vec<String>,
 }
 
-impl Touched {
+impl AccessedResource {
     /// A record, without view or policy.
     pub fn record(record: RecordId, version: Option<VersionId>) -> Self {
         Self { resource: record.to_string(), version, view: None, because: Vec::new() }
@@ -131,7 +131,7 @@ pub const APPROVAL_SETTLED: &str = "settle approval";
 /// This and the name of a call are the action of the leaf that is written before the call can change anything. The
 /// leaf with the call's own name and the same request id says how it has ended.
 pub const BEGIN_PREFIX: &str = "begin ";
-/// In [`Touched::because`] of an erasure or a settled approval, this is followed by the person who approved it.
+/// In [`AccessedResource::because`] of an erasure or a settled approval, this is followed by the person who approved it.
 pub const APPROVER_PREFIX: &str = "approver:";
 /// The reason there for a record that this member has withdrawn or recalled.
 pub const TAKEN_BACK: &str = "taken-back";
@@ -178,7 +178,7 @@ pub struct AccessRecord {
     pub reason: Option<String>,
     /// The records and other objects that it touched.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub touched: Vec<Touched>,
+    pub touched: Vec<AccessedResource>,
     /// The id of the request in the node's own log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_id: Option<String>,
@@ -300,10 +300,11 @@ mod tests {
     use super::*;
 
     fn page() -> AccessRecord {
-        let touched = Touched { because: vec!["for-de".into()], ..Touched::resource("FR-P-0000000000000000") };
+        let touched =
+            AccessedResource { because: vec!["for-de".into()], ..AccessedResource::resource("FR-P-0000000000000000") };
         AccessRecord {
             page: Some(ExchangedPage { root: Hex32([7; 32]), last_number: 9 }),
-            touched: vec![touched, Touched::resource("FR-P-0000000000000001")],
+            touched: vec![touched, AccessedResource::resource("FR-P-0000000000000001")],
             ..AccessRecord::new(Timestamp::from_micros(1_000_000).unwrap(), "10.0.0.1:5", "PeerService/Exchange page")
         }
     }
@@ -331,7 +332,7 @@ mod tests {
     #[test]
     fn long_texts_of_callers_are_shortened() {
         let hostile = "\u{1b}[2J\n".repeat(200_000);
-        let touched = Touched::resource(hostile);
+        let touched = AccessedResource::resource(hostile);
         assert!(
             touched.resource.len() < 2 * FIELD_MAX_BYTES && touched.resource.contains("sha256"),
             "{}",
@@ -342,6 +343,6 @@ mod tests {
         let leaf = AccessLeaf::new(&record, [Hex32([1; 32]), Hex32([2; 32])]);
         assert!(!leaf.record.iter().any(|byte| byte.is_ascii_control()));
         assert_eq!(leaf.read().unwrap(), record);
-        assert_eq!(Touched::resource("é".repeat(1_000)).resource.chars().next(), Some('é'));
+        assert_eq!(AccessedResource::resource("é".repeat(1_000)).resource.chars().next(), Some('é'));
     }
 }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::access::Touched;
+use crate::access::AccessedResource;
 use crate::access::certificate::KEY_PREFIX;
 use crate::canonical::Hex32;
 use crate::rpc::{Admits, Rpc};
@@ -223,16 +223,16 @@ impl Pins {
     }
 
     /// What differs from `before`, as the access log names it. The text beside a view is `role/name`, or a name.
-    pub fn changes(&self, before: &Self) -> Vec<Touched> {
-        let of = |resource: String, event: PinEvent, whom: String| Touched {
+    pub fn changes(&self, before: &Self) -> Vec<AccessedResource> {
+        let of = |resource: String, event: PinEvent, whom: String| AccessedResource {
             because: vec![whom],
-            ..Touched::resource(resource).by(event.as_str())
+            ..AccessedResource::resource(resource).by(event.as_str())
         };
         let key = |event, (name, role, key): Pin<'_>| of(format!("{KEY_PREFIX}{key}"), event, format!("{role}/{name}"));
         let mut changes = vec![match (before.enforced, self.enforced) {
-            (false, true) => Touched::resource(PINS).by(PinEvent::SwitchedOn.as_str()),
-            (true, false) => Touched::resource(PINS).by(PinEvent::SwitchedOff.as_str()),
-            _ => Touched::resource(PINS),
+            (false, true) => AccessedResource::resource(PINS).by(PinEvent::SwitchedOn.as_str()),
+            (true, false) => AccessedResource::resource(PINS).by(PinEvent::SwitchedOff.as_str()),
+            _ => AccessedResource::resource(PINS),
         }];
         for (one, other, pin, is_added) in
             [(self, before, PinEvent::Pinned, true), (before, self, PinEvent::Unpinned, false)]

@@ -12,7 +12,7 @@ use comity_bench::command_line::AuditOptions;
 use comity_bench::measure::{Measurement, Window, micros};
 use comity_bench::report::{Row, note, percentile};
 use comity_core::VersionId;
-use comity_core::access::{AccessRecord, ExchangedPage, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, ExchangedPage};
 use comity_core::canonical::Hex32;
 use comity_store::{AccessLog, KeyFile, NationalStore, StoreLocation};
 use comity_tests::Problem;
@@ -117,11 +117,11 @@ async fn pages(folder: &Path) -> Result<Row, Problem> {
     let store = open(folder).await?;
     let (mut latencies, begin) = (Vec::new(), Instant::now());
     for page in 0..PAGES {
-        let touched = |n| Touched {
+        let touched = |n| AccessedResource {
             version: Some(VersionId::new([7; 16])),
             view: Some("read".to_owned()),
             because: vec!["reads".to_owned()],
-            ..Touched::resource(format!("FR-I-{n:016}"))
+            ..AccessedResource::resource(format!("FR-I-{n:016}"))
         };
         let (first, end) = (page * PAGE_ITEMS, (page + 1) * PAGE_ITEMS);
         let record = AccessRecord {

@@ -10,7 +10,7 @@ use comity_bench::report::{Row, note, percentile};
 use comity_cli::{Exit, Output};
 use comity_core::Timestamp;
 use comity_core::access::bundle::{self, Header, Shape};
-use comity_core::access::{AccessLeaf, AccessRecord, Touched, log_origin};
+use comity_core::access::{AccessLeaf, AccessRecord, AccessedResource, log_origin};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::genesis::Genesis;
@@ -156,8 +156,8 @@ fn leaf(n: u64) -> AccessLeaf {
         who: format!("spiffe://fr.comity.example/operator/desk-{}", n % 40).parse().ok(),
         member: "FR".parse().ok(),
         touched: vec![
-            Touched::resource(format!("CW-2026-{:04}", n % 9_000)).by("read"),
-            Touched::resource("access-log"),
+            AccessedResource::resource(format!("CW-2026-{:04}", n % 9_000)).by("read"),
+            AccessedResource::resource("access-log"),
         ],
         request_id: Some(format!("0192f3a1-7c4e-7b1a-9d2e-{n:012x}")),
         ..AccessRecord::new(at, format!("10.20.{}.7:50412", n % 250), "ListService/ListPublications")

@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_core::access::{AccessLeaf, AccessRecord, Touched};
+use comity_core::access::{AccessLeaf, AccessRecord, AccessedResource};
 use comity_core::canonical::Hex32;
 use comity_core::merkle::Frontier;
 use sqlx::Row as _;
@@ -159,7 +159,10 @@ async fn a_log_of_large_records_is_read_and_proved() {
     let fr = "FR".parse().unwrap();
     let store = comity_tests::stores::open(&setup.federation, fr).await.unwrap();
     // As many and as large as the records of a big exchange. Together they do not fit into one answer.
-    let touched = |n: usize| Touched { because: vec!["w".repeat(16_000); 10], ..Touched::resource(format!("R-{n}")) };
+    let touched = |n: usize| AccessedResource {
+        because: vec!["w".repeat(16_000); 10],
+        ..AccessedResource::resource(format!("R-{n}"))
+    };
     for n in 0..LARGE {
         let now = comity_system::now();
         let record = AccessRecord {

@@ -7,7 +7,7 @@ use std::path::Path;
 use comity_cli::Exit;
 use comity_client::bundle::{self, Trust};
 use comity_core::Role::{Auditor, Operator};
-use comity_core::access::{AccessRecord, LogRoster, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, LogRoster, Outcome};
 use comity_core::canonical::Hex32;
 use comity_testkit::wait_until;
 use serde_json::{Value, json};
@@ -39,7 +39,7 @@ fn sums(report: &Value) -> BTreeMap<String, u64> {
 /// The same, counted from the records as `docs/access-log.md` describes it.
 fn counted(records: &[AccessRecord]) -> BTreeMap<String, u64> {
     let mut sums = BTreeMap::new();
-    let is_policy_or_table = |it: &Touched| it.resource == "policy/DE" || it.resource == "people";
+    let is_policy_or_table = |it: &AccessedResource| it.resource == "policy/DE" || it.resource == "people";
     for record in records {
         let mut add = |key: String| *sums.entry(key).or_default() += record.count;
         let (action, views) = (record.action.as_str(), record.touched.iter().filter_map(|it| it.view.as_deref()));

@@ -1,7 +1,7 @@
 //! Entries, measures, publications and the list's status.
 
 use comity_app::{EntryView, ListView, PublicationView, Quorum};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{AttachedMeasure, EntryStatus, Measure};
 use comity_core::subject::Slug;
@@ -25,7 +25,7 @@ pub(crate) const fn entry_status(status: &EntryStatus) -> &'static str {
 pub(crate) fn entry(view: EntryView, whole: bool, scope: &AccessScope) -> v1::Entry {
     let e = view.entry;
     let shown = view.whole_text.as_ref().map(|_| if whole { "public_part" } else { "name" }.to_owned());
-    scope.touch(Touched { view: shown, ..Touched::resource(e.id.to_string()) });
+    scope.touch(AccessedResource { view: shown, ..AccessedResource::resource(e.id.to_string()) });
     let subject = view.whole_text.as_ref().map(|text| &text.subject);
     let supplies = view.whole_text.as_ref().filter(|_| whole).map(|text| text.supplies().to_bytes());
     let (ground, merged_into, end_time) = match &e.status {

@@ -4,7 +4,7 @@ use comity_app::{
     DelistingState, DelistingView, HeldRecord, OnwardState, OnwardView, Origin, OwnFacts, RecallView, RecordStanding,
     ShownRecord,
 };
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::document::Purpose;
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
@@ -89,7 +89,10 @@ pub(crate) fn record(shown: ShownRecord, scope: &AccessScope) -> v1::Record {
 
 /// Converts a record, with the reasons for which the reader may have it.
 pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &AccessScope) -> v1::Record {
-    scope.touch(Touched { because, ..Touched::record(shown.id, Some(shown.version)).by(shown.view()) });
+    scope.touch(AccessedResource {
+        because,
+        ..AccessedResource::record(shown.id, Some(shown.version)).by(shown.view())
+    });
     let views = shown.views().into_iter();
     let views = views.map(|(view, json)| v1::ViewDocument { view: view.as_str().to_owned(), document: json.into() });
     let common = v1::Record {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, ServingState};
 use comity_core::FieldProblem;
 use comity_core::SpiffeId;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::{Action, PolicyAction, RecallAction, TakeBack};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
@@ -31,7 +31,7 @@ service!(Approvals);
 
 pub(super) fn approval_id(text: &str, scope: &AccessScope) -> Result<String, Status> {
     let id = convert::parse::<ApprovalId>("id", text)?.to_string();
-    scope.touch_all(is_id(&id).then(|| Touched::resource(&id)));
+    scope.touch_all(is_id(&id).then(|| AccessedResource::resource(&id)));
     Ok(id)
 }
 
@@ -49,8 +49,8 @@ fn obstacles(reached: ReleasePreview) -> v1::ApprovalObstacles {
 async fn record_begin(node: &Node, caller: &Caller, scope: &AccessScope, id: &str) -> Result<(), Status> {
     let resources = node.approvals.resources(&caller.peer.id, id).await.map_err(status::of)?;
     for resources in resources.chunks(AccessScope::MAX_TOUCHED) {
-        let mut touched = vec![Touched::resource(id)];
-        touched.extend(resources.iter().map(Touched::resource));
+        let mut touched = vec![AccessedResource::resource(id)];
+        touched.extend(resources.iter().map(AccessedResource::resource));
         touched.push(caller.peer.logged.touched_key());
         caller.record_begin(node, DECIDE_APPROVAL, scope, touched).await?;
     }
@@ -59,7 +59,7 @@ async fn record_begin(node: &Node, caller: &Caller, scope: &AccessScope, id: &st
 
 /// What a decision is about, each with the state of the approval. The items of an approved set have their own results, which
 /// may not be known yet, so they are recorded as approved or struck.
-fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
+fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<AccessedResource> {
     let state = done.approval.state.as_str();
     let mut resources = vec![done.approval.resource.clone()];
     match &done.action {
@@ -69,14 +69,14 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
             let by = |number| if is_struck(number) { "struck" } else { others };
             return set
                 .numbered()
-                .map(|(number, item)| Touched::resource(item.about().resource).by(by(number)))
+                .map(|(number, item)| AccessedResource::resource(item.about().resource).by(by(number)))
                 .collect();
         }
         Action::Recall(RecallAction::Erase(erasure)) if is_approved => {
-            return [state, "erased"].map(|view| Touched::record(erasure.record, None).by(view)).into();
+            return [state, "erased"].map(|view| AccessedResource::record(erasure.record, None).by(view)).into();
         }
         Action::Recall(RecallAction::EraseReasons { review, .. }) if is_approved => {
-            return [state, "erased"].map(|view| Touched::resource(review).by(view)).into();
+            return [state, "erased"].map(|view| AccessedResource::resource(review).by(view)).into();
         }
         // The node logs each erasure when it carries that out.
         Action::Recall(RecallAction::EraseMany(erasures)) => {
@@ -89,11 +89,11 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
         Action::Policy(action @ PolicyAction::Policies(_)) => resources.extend(action.resources()),
         _ => {}
     }
-    resources.into_iter().map(|resource| Touched::resource(resource).by(state)).collect()
+    resources.into_iter().map(|resource| AccessedResource::resource(resource).by(state)).collect()
 }
 
 /// The table is in force by now, so a failure must not make the leaf say that the decision has failed.
-async fn changed_clearances(node: &Node, done: &ApprovalView) -> Vec<Touched> {
+async fn changed_clearances(node: &Node, done: &ApprovalView) -> Vec<AccessedResource> {
     let outcome = done.approval.outcome.as_ref().and_then(|outcome| Outcome::from_raw(outcome.code.as_ref()?));
     let Some(Outcome::ClearancesApplied { version }) = outcome else { return Vec::new() };
     let approved = done.approval.decided.unwrap_or(done.approval.created);
@@ -132,7 +132,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         if request.without_names {
             found.iter_mut().for_each(ApprovalView::remove_names);
         }
-        scope.touch_all(found.iter().map(|a| Touched::resource(&a.approval.id)));
+        scope.touch_all(found.iter().map(|a| AccessedResource::resource(&a.approval.id)));
         let approvals = found.into_iter().map(|a| convert::approval(a, false, &scope)).collect();
         Ok(Response::new(v1::ListApprovalsResponse { approvals, next_page_token }))
     }
@@ -147,19 +147,19 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         // Each page has the conditions of all records.
         let elsewhere =
             BTreeSet::from_iter(found.with_conditions().filter(|id| details.records.iter().all(|it| it.id != *id)));
-        scope.touch_all(elsewhere.into_iter().map(|id| Touched::record(id, None).by("approval")));
+        scope.touch_all(elsewhere.into_iter().map(|id| AccessedResource::record(id, None).by("approval")));
         scope.touch_all(documents);
         let grants = found.warnings.cautions.iter().filter_map(|caution| caution.grant());
-        scope.touch_all(grants.map(|grant| Touched::record(grant, None).by("purpose")));
+        scope.touch_all(grants.map(|grant| AccessedResource::record(grant, None).by("purpose")));
         let attention = compare_with_lists(&self.node, &caller.peer.id, &mut found).await?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.
         let tabled =
             found.act.motion.as_ref().and_then(Motion::proposal).filter(|id| !found.action.records().contains(id));
-        scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
+        scope.touch_all(tabled.map(|proposal| AccessedResource::record(proposal, None).by("public_part")));
         let consequences = self.node.approvals.consequences(&found).await;
         let mut answer = convert::with_attention(convert::approval(found, true, &scope), attention);
-        scope.touch_all(already.iter().map(|other| Touched::resource(&other.id).by("name")));
+        scope.touch_all(already.iter().map(|other| AccessedResource::resource(&other.id).by("name")));
         answer.listed_already = already.into_iter().map(listed_already).collect();
         answer.consequences = convert::consequences(&consequences);
         answer.etag = etag;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, Node, ReadLeaf, WatchRange};
 use comity_core::access::review::{REVIEW, Review, SignOff};
-use comity_core::access::{Outcome, Touched};
+use comity_core::access::{AccessedResource, Outcome};
 use comity_core::canonical::Hex32;
 use comity_core::list::{CaseId, EntryId};
 use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
@@ -105,7 +105,7 @@ fn leaves(one: Option<u64>, several: Vec<u64>) -> Result<Vec<u64>, Status> {
 fn filter(asked: Option<v1::AccessRecordFilter>, scope: &AccessScope) -> Result<(AccessFilter, String), Status> {
     let asked = asked.unwrap_or_default();
     let words = words(&asked);
-    let looked = Touched::resource(LOG_RESOURCE);
+    let looked = AccessedResource::resource(LOG_RESOURCE);
     scope.touch(if words.is_empty() { looked } else { looked.by(words.as_str()) });
     let filter = AccessFilter {
         who: parse_optional::<SpiffeId>("filter.who", &asked.who)?,
@@ -155,7 +155,7 @@ impl v1::audit_service_server::AuditService for Audits {
     ) -> Result<Response<v1::SignOff>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource(REVIEW));
+        scope.touch(AccessedResource::resource(REVIEW));
         let review = review(request.into_inner().review)?;
         let connection = (caller.remote.to_string(), caller.peer.logged.touched_key());
         let sign = move |node: Arc<Node>, who| async move {
@@ -168,7 +168,7 @@ impl v1::audit_service_server::AuditService for Audits {
         &self,
         request: Request<v1::GetLastSignOffRequest>,
     ) -> Result<Response<v1::GetLastSignOffResponse>, Status> {
-        context(&request)?.1.touch(Touched::resource(REVIEW));
+        context(&request)?.1.touch(AccessedResource::resource(REVIEW));
         let last = self.node.access_log.last_sign_off().await.map_err(status::of)?;
         Ok(Response::new(v1::GetLastSignOffResponse { sign_off: last.map(sign_off) }))
     }
@@ -177,7 +177,7 @@ impl v1::audit_service_server::AuditService for Audits {
         &self,
         request: Request<v1::GetAuditedBallotsRequest>,
     ) -> Result<Response<v1::GetAuditedBallotsResponse>, Status> {
-        context(&request)?.1.touch(Touched::resource(LOG_RESOURCE));
+        context(&request)?.1.touch(AccessedResource::resource(LOG_RESOURCE));
         let ids = self.node.ballots.audited_ids(&request.get_ref().id);
         let is_case = request.get_ref().id.parse::<EntryId>().is_ok();
         let mut answer = v1::GetAuditedBallotsResponse::default();
@@ -260,7 +260,7 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::ReadAccessLeavesRequest>,
     ) -> Result<Response<v1::ReadAccessLeavesResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource(LOG_RESOURCE));
+        scope.touch(AccessedResource::resource(LOG_RESOURCE));
         let v1::ReadAccessLeavesRequest { first, limit } = request.into_inner();
         let limit = convert::limit("limit", limit, LEAVES_MAX, LEAVES_MAX)?;
         let found = self.node.access_log.access_leaves(first, limit).await.map_err(status::of)?;
@@ -287,7 +287,7 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::ListArchivedSegmentsRequest>,
     ) -> Result<Response<v1::ListArchivedSegmentsResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource(LOG_RESOURCE).by("archives"));
+        scope.touch(AccessedResource::resource(LOG_RESOURCE).by("archives"));
         let v1::ListArchivedSegmentsRequest { from, page_size, page_token } = request.into_inner();
         let found = self.node.access_log.archived_segments(position(&page_token, from)?).await.map_err(status::of)?;
         let (found, _) = page(found, (page_size, ""), |view| view.segment.end)?;
@@ -302,7 +302,7 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::ListWitnessConflictsRequest>,
     ) -> Result<Response<v1::ListWitnessConflictsResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource("witness-conflicts"));
+        scope.touch(AccessedResource::resource("witness-conflicts"));
         let v1::ListWitnessConflictsRequest { page_size, page_token } = request.into_inner();
         let found = self.node.witness.witness_conflicts(CONFLICTS_MAX).await.map_err(status::of)?;
         let key = |conflict: &Conflict| {
@@ -325,7 +325,7 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::GetAccessCheckpointRequest>,
     ) -> Result<Response<v1::AccessCheckpoint>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource(LOG_RESOURCE));
+        scope.touch(AccessedResource::resource(LOG_RESOURCE));
         let mut note = witnessing::offer_head_with_timeout(&self.node).await.map_err(status::of)?;
         let witnessed = self.node.access_log.witnessed_checkpoint().await.map_err(status::of)?;
         // Another round may have ended since. A head behind the cosigned checkpoint would tell the caller that leaves were removed.
@@ -343,7 +343,7 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::CheckAccessLogRequest>,
     ) -> Result<Response<Self::CheckAccessLogStream>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource(LOG_RESOURCE).by("check"));
+        scope.touch(AccessedResource::resource(LOG_RESOURCE).by("check"));
         let answers = self.node.access_log.check_access_log().map_ok(|LogCheck { checked, size, faults }| {
             let done = faults.is_some();
             v1::CheckAccessLogResponse { checked, size, faults: faults.unwrap_or_default(), done }
@@ -375,7 +375,7 @@ impl v1::audit_service_server::AuditService for Audits {
             ));
         }
         // Noted first, so that the attempt is recorded even if nothing matches.
-        scope.touch(Touched::resource("access-log").by(asked.to_string()));
+        scope.touch(AccessedResource::resource("access-log").by(asked.to_string()));
         // Try to get the newest leaves cosigned. Unreachable witnesses delay this by one timeout at most.
         witnessing::offer_head_with_timeout(&self.node).await.map_err(status::of)?;
         let (archived, pieces) = self.node.access_log.export_access_log(asked).await.map_err(status::of)?;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{ApprovalView, BallotView, Node};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::subject::SubjectKind;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId};
 use comity_names::NameSearch;
@@ -27,7 +27,7 @@ const PAGE_TEXTS_MAX_BYTES: usize = 1024 * 1024;
 
 /// Notes a new approval and its resource for the access record, and returns it.
 fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
-    scope.touch(Touched::resource(view.action.resource()));
+    scope.touch(AccessedResource::resource(view.action.resource()));
     super::pending::pending(view, scope)
 }
 
@@ -35,7 +35,7 @@ fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
 fn whole_ballot(view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
     scope.touch(view.touched());
     let shown = view.ballot.motion.proposal().filter(|_| !view.text.is_empty());
-    scope.touch_all(shown.map(|proposal| Touched::record(proposal, None).by("public_part")));
+    scope.touch_all(shown.map(|proposal| AccessedResource::record(proposal, None).by("public_part")));
     Response::new(convert::ballot(view, true))
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
 use comity_core::FieldProblem;
-use comity_core::access::{NOTHING_SHOWN, Touched};
+use comity_core::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::action::BatchAction;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
@@ -37,8 +37,9 @@ impl Sets {
         let (view, left_out) = call.ask_set_once(set).await.map_err(status::of)?;
         let mut approval = None;
         if let Some(mut view) = view {
-            scope.touch(Touched::resource(&view.approval.id));
-            scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
+            scope.touch(AccessedResource::resource(&view.approval.id));
+            scope
+                .touch_all(view.action.commands().iter().map(|item| AccessedResource::resource(item.about().resource)));
             let author = view.approval.author.clone();
             let attention = compare_with_lists(&self.node, &author, &mut view).await?;
             approval = Some(convert::with_attention(convert::approval(view, true, scope), attention));
@@ -46,7 +47,7 @@ impl Sets {
         let view = |reason| if reason == Reason::NotFound { NOTHING_SHOWN } else { "left_out" };
         let is_typed = |reason| matches!(reason, Reason::NotFound | Reason::FieldInvalid);
         let named = left_out.iter().filter(|left| !is_typed(left.reason) || is_id(&left.id));
-        scope.touch_all(named.map(|left| Touched::resource(&left.id).by(view(left.reason))));
+        scope.touch_all(named.map(|left| AccessedResource::resource(&left.id).by(view(left.reason))));
         Ok(Response::new(v1::RequestedSet {
             approval,
             left_out: left_out.into_iter().map(convert::left_out).collect(),
@@ -201,7 +202,7 @@ impl v1::set_service_server::SetService for Sets {
         }
         // They are noted first, because some may be acknowledged although the call fails.
         let named: BTreeSet<_> = ballots.iter().filter_map(|it| self.node.ballots.ballot_id(&it.ballot)).collect();
-        scope.touch_all(named.into_iter().map(|id| Touched::resource(id.to_string())));
+        scope.touch_all(named.into_iter().map(|id| AccessedResource::resource(id.to_string())));
         let acknowledge = move |node: Arc<Node>, author| async move {
             let done = node.ballots.acknowledge_ballots(&author, ballots, class).await.map_err(status::of)?;
             Ok(v1::AcknowledgeBallotsResponse {

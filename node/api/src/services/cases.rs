@@ -2,7 +2,7 @@
 
 use comity_app::{NewsFilter, NewsLine};
 use comity_core::Cause;
-use comity_core::access::{NOTHING_SHOWN, Touched};
+use comity_core::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::code::{Code as _, RawCode};
 use comity_core::list::CaseId;
 use comity_core::news::NewsKind;
@@ -28,7 +28,7 @@ impl v1::case_service_server::CaseService for Cases {
             // The answer has nothing of the record itself, which need not exist.
             let is_known = case.as_ref().is_ok_and(|case| !case.ballots.is_empty())
                 || self.node.records.may_know(&caller.peer.id, proposal).await.map_err(status::of)?;
-            scope.touch(Touched::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
+            scope.touch(AccessedResource::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
         }
         let comity_app::CaseView { entry, ballots, proposals } = case.map_err(status::of)?;
         let entry = entry.map(|view| convert::entry(view, false, &scope));
@@ -52,7 +52,7 @@ impl v1::case_service_server::CaseService for Cases {
         let (lines, incomplete) = self.node.ballots.news(&caller.peer.id, filter).await.map_err(status::of)?;
         // A ballot has the id of its proposal, also for those who may not see that.
         let records = lines.iter().filter_map(|line| line.event.record);
-        scope.touch_all(records.map(|record| Touched::record(record, None).by("no_title")));
+        scope.touch_all(records.map(|record| AccessedResource::record(record, None).by("no_title")));
         Ok(Response::new(v1::GetNewsResponse { lines: lines.into_iter().map(news_line).collect(), incomplete }))
     }
 }

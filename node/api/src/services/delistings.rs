@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{Author, DelistingOutcome, NewDelistingRequest, Node, RequestKey};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::delisting;
 use comity_core::{Cause, SpiffeId};
 use comity_proto::v1;
@@ -38,7 +38,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
             note,
             from,
         };
-        scope.touch(Touched::resource(new.entry.to_string()));
+        scope.touch(AccessedResource::resource(new.entry.to_string()));
         let author = caller.author();
         let register = move |node: Arc<Node>, _| async move {
             let key = RequestKey::DelistingRequest(new.entry.clone());
@@ -79,7 +79,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let place = |view: &comity_app::DelistingView| (view.due.to_string(), view.id);
         let (found, next_page_token) = page(found, (page_size, &page_token), place)?;
         let ids = found.iter().flat_map(|view| [view.id].into_iter().chain(view.refusal));
-        scope.touch_all(ids.map(|id| Touched::record(id, None).by("read")));
+        scope.touch_all(ids.map(|id| AccessedResource::record(id, None).by("read")));
         let requests = found.into_iter().map(convert::delisting_request).collect();
         Ok(Response::new(v1::ListDelistingRequestsResponse { requests, next_page_token }))
     }
@@ -93,9 +93,9 @@ impl Delistings {
         answer: v1::DelistingAnswer,
         scope: &AccessScope,
     ) -> Result<Response<v1::DelistingAnswer>, Status> {
-        scope.touch(Touched::resource(&answer.id));
+        scope.touch(AccessedResource::resource(&answer.id));
         let Some(waits) = &answer.approval else { return Ok(Response::new(answer)) };
-        scope.touch(Touched::resource(&waits.id));
+        scope.touch(AccessedResource::resource(&waits.id));
         let asked = self.node.approvals.approval(person, &waits.id).await.map_err(status::of)?;
         Ok(Response::new(v1::DelistingAnswer { approval: Some(convert::approval(asked, true, scope)), ..answer }))
     }

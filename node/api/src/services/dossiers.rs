@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_app::{AppError, ApprovalView, DossierView, Enclosures, NewDossier};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::ApprovalId;
 use comity_core::dossier::{AUTHORITY_PREFIX, Addressee, Selection};
@@ -31,7 +31,7 @@ impl Dossiers {
         scope: &AccessScope,
     ) -> Result<(ApprovalView, Selection), Status> {
         let id = parse::<ApprovalId>("approval", id)?.to_string();
-        scope.touch_all(is_id(&id).then(|| Touched::resource(&id)));
+        scope.touch_all(is_id(&id).then(|| AccessedResource::resource(&id)));
         let found = self.node.approvals.approval(person, &id).await.map_err(status::of)?;
         match found.action.clone() {
             Action::Record(RecordAction::Dossier(selection)) => Ok((found, *selection)),
@@ -68,11 +68,11 @@ impl v1::dossier_service_server::DossierService for Dossiers {
             add: request.add.iter().map(|id| parse("add", id)).collect::<Result<_, _>>()?,
             leave_out: leave_out.collect::<Result<_, _>>()?,
         };
-        scope.touch(Touched::resource(new.entry.to_string()));
+        scope.touch(AccessedResource::resource(new.entry.to_string()));
         let asked =
             call.ask_once(self.node.dossiers.request_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| Touched::record(id, None)));
+        scope.touch(AccessedResource::resource(&asked.approval.id));
+        scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| AccessedResource::record(id, None)));
         Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
@@ -89,7 +89,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let named = BTreeSet::from_iter(selection.records());
         let asked = (paging::limited(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (named.contains(&it.id), it.id))?;
-        scope.touch_all(page.iter().map(|it| Touched::record(it.id, Some(it.version)).by("title")));
+        scope.touch_all(page.iter().map(|it| AccessedResource::record(it.id, Some(it.version)).by("title")));
         let records = page.into_iter().map(|it| v1::OmittedRecord {
             id: it.id.to_string(),
             title: it.title,
@@ -112,7 +112,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let all = self.node.dossiers.dossiers(&caller.peer.id, &is_wanted).await.map_err(status::of)?;
         let asked = (paging::limited(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (it.requested, it.approval.clone()))?;
-        scope.touch_all(page.iter().map(|it| Touched::resource(&it.approval)));
+        scope.touch_all(page.iter().map(|it| AccessedResource::resource(&it.approval)));
         Ok(Response::new(v1::ListDossiersResponse {
             dossiers: page.into_iter().map(dossier).collect(),
             next_page_token,
@@ -134,12 +134,16 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         // INVARIANT: the access layer has these on the disk before it sends the answer.
         let because = vec![format!("{AUTHORITY_PREFIX}{}", selection.to.authority)];
         let exhibits = selection.exhibits.iter().map(|it| {
-            Touched::record(it.record, Some(it.version)).by(if it.with_sources { "read_sources" } else { "read" })
+            AccessedResource::record(it.record, Some(it.version)).by(if it.with_sources {
+                "read_sources"
+            } else {
+                "read"
+            })
         });
         scope.touch_all(
             exhibits
-                .chain([Touched::resource(selection.entry.to_string())])
-                .map(|it| Touched { because: because.clone(), ..it }),
+                .chain([AccessedResource::resource(selection.entry.to_string())])
+                .map(|it| AccessedResource { because: because.clone(), ..it }),
         );
         let files = self
             .node

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{ComparedMeasure, GapJudged, Node};
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, AccessedResource};
 use comity_core::gaps::{Gap, GapId, GapKind};
 use comity_core::subject::Programme;
 use comity_core::{FieldProblem, Violations, canonical};
@@ -36,7 +36,12 @@ const GAPS_PER_MESSAGE: usize = 200;
 
 impl Gaps {
     /// INVARIANT: whoever is shown a subject with its draft is logged under that draft, in further leaves if need be.
-    async fn log_drafts(&self, caller: &Caller, scope: &AccessScope, drafts: Vec<Touched>) -> Result<(), Status> {
+    async fn log_drafts(
+        &self,
+        caller: &Caller,
+        scope: &AccessScope,
+        drafts: Vec<AccessedResource>,
+    ) -> Result<(), Status> {
         let mut leaves = drafts.chunks(AccessScope::MAX_TOUCHED - 1);
         scope.touch_all(leaves.next().unwrap_or_default().iter().cloned());
         for touched in leaves {
@@ -60,7 +65,7 @@ impl v1::gap_service_server::GapService for Gaps {
 
     async fn list_gaps(&self, request: Request<v1::ListGapsRequest>) -> Result<Response<Self::ListGapsStream>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource(GAPS));
+        scope.touch(AccessedResource::resource(GAPS));
         let v1::ListGapsRequest { filter, page_size, page_token } = request.into_inner();
         let filter = convert::gap_filter(filter)?;
         let report = self.node.official_lists.gaps(&caller.peer.id, &filter).await.map_err(status::of)?;
@@ -71,7 +76,7 @@ impl v1::gap_service_server::GapService for Gaps {
         let (gaps, next_page_token) = page(report.gaps, (page_size, &page_token), key)?;
         let gaps: Vec<v1::Gap> = gaps.into_iter().map(convert::gap).collect();
         let drafts = BTreeSet::from_iter(gaps.iter().map(|gap| &gap.drafted).filter(|id| !id.is_empty()));
-        let drafts = drafts.into_iter().map(|id| Touched::resource(id).by("name")).collect();
+        let drafts = drafts.into_iter().map(|id| AccessedResource::resource(id).by("name")).collect();
         self.log_drafts(&caller, &scope, drafts).await?;
         let mut answers: Vec<v1::ListGapsResponse> = gaps
             .chunks(GAPS_PER_MESSAGE)
@@ -87,7 +92,7 @@ impl v1::gap_service_server::GapService for Gaps {
         request: Request<v1::DraftGapsRequest>,
     ) -> Result<Response<v1::DraftGapsResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource(GAPS).by("drafts"));
+        scope.touch(AccessedResource::resource(GAPS).by("drafts"));
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DraftGapsRequest { filter, marking, together, replace, .. } = request.into_inner();
         let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together, replace)?);
@@ -100,7 +105,7 @@ impl v1::gap_service_server::GapService for Gaps {
         let made = call.answer_once(draft).await?;
         let ids = made.drafts.iter().map(|draft| draft.approval.as_ref().map_or(&draft.proposal, |it| &it.id));
         let ids = ids.chain(made.approval.iter().chain(&made.ending).map(|approval| &approval.id));
-        scope.touch_all(ids.filter(|id| !id.is_empty()).map(Touched::resource));
+        scope.touch_all(ids.filter(|id| !id.is_empty()).map(AccessedResource::resource));
         Ok(Response::new(made))
     }
 
@@ -113,7 +118,7 @@ impl v1::gap_service_server::GapService for Gaps {
         }
         let more_ids = more_ids.iter().map(|id| parse("more_ids", id));
         let ids: Vec<GapId> = [parse("id", &id)].into_iter().chain(more_ids).collect::<Result<_, _>>()?;
-        scope.touch_all(ids.iter().map(|id| Touched::resource(id.to_string())));
+        scope.touch_all(ids.iter().map(|id| AccessedResource::resource(id.to_string())));
         let judge = move |node: Arc<Node>, author| async move {
             let judged = node.official_lists.judge_gaps(&author, &ids, because, reopen).await.map_err(status::of)?;
             let mut judged = judged.into_iter().map(convert::gap_judgement);
@@ -128,7 +133,7 @@ impl v1::gap_service_server::GapService for Gaps {
         request: Request<v1::ListDismissedGapsRequest>,
     ) -> Result<Response<v1::ListDismissedGapsResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource(GAPS).by("dismissed"));
+        scope.touch(AccessedResource::resource(GAPS).by("dismissed"));
         let v1::ListDismissedGapsRequest { page_size, page_token } = request.into_inner();
         let mut dismissed = self.node.official_lists.dismissed_gaps(&caller.peer.id).await.map_err(status::of)?;
         dismissed.reverse();
@@ -143,7 +148,7 @@ impl v1::gap_service_server::GapService for Gaps {
         request: Request<v1::CompareMeasuresRequest>,
     ) -> Result<Response<v1::CompareMeasuresResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource(GAPS).by("measures"));
+        scope.touch(AccessedResource::resource(GAPS).by("measures"));
         let v1::CompareMeasuresRequest { page_size, page_token } = request.into_inner();
         let measures = self.node.official_lists.compare_measures(&caller.peer.id).await.map_err(status::of)?;
         let key = |it: &ComparedMeasure| (it.entry.clone(), it.measure.id.clone());
@@ -154,7 +159,7 @@ impl v1::gap_service_server::GapService for Gaps {
 
     async fn get_scope(&self, request: Request<v1::GetScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource(SCOPE));
+        scope.touch(AccessedResource::resource(SCOPE));
         let v1::GetScopeRequest { version, preview, candidate, effective, programmes } = request.into_inner();
         let found = match version {
             0 => self.node.official_lists.scope().await,
@@ -180,7 +185,7 @@ impl v1::gap_service_server::GapService for Gaps {
 
     async fn apply_scope(&self, request: Request<v1::ApplyScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource(SCOPE));
+        scope.touch(AccessedResource::resource(SCOPE));
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ApplyScopeRequest { document, replaces, .. } = request.into_inner();
         let apply = move |node: Arc<Node>, author| async move {
@@ -195,7 +200,7 @@ impl v1::gap_service_server::GapService for Gaps {
         request: Request<v1::ListScopeVersionsRequest>,
     ) -> Result<Response<v1::ListScopeVersionsResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource(SCOPE).by("versions"));
+        scope.touch(AccessedResource::resource(SCOPE).by("versions"));
         let v1::ListScopeVersionsRequest { before, page_size, page_token } = request.into_inner();
         let size = convert::limit("page_size", page_size, SCOPE_VERSIONS_MAX, SCOPE_VERSIONS_MAX)?;
         let before = Some(position(&page_token, before)?).filter(|before| *before > 0);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_app::{CallStart, Node, SNAPSHOTS_MAX};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::canonical;
 use comity_core::designation::Designation;
 use comity_core::list::EntryId;
@@ -46,7 +46,7 @@ impl v1::import_service_server::ImportService for Imports {
         let mut messages = request.into_inner();
         let first = messages.message().await?.ok_or_else(cut_short)?;
         let list: Slug = parse("list", &first.list)?;
-        scope.touch(Touched::resource(list.as_str()));
+        scope.touch(AccessedResource::resource(list.as_str()));
         // Only a person overrules the checks of a list, or changes whose measures it has.
         if !self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
             let newest = self.node.official_lists.snapshots(None, None).await.map_err(status::of)?;
@@ -83,7 +83,7 @@ impl v1::import_service_server::ImportService for Imports {
         let (_, scope) = context(&request)?;
         let request = request.into_inner();
         let list: Option<Slug> = parse_optional("list", &request.list)?;
-        scope.touch(Touched::resource(list.as_ref().map_or("official-lists", Slug::as_str)));
+        scope.touch(AccessedResource::resource(list.as_ref().map_or("official-lists", Slug::as_str)));
         let (size, token) = (request.page_size, request.page_token.as_str());
         let (snapshots, next_page_token) = if list.is_some() {
             let before = Some(position(token, request.before)?).filter(|before| *before > 0);
@@ -107,7 +107,7 @@ impl v1::import_service_server::ImportService for Imports {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::UpdateListRequest { list, is_retired, max_age_days, .. } = request.into_inner();
         let list: Slug = parse("list", &list)?;
-        let touched = Touched::resource(list.as_str());
+        let touched = AccessedResource::resource(list.as_str());
         scope.touch(match is_retired {
             Some(is_retired) => touched.by(if is_retired { "retired" } else { "in_use" }),
             None => touched,
@@ -125,7 +125,7 @@ impl v1::import_service_server::ImportService for Imports {
     ) -> Result<Response<v1::GetDesignationResponse>, Status> {
         let (_, scope) = context(&request)?;
         let record: SourceRecord = parse("record", &request.into_inner().record)?;
-        scope.touch(Touched::resource(record.to_string()));
+        scope.touch(AccessedResource::resource(record.to_string()));
         let (designation, versions) = self.node.official_lists.designation(&record).await.map_err(status::of)?;
         let versions = versions
             .into_iter()
@@ -145,7 +145,7 @@ impl v1::import_service_server::ImportService for Imports {
         let (caller, scope) = context(&request)?;
         let v1::DiffSnapshotsRequest { list, from, to, only_listed } = request.into_inner();
         let list: Slug = parse("list", &list)?;
-        scope.touch(Touched::resource(list.as_str()));
+        scope.touch(AccessedResource::resource(list.as_str()));
         let mut listed = None;
         if only_listed {
             listed = Some(self.node.official_lists.records_of_entries(&list).await.map_err(status::of)?);

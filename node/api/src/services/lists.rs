@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_app::{EntriesAmong, EntryView, ListWatch, ReviewReasonsView};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::approval::ApprovalId;
 use comity_core::attack::Attack;
 use comity_core::list::EntryId;
@@ -43,7 +43,7 @@ impl Lists {
 /// Notes an entry by the id that was asked for, whether it is there or not.
 fn entry_id(field: &str, text: &str, scope: &AccessScope) -> Result<EntryId, Status> {
     let id: EntryId = convert::parse(field, text)?;
-    scope.touch(Touched::resource(id.to_string()));
+    scope.touch(AccessedResource::resource(id.to_string()));
     Ok(id)
 }
 
@@ -86,7 +86,7 @@ impl v1::list_service_server::ListService for Lists {
         let (_, scope) = context(&request)?;
         let id: EntryId = convert::parse("id", &request.into_inner().id)?;
         let entry = self.node.agreed_list.entry(&id).await.map_err(status::of);
-        let entry = entry.inspect_err(|_| scope.touch(Touched::resource(id.to_string())))?;
+        let entry = entry.inspect_err(|_| scope.touch(AccessedResource::resource(id.to_string())))?;
         let network = self.node.agreed_list.network().await.map_err(status::of)?;
         let naming = self.node.ballots.naming_annulled(false).await.map_err(status::of)?;
         let ties = network.ties(&id).iter().take(TIES_MAX).map(tie).collect();
@@ -159,7 +159,7 @@ impl v1::list_service_server::ListService for Lists {
         request: Request<v1::ExportListRequest>,
     ) -> Result<Response<Self::ExportListStream>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource("list"));
+        scope.touch(AccessedResource::resource("list"));
         let pieces =
             self.node.agreed_list.export_list(request.into_inner().include_commands).await.map_err(status::of)?;
         let answers = chunks(pieces).map_ok(|chunk| v1::ExportListResponse { chunk });
@@ -179,7 +179,7 @@ impl v1::list_service_server::ListService for Lists {
             text => Some(entry_id("entry", text, &scope)?),
         };
         if entry.is_none() {
-            scope.touch(Touched::resource("list"));
+            scope.touch(AccessedResource::resource("list"));
         }
         // One extra item shows whether there is another page, and where it begins.
         let mut found = self.node.agreed_list.publications(from, entry.as_ref(), size + 1).await.map_err(status::of)?;
@@ -196,7 +196,7 @@ impl v1::list_service_server::ListService for Lists {
         let (_, scope) = context(&request)?;
         let request = request.into_inner();
         let size = convert::page_size(request.page_size)?;
-        scope.touch(Touched::resource("list"));
+        scope.touch(AccessedResource::resource("list"));
         let known = self.node.agreed_list.attacks().await.map_err(status::of)?;
         let mut rest = known.iter().skip_while(|(key, _)| *key < request.page_token.as_str());
         let attacks = rest.by_ref().take(size).map(attack).collect();
@@ -211,7 +211,7 @@ impl v1::list_service_server::ListService for Lists {
         request: Request<v1::WatchListRequest>,
     ) -> Result<Response<Self::WatchListStream>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource("list"));
+        scope.touch(AccessedResource::resource("list"));
         let v1::WatchListRequest { from, agreed_only } = request.into_inner();
         let watch = self.node.agreed_list.watch_list(&caller.peer.id, from, agreed_only).map_err(status::of)?;
         let answers = try_unfold(watch, |mut watch: ListWatch| async move {
@@ -288,10 +288,12 @@ impl v1::list_service_server::ListService for Lists {
         let asked = (limited(page_size), page_token.as_str());
         let place = |review: &ReviewReasonsView| (review.written, review.approval.clone());
         let (found, next_page_token) = page(found.map_err(status::of)?, asked, place)?;
-        scope.touch_all(found.iter().map(|review| Touched::resource(&review.approval).by("review_reasons")));
+        scope.touch_all(found.iter().map(|review| AccessedResource::resource(&review.approval).by("review_reasons")));
         // An auditor asks who saw an entry, and does not know the ids of its reviews.
         let entries: BTreeSet<_> = found.iter().flat_map(|review| review.reasons.entries.keys()).collect();
-        scope.touch_all(entries.into_iter().map(|entry| Touched::resource(entry.to_string()).by("review_reasons")));
+        scope.touch_all(
+            entries.into_iter().map(|entry| AccessedResource::resource(entry.to_string()).by("review_reasons")),
+        );
         let reviews = found.into_iter().map(convert::review_reasons).collect();
         Ok(Response::new(v1::ListReviewReasonsResponse { reviews, next_page_token }))
     }

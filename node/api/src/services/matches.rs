@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{MatchDecided, MatchedSubject, MixedText, NamedCandidate, Node};
 use comity_core::FieldProblem;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::same_subject::{Candidate, DECISION_SET_MAX, Decision, PairOutcome};
 use comity_core::scope::Scope;
 use comity_core::subject::SourceRecord;
@@ -65,7 +65,7 @@ impl v1::match_service_server::MatchService for Matches {
         let paged = page_size != 0 || !page_token.is_empty();
         let most = if paged { i32::MAX as usize } else { CANDIDATES };
         let limit = convert::limit("limit", limit, most, i32::MAX as usize)?;
-        scope.touch(Touched::resource("official-lists").by("candidates"));
+        scope.touch(AccessedResource::resource("official-lists").by("candidates"));
         let found = self.node.official_lists.match_candidates(all, limit).await.map_err(status::of)?;
         let key = |found: &NamedCandidate| {
             let Candidate { a, b, score, .. } = &found.candidate;
@@ -82,7 +82,7 @@ impl v1::match_service_server::MatchService for Matches {
     ) -> Result<Response<v1::MatchedSubject>, Status> {
         let (_, scope) = context(&request)?;
         let record: SourceRecord = parse("record", &request.into_inner().record)?;
-        scope.touch(Touched::resource(record.to_string()));
+        scope.touch(AccessedResource::resource(record.to_string()));
         let found = self.node.official_lists.matched_subject(&record).await.map_err(status::of)?;
         Ok(Response::new(convert::matched_subject(&found)))
     }
@@ -92,7 +92,7 @@ impl v1::match_service_server::MatchService for Matches {
         request: Request<v1::ListSubjectsRequest>,
     ) -> Result<Response<v1::ListSubjectsResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource("official-lists").by("subjects"));
+        scope.touch(AccessedResource::resource("official-lists").by("subjects"));
         let v1::ListSubjectsRequest { name, page_size, page_token } = request.into_inner();
         convert::page_size(page_size)?;
         let sought = NameSearch::new(&name)
@@ -112,7 +112,7 @@ impl v1::match_service_server::MatchService for Matches {
     ) -> Result<Response<v1::ScreenNameResponse>, Status> {
         let (_, scope) = context(&request)?;
         // The hits are not logged, because they would show the name.
-        scope.touch(Touched::resource("official-lists").by("subjects"));
+        scope.touch(AccessedResource::resource("official-lists").by("subjects"));
         let (customer, unread) = convert::screening::customer(request.into_inner())?;
         let found = self.node.official_lists.screen(customer).await.map_err(status::of)?;
         Ok(Response::new(convert::screening::screened(found, unread)))
@@ -126,7 +126,7 @@ impl v1::match_service_server::MatchService for Matches {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DecideMatchRequest { a, b, is_same, because, anyway, .. } = request.into_inner();
         let (a, b): (SourceRecord, SourceRecord) = (parse("a", &a)?, parse("b", &b)?);
-        scope.touch_all([&a, &b].map(|record| Touched::resource(record.to_string())));
+        scope.touch_all([&a, &b].map(|record| AccessedResource::resource(record.to_string())));
         let decide = move |node: Arc<Node>, author| async move {
             let decided = node.official_lists.decide_match(&author, Decision { a, b, is_same, because }, anyway).await;
             let (decided, withdrawn) = decided.map_err(status::of)?;
@@ -159,13 +159,13 @@ impl v1::match_service_server::MatchService for Matches {
             });
         }
         if dry_run {
-            scope.touch(Touched::resource("official-lists").by("candidates"));
+            scope.touch(AccessedResource::resource("official-lists").by("candidates"));
         } else if 2 * decisions.len() <= AccessScope::MAX_TOUCHED {
             let records = decisions.iter().flat_map(|decision| [&decision.a, &decision.b]);
-            scope.touch_all(records.map(|record| Touched::resource(record.to_string())));
+            scope.touch_all(records.map(|record| AccessedResource::resource(record.to_string())));
         } else {
             // The access log has no room for each record, but for each pair.
-            scope.touch_all(decisions.iter().map(|it| Touched::resource(format!("{}={}", it.a, it.b))));
+            scope.touch_all(decisions.iter().map(|it| AccessedResource::resource(format!("{}={}", it.a, it.b))));
         }
         let decide = move |node: Arc<Node>, author| async move {
             let results = node.official_lists.decide_matches(&author, decisions, dry_run).await.map_err(status::of)?;
@@ -184,7 +184,7 @@ impl v1::match_service_server::MatchService for Matches {
             self.node.official_lists.mixed_texts(&caller.peer.id, convert::parse_optional("about", &about)?).await;
         let (found, next_page_token) =
             page(found.map_err(status::of)?, (limited(page_size), &page_token), |it: &MixedText| it.id.clone())?;
-        scope.touch_all(found.iter().map(|it| Touched::resource(it.id.to_string())));
+        scope.touch_all(found.iter().map(|it| AccessedResource::resource(it.id.to_string())));
         let text = |MixedText { id, name, records }| v1::MixedText {
             id: id.to_string(),
             name,
@@ -198,7 +198,7 @@ impl v1::match_service_server::MatchService for Matches {
         request: Request<v1::ListMatchDecisionsRequest>,
     ) -> Result<Response<v1::ListMatchDecisionsResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource("official-lists").by("decisions"));
+        scope.touch(AccessedResource::resource("official-lists").by("decisions"));
         let v1::ListMatchDecisionsRequest { page_size, page_token } = request.into_inner();
         let found = self.node.official_lists.match_decisions().await.map_err(status::of)?;
         let key = |found: &MatchDecided| (Reverse(found.at), found.decision.a.clone(), found.decision.b.clone());

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use comity_app::Node;
 use comity_core::FieldProblem;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
@@ -27,7 +27,7 @@ impl v1::member_service_server::MemberService for Members {
         request: Request<v1::ListMembersRequest>,
     ) -> Result<Response<v1::ListMembersResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource("roster"));
+        scope.touch(AccessedResource::resource("roster"));
         let v1::ListMembersRequest { page_size, page_token } = request.into_inner();
         let mut answer = convert::members(self.node.members.members(), self.node.members.keys().decision.is_in_token());
         let key = |member: &v1::Member| member.member.clone();
@@ -40,7 +40,7 @@ impl v1::member_service_server::MemberService for Members {
     async fn invite(&self, request: Request<v1::InviteRequest>) -> Result<Response<Self::InviteStream>, Status> {
         use v1::invite_response::Part;
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource("list"));
+        scope.touch(AccessedResource::resource("list"));
         let answer = |part| v1::InviteResponse { part: Some(part) };
         let genesis = answer(Part::Genesis(self.node.members.genesis_file().to_vec()));
         let export = self.node.agreed_list.export_invitation(request.get_ref().from_state);
@@ -53,7 +53,7 @@ impl v1::member_service_server::MemberService for Members {
     async fn change_keys(&self, request: Request<v1::ChangeKeysRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource("keys"));
+        scope.touch(AccessedResource::resource("keys"));
         let v1::ChangeKeysRequest { command, signatures, .. } = request.into_inner();
         let missing =
             || status::field("command", FieldProblem::Required.explained("is missing: specify the change of keys"));
@@ -76,7 +76,7 @@ impl v1::member_service_server::MemberService for Members {
     ) -> Result<Response<v1::SubmitSignedResponse>, Status> {
         let (_, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource("keys"));
+        scope.touch(AccessedResource::resource("keys"));
         let envelope = request.into_inner().envelope;
         let submit = |node: Arc<Node>, _| async move {
             let leaf = node.ballots.submit_signed(envelope).await.map_err(status::of)?;

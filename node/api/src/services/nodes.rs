@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{Node, ServingState, Unanswered};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
 use comity_core::document::DocumentVersion;
@@ -172,7 +172,7 @@ impl v1::node_service_server::NodeService for Nodes {
     async fn declare_loss(&self, request: Request<v1::DeclareLossRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource("access-log"));
+        scope.touch(AccessedResource::resource("access-log"));
         let asked = call
             .ask_once(self.node.rollback_check.request_loss_declaration(&caller.peer.id, request.into_inner().reason))
             .await;
@@ -186,7 +186,7 @@ impl v1::node_service_server::NodeService for Nodes {
     ) -> Result<Response<v1::ArchiveLogResponse>, Status> {
         let (_, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource("access-log").by("archive"));
+        scope.touch(AccessedResource::resource("access-log").by("archive"));
         let before = convert::from_time("before", request.into_inner().before)?;
         let before = before.ok_or_else(|| {
             status::field("before", FieldProblem::Required.explained("is missing: leaves from before when?"))
@@ -204,7 +204,7 @@ impl v1::node_service_server::NodeService for Nodes {
         request: Request<v1::StartUnconfirmedRequest>,
     ) -> Result<Response<v1::StartUnconfirmedResponse>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource("access-log"));
+        scope.touch(AccessedResource::resource("access-log"));
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let reason = request.into_inner().reason;
         let start = move |node: Arc<Node>, author| async move {

@@ -5,7 +5,7 @@ mod underway;
 use std::time::Duration;
 
 use comity_app::{AppError, LossNotice, NextPage, Page};
-use comity_core::access::{self, AccessRecord, ExchangedPage, Touched};
+use comity_core::access::{self, AccessRecord, AccessedResource, ExchangedPage};
 use comity_core::document::DocumentVersion;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
@@ -312,7 +312,7 @@ impl Sender {
         self.send(Answer::Page(message)).await
     }
 
-    async fn record(&self, page: ExchangedPage, touched: Vec<Touched>) -> Result<(), Status> {
+    async fn record(&self, page: ExchangedPage, touched: Vec<AccessedResource>) -> Result<(), Status> {
         self.caller.record_connection(&self.node).await;
         let now = comity_system::now();
         let record = AccessRecord {

@@ -1,7 +1,7 @@
 //! The answer to a request that waits for an approver.
 
 use comity_app::ApprovalView;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_proto::v1;
 use tonic::Response;
 
@@ -10,6 +10,6 @@ use crate::convert;
 
 /// The access log names the approval.
 pub(super) fn pending(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
-    scope.touch(Touched::resource(&asked.approval.id));
+    scope.touch(AccessedResource::resource(&asked.approval.id));
     Response::new(convert::approval(asked, true, scope))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::BulkErasure;
 use comity_core::approval::ApprovalId;
 use comity_core::holdings::{Ended, NotSearched, inventory};
@@ -31,7 +31,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
     ) -> Result<Response<v1::SearchPersonResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::SearchPersonRequest { name, page_size, page_token, names_only } = request.into_inner();
-        scope.touch_all((!names_only).then(|| Touched::resource("personal-data")));
+        scope.touch_all((!names_only).then(|| AccessedResource::resource("personal-data")));
         convert::page_size(page_size)?;
         let name = NameSearch::new(&name).filter(|_| name.contains(char::is_alphanumeric));
         let name = name.ok_or_else(|| status::field("name", FieldProblem::Empty.explained("expected a name")))?;
@@ -43,7 +43,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let held = held.map_err(status::of)?;
         let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
         let (page, next_page_token) = paging::page(held.found, wanted, PersonalDataHit::key)?;
-        scope.touch_all(page.iter().map(|it| Touched::resource(&it.id).by("title")));
+        scope.touch_all(page.iter().map(|it| AccessedResource::resource(&it.id).by("title")));
         let mut not_searched = inventory::not_searched();
         if self.node.records.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
             not_searched.insert(0, NotSearched::Damaged);
@@ -128,7 +128,9 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let exported = self.node.recalls.export_record(&caller.peer.id, record, first, with_sources).await;
         let exported = exported.map_err(status::of)?;
         let view = if with_sources { ReleaseLevel::ReadSources } else { ReleaseLevel::Read };
-        scope.touch_all(exported.versions.iter().map(|it| Touched::record(record, Some(it.version)).by(view.as_str())));
+        scope.touch_all(
+            exported.versions.iter().map(|it| AccessedResource::record(record, Some(it.version)).by(view.as_str())),
+        );
         Ok(Response::new(v1::ExportRecordResponse {
             kind: exported.kind.to_string(),
             versions: exported.versions.into_iter().map(exported_version).collect(),

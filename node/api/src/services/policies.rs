@@ -5,7 +5,7 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use comity_app::{ApprovalView, Node};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::Action;
 use comity_core::party_group::{GroupName, PartyGroup, PartyOrGroup};
 use comity_core::pins::{PINS, Pins};
@@ -27,13 +27,13 @@ service!(Policies);
 
 fn party(text: &str, scope: &AccessScope) -> Result<MemberId, Status> {
     let party: MemberId = parse("party", text)?;
-    scope.touch(Touched::resource(format!("policy/{party}")));
+    scope.touch(AccessedResource::resource(format!("policy/{party}")));
     Ok(party)
 }
 
 fn group(text: &str, scope: &AccessScope) -> Result<GroupName, Status> {
     let name: GroupName = parse("name", text)?;
-    scope.touch(Touched::resource(format!("group/{}", name.as_str())));
+    scope.touch(AccessedResource::resource(format!("group/{}", name.as_str())));
     Ok(name)
 }
 
@@ -47,9 +47,9 @@ fn parse_all<T: FromStr<Err: Display>>(field: &str, texts: &[String]) -> Result<
 
 /// The answer to a request for several partners. The access log names each of their policies.
 fn requested(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
-    scope.touch(Touched::resource(&asked.approval.id));
+    scope.touch(AccessedResource::resource(&asked.approval.id));
     if let Action::Policy(action) = &asked.action {
-        scope.touch_all(action.resources().into_iter().map(Touched::resource));
+        scope.touch_all(action.resources().into_iter().map(AccessedResource::resource));
     }
     Response::new(convert::approval(asked, true, scope))
 }
@@ -153,7 +153,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
         let (previews, cautions) =
             self.node.policies.preview_policies(&caller.peer.id, &named, request.text).await.map_err(status::of)?;
-        scope.touch_all(previews.iter().map(|preview| Touched::resource(format!("policy/{}", preview.party))));
+        scope.touch_all(previews.iter().map(|preview| AccessedResource::resource(format!("policy/{}", preview.party))));
         Ok(Response::new(v1::PreviewPoliciesResponse {
             previews: previews.into_iter().map(convert::policy_preview).collect(),
             cautions: convert::cautions(cautions),
@@ -195,7 +195,9 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let name = group(&request.name, &scope)?;
         let members: Vec<MemberId> = parse_all("members", &request.members)?;
-        scope.touch_all(members.iter().map(|member| Touched::resource(format!("group/{}/{member}", name.as_str()))));
+        scope.touch_all(
+            members.iter().map(|member| AccessedResource::resource(format!("group/{}/{member}", name.as_str()))),
+        );
         let set = move |node: Arc<Node>, _| async move {
             let group = node.policies.set_group(name, members.into_iter().collect()).await;
             group.map(convert::party_group).map_err(status::of)
@@ -238,7 +240,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let name = group(&request.name, &scope)?;
         let parties: Vec<MemberId> = parse_all("parties", &request.parties)?;
-        scope.touch_all(parties.iter().map(|party| Touched::resource(format!("policy/{party}"))));
+        scope.touch_all(parties.iter().map(|party| AccessedResource::resource(format!("policy/{party}"))));
         let decline = move |node: Arc<Node>, _| async move {
             node.policies.decline_group_policy(&name, &parties).await.map(convert::party_group).map_err(status::of)
         };
@@ -258,9 +260,9 @@ impl v1::policy_service_server::PolicyService for Policies {
             Ok(v1::ConfirmPoliciesResponse { people: all.contains(&own), partners, imports })
         };
         let confirmed = Repeatable::new(&self.node, &request, |r| &r.request_id)?.answer_once(confirm).await?;
-        scope.touch_all(confirmed.people.then(|| Touched::resource("people")));
-        scope.touch_all(confirmed.imports.then(|| Touched::resource(PINS)));
-        scope.touch_all(confirmed.partners.iter().map(|party| Touched::resource(format!("policy/{party}"))));
+        scope.touch_all(confirmed.people.then(|| AccessedResource::resource("people")));
+        scope.touch_all(confirmed.imports.then(|| AccessedResource::resource(PINS)));
+        scope.touch_all(confirmed.partners.iter().map(|party| AccessedResource::resource(format!("policy/{party}"))));
         Ok(Response::new(confirmed))
     }
 
@@ -301,7 +303,7 @@ impl v1::policy_service_server::PolicyService for Policies {
     async fn apply_people(&self, request: Request<v1::ApplyPeopleRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource("people"));
+        scope.touch(AccessedResource::resource("people"));
         let request = request.into_inner();
         let replaces = parse_optional("etag", &request.etag)?;
         let asked = call
@@ -322,7 +324,7 @@ impl v1::policy_service_server::PolicyService for Policies {
 
     async fn get_people(&self, request: Request<v1::GetPeopleRequest>) -> Result<Response<v1::Policy>, Status> {
         let (_, scope) = context(&request)?;
-        scope.touch(Touched::resource("people"));
+        scope.touch(AccessedResource::resource("people"));
         let found = self.node.policies.people().await.map_err(status::of)?;
         Ok(Response::new(convert::policy_version(found, true)))
     }
@@ -330,7 +332,7 @@ impl v1::policy_service_server::PolicyService for Policies {
     async fn apply_pins(&self, request: Request<v1::ApplyPinsRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        scope.touch(Touched::resource(PINS));
+        scope.touch(AccessedResource::resource(PINS));
         let (request, author) = (request.into_inner(), &caller.peer);
         let replaces = parse_optional("etag", &request.etag)?;
         let ask = async { self.node.pins.ask(&author.id, author.logged.key, &request.document, replaces) };
@@ -338,7 +340,7 @@ impl v1::policy_service_server::PolicyService for Policies {
     }
 
     async fn get_pins(&self, request: Request<v1::GetPinsRequest>) -> Result<Response<v1::Pins>, Status> {
-        context(&request)?.1.touch(Touched::resource(PINS));
+        context(&request)?.1.touch(AccessedResource::resource(PINS));
         let Some(found) = self.node.pins.in_force() else {
             return Ok(Response::new(v1::Pins { document: canonical::to_vec(&Pins::default()), ..Default::default() }));
         };
@@ -358,7 +360,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         request: Request<v1::ConfirmPinsRequest>,
     ) -> Result<Response<v1::ConfirmPinsResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        scope.touch(Touched::resource(PINS));
+        scope.touch(AccessedResource::resource(PINS));
         let (key, seen) = (caller.peer.logged.key, request.get_ref().version);
         let confirm = move |node: Arc<Node>, _| async move {
             node.pins.confirm(key, seen).await.map(|()| v1::ConfirmPinsResponse {}).map_err(status::of)
@@ -376,7 +378,7 @@ impl v1::policy_service_server::PolicyService for Policies {
             true => self.node.policies.blocked_answers(&caller.peer.id).await.map_err(status::of)?,
             false => Vec::new(),
         };
-        scope.touch_all(blocked.iter().map(|it| Touched::record(it.record, None)));
+        scope.touch_all(blocked.iter().map(|it| AccessedResource::record(it.record, None)));
         let blocked = blocked.into_iter().map(|it| v1::BlockedAnswer {
             record: it.record.to_string(),
             party: it.party.to_string(),
@@ -385,7 +387,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let blocked = blocked.collect();
         let all = self.node.policies.policies().await.map_err(status::of)?;
         let (all, next_page_token) = page(all, (page_size, &page_token), |view| view.applied.party.to_string())?;
-        scope.touch_all(all.iter().map(|p| Touched::resource(format!("policy/{}", p.applied.party))));
+        scope.touch_all(all.iter().map(|p| AccessedResource::resource(format!("policy/{}", p.applied.party))));
         let policies = all.into_iter().map(|p| convert::policy(p, with_texts)).collect();
         Ok(Response::new(v1::ListPoliciesResponse { policies, next_page_token, blocked }))
     }

@@ -1,7 +1,7 @@
 //! `RecallService`.
 
 use comity_app::Chosen;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::TakeBack;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
@@ -112,15 +112,15 @@ impl v1::recall_service_server::RecallService for Recalls {
             (received.len(), received.last().map(|last| last.recall)),
         ];
         let next_page_token = token(shown, size);
-        scope.touch_all(made.iter().map(|recall| Touched::record(recall.recall.recall, None).by("read")));
-        scope.touch_all(received.iter().map(|recall| Touched::record(recall.recall, None).by("read")));
+        scope.touch_all(made.iter().map(|recall| AccessedResource::record(recall.recall.recall, None).by("read")));
+        scope.touch_all(received.iter().map(|recall| AccessedResource::record(recall.recall, None).by("read")));
         let made = made.into_iter().map(|recall| convert::recall(recall, now())).collect();
         let received = received.into_iter().map(convert::received_recall).collect();
         let mut retained = Vec::new();
         if page_token.is_empty() {
             retained = self.node.recalls.retained_copies(&caller.peer.id).await.map_err(status::of)?;
         }
-        scope.touch_all(retained.iter().map(|copy| Touched::record(copy.record, None)));
+        scope.touch_all(retained.iter().map(|copy| AccessedResource::record(copy.record, None)));
         let retained = retained.into_iter().map(convert::retained_copy).collect();
         Ok(Response::new(v1::ListRecallsResponse { made, received, next_page_token, retained }))
     }
@@ -139,7 +139,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         };
         let held = self.node.records.held_by(&caller.peer.id, party, after, size).await.map_err(status::of)?;
         let may_hold_more = self.node.records.may_hold_more(&caller.peer.id, party).await.map_err(status::of)?;
-        scope.touch_all(held.iter().map(|held| Touched::record(held.record, None)));
+        scope.touch_all(held.iter().map(|held| AccessedResource::record(held.record, None)));
         let last = held.last().filter(|_| held.len() >= size);
         Ok(Response::new(v1::ListHeldRecordsResponse {
             records: held.iter().map(convert::held_record).collect(),
@@ -236,7 +236,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             withheld.retain(|undecided| undecided.record.to_string() <= next_page_token);
         }
         let records = lost.iter().map(|lost| lost.record).chain(withheld.iter().map(|it| it.record));
-        scope.touch_all(records.map(|record| Touched::record(record, None)));
+        scope.touch_all(records.map(|record| AccessedResource::record(record, None)));
         let records = lost.into_iter().map(convert::lost_record).collect();
         let withheld = withheld.into_iter().map(convert::withheld_share).collect();
         Ok(Response::new(v1::ListLostRecordsResponse { records, withheld, next_page_token }))

@@ -6,7 +6,7 @@ mod feed;
 use std::sync::Arc;
 
 use comity_app::{ApprovalRequest, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
 use comity_core::document::Stance;
@@ -29,7 +29,7 @@ service!(Records);
 /// Notes a record by the id that was asked for, whether it is there or not.
 pub(crate) fn record_id(field: &str, text: &str, scope: &AccessScope) -> Result<RecordId, Status> {
     let id: RecordId = parse(field, text)?;
-    scope.touch(Touched::record(id, None));
+    scope.touch(AccessedResource::record(id, None));
     Ok(id)
 }
 
@@ -70,7 +70,7 @@ impl Records {
 
     /// The approval that a call has made.
     async fn waiting(&self, person: &SpiffeId, id: &str, scope: &AccessScope) -> Result<v1::Approval, Status> {
-        scope.touch(Touched::resource(id));
+        scope.touch(AccessedResource::resource(id));
         let asked = self.node.approvals.approval(person, id).await.map_err(status::of)?;
         Ok(convert::approval(asked, true, scope))
     }
@@ -97,7 +97,9 @@ pub(super) async fn grants_of(
     scope: &AccessScope,
 ) -> Result<Vec<v1::Caution>, Status> {
     let grants = node.onward.grants_of(person, record).await.map_err(status::of)?;
-    scope.touch_all(grants.iter().filter_map(|it| it.grant()).map(|grant| Touched::record(grant, None).by("purpose")));
+    scope.touch_all(
+        grants.iter().filter_map(|it| it.grant()).map(|grant| AccessedResource::record(grant, None).by("purpose")),
+    );
     Ok(convert::cautions(grants))
 }
 
@@ -228,7 +230,7 @@ impl v1::record_service_server::RecordService for Records {
         let v1::GetRecordRequest { id, with_grants } = request.into_inner();
         let id: RecordId = parse("id", &id)?;
         let found = self.node.records.record(&caller.peer.id, id).await;
-        let view = found.inspect_err(|_| scope.touch(Touched::record(id, None))).map_err(status::of)?;
+        let view = found.inspect_err(|_| scope.touch(AccessedResource::record(id, None))).map_err(status::of)?;
         let (mut amends, mut outdated) = (None, None);
         if let (Origin::Own(_), RecordKind::Proposal) = (&view.origin, id.kind()) {
             amends = self.node.records.amended(id).await.map_err(status::of)?;
@@ -353,8 +355,8 @@ impl v1::record_service_server::RecordService for Records {
             .ask_once(self.node.records.request_opinion(&caller.peer.id, about, stance, text))
             .await
             .map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        scope.touch(Touched::resource(&asked.approval.resource));
+        scope.touch(AccessedResource::resource(&asked.approval.id));
+        scope.touch(AccessedResource::resource(&asked.approval.resource));
         Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 

@@ -1,7 +1,7 @@
 //! Logs a page that a console has refused. A person can only report their own refusals.
 
 use comity_app::Node;
-use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId};
@@ -43,7 +43,7 @@ pub(super) async fn report(
         member: Some(caller.peer.member),
         outcome: Outcome::Denied,
         reason: Some(reason),
-        touched: ids.iter().filter_map(|text| id(text)).map(Touched::resource).collect(),
+        touched: ids.iter().filter_map(|text| id(text)).map(AccessedResource::resource).collect(),
         request_id: Some(caller.request_id),
         ..AccessRecord::new(now, caller.remote.to_string(), action)
     };

@@ -1,7 +1,7 @@
 //! `ReleaseService`.
 
 use comity_app::NewGrant;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::document::{GrantDecision, Purpose};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
@@ -34,8 +34,8 @@ impl v1::release_service_server::ReleaseService for Releases {
         let asked =
             call.ask_once(self.node.onward.request_onward_release(&caller.peer.id, record, to, purpose, until)).await;
         let asked = asked.map_err(status::of)?;
-        scope.touch(Touched::resource(&asked.approval.id));
-        scope.touch(Touched::resource(&asked.approval.resource));
+        scope.touch(AccessedResource::resource(&asked.approval.id));
+        scope.touch(AccessedResource::resource(&asked.approval.resource));
         Ok(Response::new(convert::approval(asked, true, &scope)))
     }
 
@@ -57,7 +57,9 @@ impl v1::release_service_server::ReleaseService for Releases {
         let asked = call.ask_once(self.node.onward.request_grant(&caller.peer.id, new)).await.map_err(status::of)?;
         // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
         if !asked.warnings.cautions.is_empty() {
-            scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
+            scope.touch_all(
+                asked.action.records().into_iter().map(|id| AccessedResource::record(id, None).by("approval")),
+            );
         }
         Ok(pending(asked, &scope))
     }
@@ -71,7 +73,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         let found = self.node.onward.onward_releases(&caller.peer.id).await.map_err(status::of)?;
         let (found, next_page_token) = page(found, (page_size, &page_token), |view| view.place)?;
         let ids = found.iter().flat_map(|view| view.request.into_iter().chain(view.grant));
-        scope.touch_all(ids.map(|id| Touched::record(id, None).by("purpose")));
+        scope.touch_all(ids.map(|id| AccessedResource::record(id, None).by("purpose")));
         let releases = found.into_iter().map(convert::onward_release).collect();
         Ok(Response::new(v1::ListReleasesResponse { releases, next_page_token }))
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::Node;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::{FieldProblem, MemberId};
 use comity_identity::revocation::{InvalidCrl, IssuerId, ListId, Removals, RevocationList};
 use comity_proto::v1;
@@ -44,8 +44,9 @@ impl v1::revocation_service_server::RevocationService for RevocationLists {
             let added = tokio::task::spawn_blocking(move || adding.add(&list, None, removals)).await;
             let added = added.map_err(|_| status::handler_failed())?.map_err(|error| refused(&error))?;
             let lists = added.iter().map(|added| &added.list);
-            scope
-                .touch_all(lists.map(|list| Touched::resource(format!("revocations/{}/{}", list.member, list.number))));
+            scope.touch_all(
+                lists.map(|list| AccessedResource::resource(format!("revocations/{}/{}", list.member, list.number))),
+            );
             if !revocations.write(false).await {
                 return Err(status::handler_failed());
             }

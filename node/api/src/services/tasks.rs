@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{Node, ServingState, TaskFilter, TaskView};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::task::{TaskKind, Tick};
@@ -95,11 +95,11 @@ impl v1::task_service_server::TaskService for Tasks {
             | Tick::NotErased => convert::parse("ids", text).map(|id: RecordId| id.to_string()),
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;
-        scope.touch_all(ids.iter().map(Touched::resource));
+        scope.touch_all(ids.iter().map(AccessedResource::resource));
         let store = move |node: Arc<Node>, person: SpiffeId| async move {
             let changed = node.tasks.tick(&person, tick, ids, undo).await.map_err(status::of)?;
             let view = if undo { "reopened" } else { tick.as_str() };
-            scope.touch_all(changed.iter().map(|id| Touched::resource(id).by(view)));
+            scope.touch_all(changed.iter().map(|id| AccessedResource::resource(id).by(view)));
             Ok(v1::TickTasksResponse {})
         };
         Ok(Response::new(call.answer_once(store).await?))

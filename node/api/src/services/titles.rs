@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_app::{Node, RecordTitle};
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::{FieldProblem, RecordId, Role};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
@@ -35,8 +35,8 @@ pub(super) async fn list(
     let titles = node.records.titles(person, &ids).await.map_err(status::of)?;
     let shown: BTreeSet<RecordId> = titles.iter().map(|title| title.id).collect();
     scope.touch_all(ids.into_iter().map(|id| match shown.contains(&id) {
-        true => Touched::record(id, None).by("title"),
-        false => Touched::record(id, None).by("no_title"),
+        true => AccessedResource::record(id, None).by("title"),
+        false => AccessedResource::record(id, None).by("no_title"),
     }));
     let titles = titles.into_iter().map(wire).collect();
     Ok(Response::new(v1::ListTitlesResponse { titles, next_page_token, withheld: false }))

@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use comity_core::access::bundle::{Header, Shape};
-use comity_core::access::{AccessRecord, ArchivedSegment, SEGMENT_ARCHIVED, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, ArchivedSegment, SEGMENT_ARCHIVED};
 use comity_core::{FieldProblem, Timestamp, Violations};
 use comity_store::access_log::{AccessFilter, Order};
 use futures::TryStreamExt as _;
@@ -118,7 +118,7 @@ impl AccessLog {
         let to = segment.end;
         // INVARIANT: leaves are removed only after their file is durable and verified. The log records the file's name
         // in the same step.
-        let resource = Touched::resource(segment.file.as_str()).by(format!("leaves {first} to {}", to - 1));
+        let resource = AccessedResource::resource(segment.file.as_str()).by(format!("leaves {first} to {}", to - 1));
         let record = AccessRecord {
             member: Some(self.members.member()),
             touched: vec![resource],

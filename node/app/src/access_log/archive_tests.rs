@@ -68,7 +68,7 @@ async fn an_administrator_archives_only_reviewed_leaves_and_the_node_all_old_one
     let Checkpoint { origin, size, root } = node.access_log.access_checkpoint().await.unwrap().checkpoint;
     let until = earlier(comity_system::now(), 550 * DAY);
     let review = Review { since: None, until, origin, size, root, report_sha256: root, unread_archives: false };
-    node.access_log.sign_off(&operator(), (String::new(), Touched::resource("key/00")), review).await.unwrap();
+    node.access_log.sign_off(&operator(), (String::new(), AccessedResource::resource("key/00")), review).await.unwrap();
     let archived = node.access_log.archive_before(earlier(comity_system::now(), 2 * DAY)).await.unwrap();
     assert_eq!((archived.segment.unwrap().end, archived.unreviewed), (1, 3));
     node.retain_access_log(Some(400 * DAY)).await.unwrap();

@@ -3,7 +3,7 @@
 use std::sync::PoisonError;
 
 use comity_core::MemberId;
-use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 use comity_store::AccessLogError;
 
 use crate::access_log::AccessLog;
@@ -72,7 +72,7 @@ impl AccessLog {
         action: &str,
         from: String,
         member: Option<MemberId>,
-        touched: Vec<Touched>,
+        touched: Vec<AccessedResource>,
     ) -> Result<(), InternalError> {
         self.record_access(AccessRecord { member, touched, ..AccessRecord::new(comity_system::now(), from, action) })
             .await
@@ -82,7 +82,7 @@ impl AccessLog {
     pub(crate) async fn record_denied_release(
         &self,
         partner: MemberId,
-        touched: Vec<Touched>,
+        touched: Vec<AccessedResource>,
     ) -> Result<(), InternalError> {
         let record = AccessRecord {
             member: Some(partner),

@@ -1,7 +1,7 @@
 //! Auditors' sign-offs. Each is a leaf, and the store notes the one that reaches furthest, since leaves are archived.
 
 use comity_core::access::review::{REVIEW, Review, SIGNED_OFF, SignOff};
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, AccessedResource};
 use comity_core::quarter::Quarter;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations, canonical};
@@ -34,7 +34,7 @@ impl AccessLog {
     pub async fn sign_off(
         &self,
         who: &SpiffeId,
-        (from, key): (String, Touched),
+        (from, key): (String, AccessedResource),
         review: Review,
     ) -> Result<SignOff, AppError> {
         let (notes, at) = (self.notes.lock().await, comity_system::now());
@@ -138,7 +138,7 @@ mod tests {
             unread_archives: false,
         };
         let sign = async |review| {
-            let caller = (String::new(), Touched::resource("key/00"));
+            let caller = (String::new(), AccessedResource::resource("key/00"));
             log.sign_off(&operator(), caller, review).await.map_err(|error| error.reason())
         };
         for (since, now, skipped) in [

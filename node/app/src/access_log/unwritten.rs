@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
-use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::{MemberId, SpiffeId};
 use tokio::sync::Notify;
 
@@ -98,7 +98,7 @@ impl Buffer {
 
 /// About how many bytes of memory a record takes.
 fn approximate_bytes(record: &AccessRecord) -> usize {
-    let touched = |touched: &Touched| {
+    let touched = |touched: &AccessedResource| {
         let view = touched.view.as_ref().map_or(0, String::len);
         128 + touched.resource.len() + view + touched.because.iter().map(|id| 24 + id.len()).sum::<usize>()
     };
@@ -118,7 +118,7 @@ pub(super) fn shortened(mut record: AccessRecord) -> AccessRecord {
     let more = record.touched.len().saturating_sub(NAMED_MAX);
     record.touched.truncate(NAMED_MAX);
     if more > 0 {
-        record.touched.push(Touched::resource(format!("{more} more")));
+        record.touched.push(AccessedResource::resource(format!("{more} more")));
     }
     record
 }
@@ -144,7 +144,7 @@ mod tests {
     fn act(n: usize) -> AccessRecord {
         AccessRecord {
             who: Some(format!("spiffe://fr.comity.example/operator/desk-{}", n % 2_000).parse().unwrap()),
-            touched: vec![Touched::resource(format!("FR-P-{n:016}"))],
+            touched: vec![AccessedResource::resource(format!("FR-P-{n:016}"))],
             request_id: Some(n.to_string()),
             ..AccessRecord::new(Timestamp::from_micros(n as i64).unwrap(), "10.0.0.1:5", "RecordService/GetRecord")
         }
@@ -170,7 +170,7 @@ mod tests {
     fn the_bytes_of_buffered_records_are_limited() {
         let mut kept = Buffer::default();
         for n in 0..2_000 {
-            let touched = (0..500).map(|n| Touched::resource(format!("{n:0200}"))).collect();
+            let touched = (0..500).map(|n| AccessedResource::resource(format!("{n:0200}"))).collect();
             kept.keep(AccessRecord { touched, ..act(n) });
         }
         assert!(kept.bytes <= WHOLE_MAX_BYTES && kept.whole.len() < 200, "{}", kept.whole.len());
@@ -180,7 +180,8 @@ mod tests {
     fn a_refusal_keeps_its_outcome_and_a_shortened_record_counts_omitted_resources() {
         let denied = AccessRecord { outcome: Outcome::Denied, reason: Some("NOT_FOUND".into()), ..act(1) };
         assert_eq!(withheld(denied.clone()), denied);
-        let touched = (0..1_000).map(|_| Touched::resource("\u{1b}".repeat(256)).by("\u{1b}".repeat(256))).collect();
+        let touched =
+            (0..1_000).map(|_| AccessedResource::resource("\u{1b}".repeat(256)).by("\u{1b}".repeat(256))).collect();
         let short = shortened(AccessRecord { touched, ..act(1) });
         assert_eq!(short.touched.last().unwrap().resource, "936 more");
         assert!(comity_core::canonical::to_vec(&short).len() < comity_store::access_log::RECORD_MAX_BYTES);

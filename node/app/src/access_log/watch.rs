@@ -6,7 +6,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::SpiffeId;
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, AccessedResource};
 use comity_store::access_log::{AccessFilter, Head, Order};
 use tokio::sync::watch;
 
@@ -181,7 +181,7 @@ impl AccessWatch {
             who: Some(reader.who),
             member: Some(self.log.members.member()),
             request_id: Some(reader.request_id),
-            touched: vec![Touched::resource(LOG_RESOURCE).by(seen.trim_end())],
+            touched: vec![AccessedResource::resource(LOG_RESOURCE).by(seen.trim_end())],
             ..AccessRecord::new(comity_system::now(), reader.from, WATCH_ENDED)
         }
     }

@@ -2,7 +2,7 @@
 //! itself. When it succeeds, it records how long the failure lasted.
 
 use comity_core::Timestamp;
-use comity_core::access::{AccessRecord, LOG_WRITTEN_AGAIN, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, LOG_WRITTEN_AGAIN};
 use comity_store::access_log::WriteProblem;
 
 use crate::access_log::AccessLog;
@@ -37,7 +37,7 @@ impl AccessLog {
         let now = comity_system::now();
         let seconds = (now.as_micros() - since.as_micros()).max(0) / 1_000_000;
         let not_written =
-            Touched::resource("access log").by(format!("not written for {seconds} s from {since} on: {why}"));
+            AccessedResource::resource("access log").by(format!("not written for {seconds} s from {since} on: {why}"));
         self.record_access(AccessRecord {
             member: Some(self.members.member()),
             touched: vec![not_written],

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::{Action, BatchAction};
 use comity_core::approval::{CautionCode, ItemState};
 use comity_core::document::Document;
@@ -55,7 +55,7 @@ pub struct ItemView {
     /// The JSON of their `supplies`.
     pub supplies: Vec<u8>,
     /// What it shows, for the access log.
-    pub touched: Vec<Touched>,
+    pub touched: Vec<AccessedResource>,
     pub attention: Vec<CautionCode>,
     /// Only in a waiting set about delistings.
     pub consequences: Vec<Consequence>,
@@ -177,14 +177,14 @@ impl Approvals {
                 self.futility_of_item(person, shown, &item).await?.add_to_details(&mut details);
                 touched = self.documents_in(&details, shown);
                 let tabled = details.motion.as_ref().and_then(Motion::proposal);
-                touched.extend(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
+                touched.extend(tabled.map(|proposal| AccessedResource::record(proposal, None).by("public_part")));
                 (canonical::to_vec(&details), details.supplies.to_bytes())
             };
             let id = item.action.about().resource;
             if touched.iter().all(|it| it.resource != id) {
                 let version = records.first().and_then(|record| shown.version(*record));
                 let view = if query.without_texts { "name" } else { "approval" };
-                touched.insert(0, Touched { version, ..Touched::resource(&id).by(view) });
+                touched.insert(0, AccessedResource { version, ..AccessedResource::resource(&id).by(view) });
             }
             let to_sign = match item.prepared().filter(|_| is_to_sign) {
                 Some(prepared) => Some(self.to_sign(prepared.clone()).await?),

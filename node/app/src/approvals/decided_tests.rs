@@ -1,6 +1,6 @@
 //! What an approval shows after its decision, and on its further pages.
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::LogAction;
 use comity_core::testing::{member, proposal_id};
 use serde_json::json;
@@ -38,11 +38,11 @@ async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
     assert_eq!((after.is_superseded, after.details.reaches.len()), (true, 0));
     assert_eq!(
         (after.details.records, after.documents),
-        (before.details.records, vec![Touched::record(draft.id, Some(draft.version)).by("read_sources")])
+        (before.details.records, vec![AccessedResource::record(draft.id, Some(draft.version)).by("read_sources")])
     );
     let mut listed = node.approvals.approvals(&approver(), true, None, "", 1).await.unwrap().0.remove(0);
     assert_eq!(listed.act.subject, "A title");
-    assert_eq!(listed.named_records(), [Touched::record(draft.id, Some(draft.version)).by("title")]);
+    assert_eq!(listed.named_records(), [AccessedResource::record(draft.id, Some(draft.version)).by("title")]);
     listed.remove_names();
     assert!(listed.named_records().is_empty() && !format!("{listed:?}").contains("A title"));
 

@@ -1,6 +1,6 @@
 //! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::{Action, BatchKind, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approval::Details;
 use comity_core::document::Document;
@@ -33,7 +33,7 @@ pub struct ApprovalDetails {
     /// How many pages there are.
     pub pages: usize,
     /// The documents on this page, for the access log.
-    pub documents: Vec<Touched>,
+    pub documents: Vec<AccessedResource>,
     /// Whether a text that was decided on, and that is shown, has been replaced since.
     pub is_superseded: bool,
     /// The records of this page whose decided version is gone.
@@ -86,15 +86,17 @@ impl Approvals {
     }
 
     /// What the access log says of the documents in some details.
-    pub(super) fn documents_in(&self, details: &Details, shown: Shown<'_>) -> Vec<Touched> {
+    pub(super) fn documents_in(&self, details: &Details, shown: Shown<'_>) -> Vec<AccessedResource> {
         let member = self.members.member();
         let records = details.records.iter();
-        let records = records.map(|it| Touched::record(it.id, shown.version(it.id)).by(it.view_at(member).as_str()));
-        let mut records: Vec<Touched> = records.collect();
+        let records =
+            records.map(|it| AccessedResource::record(it.id, shown.version(it.id)).by(it.view_at(member).as_str()));
+        let mut records: Vec<AccessedResource> = records.collect();
         // A correction shows its old text beside its new one.
         if let Some(correction) = shown.action.correction().filter(|_| details.change.is_some()) {
             for version in [correction.replaces, correction.version] {
-                let side = Touched::record(correction.record, Some(version)).by(ViewName::ReadSources.as_str());
+                let side =
+                    AccessedResource::record(correction.record, Some(version)).by(ViewName::ReadSources.as_str());
                 if !records.contains(&side) {
                     records.push(side);
                 }
@@ -104,7 +106,7 @@ impl Approvals {
         let has_entry_text = (details.public_part.is_some() && details.motion.is_none())
             || details.change.as_ref().is_some_and(|change| change.before.is_some());
         let entry = self.agreed_list.consensus().read(|list| Some(shown.entry(list)?.id.to_string()));
-        let entry = entry.filter(|_| has_entry_text).map(|id| Touched::resource(id).by("public_part"));
+        let entry = entry.filter(|_| has_entry_text).map(|id| AccessedResource::resource(id).by("public_part"));
         records.into_iter().chain(entry).collect()
     }
 

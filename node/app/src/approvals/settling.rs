@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use comity_core::SpiffeId;
-use comity_core::access::{APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, Touched};
+use comity_core::access::{APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource};
 use comity_core::action::{Action, CommandAction};
 use comity_core::approval::LateEffect;
 use comity_store::approvals::{Approval, ApprovalState};
@@ -89,8 +89,8 @@ impl Approvals {
     pub(super) async fn record_settled(&self, approval: &Approval) {
         let approver = approval.attempted_by.as_ref().or(approval.decided_by.as_ref());
         let because: Vec<String> = approver.iter().map(|approver| format!("{APPROVER_PREFIX}{approver}")).collect();
-        let mut touched = vec![Touched::resource(&approval.id)];
-        touched.push(Touched { because, ..Touched::resource(&approval.resource).by("done") });
+        let mut touched = vec![AccessedResource::resource(&approval.id)];
+        touched.push(AccessedResource { because, ..AccessedResource::resource(&approval.resource).by("done") });
         let record = AccessRecord { touched, ..AccessRecord::new(comity_system::now(), "this node", APPROVAL_SETTLED) };
         self.access_log.record_now_or_later(record).await;
     }

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::action::{Act, Action, RecallAction, RecordAction};
 use comity_core::approval::{BatchCounts, CautionCode};
 use comity_core::dsse::EnvelopeSignature;
@@ -60,43 +60,43 @@ impl ApprovalView {
     }
 
     /// The versions of the record whose title is in its summary and its act, for the access log.
-    fn titled_versions(&self) -> Vec<Touched> {
+    fn titled_versions(&self) -> Vec<AccessedResource> {
         let mut named = Vec::new();
         if let (Some(record), false) = (&self.action.named_record(), self.act.subject.is_empty()) {
             // The summary is that of the request, also if the record was edited while it waits.
             let newest = self.basis.newest.get(record).filter(|_| self.basis.closed.is_none());
             let versions = self.basis.decided.get(record).into_iter().chain(newest);
-            named.extend(versions.map(|version| Touched::record(*record, Some(*version)).by("title")));
+            named.extend(versions.map(|version| AccessedResource::record(*record, Some(*version)).by("title")));
             named.dedup();
         }
         named
     }
 
     /// Those, and the other records, ballots and entries whose subject it names. At most six.
-    pub fn named_records(&self) -> Vec<Touched> {
+    pub fn named_records(&self) -> Vec<AccessedResource> {
         let mut named = self.titled_versions();
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
-        named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
+        named.extend(tabled.map(|proposal| AccessedResource::record(proposal, None).by("name")));
         let entry = self.act.any_entry().filter(|_| !self.act.subject.is_empty());
-        named.extend(entry.map(|entry| Touched::resource(entry.to_string()).by("name")));
+        named.extend(entry.map(|entry| AccessedResource::resource(entry.to_string()).by("name")));
         named.extend(self.named_ballots());
         named.extend(self.future_record());
         named
     }
 
     /// A grant, a reply and a recall are read in their approval, before they are records.
-    fn future_record(&self) -> Option<Touched> {
+    fn future_record(&self) -> Option<AccessedResource> {
         let id = match &self.action {
             Action::Record(RecordAction::Grant { id, .. }) | Action::Recall(RecallAction::Recall { id, .. }) => id,
             Action::Record(RecordAction::Reply(planned)) => &planned.id,
             _ => return None,
         };
-        Some(Touched::record(*id, None).by("approval"))
+        Some(AccessedResource::record(*id, None).by("approval"))
     }
 
     /// The ballots whose subject its summary names.
-    fn named_ballots(&self) -> impl Iterator<Item = Touched> {
-        self.named_ballots.iter().map(|ballot| Touched::resource(ballot.to_string()).by("name"))
+    fn named_ballots(&self) -> impl Iterator<Item = AccessedResource> {
+        self.named_ballots.iter().map(|ballot| AccessedResource::resource(ballot.to_string()).by("name"))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::{TABLED, Touched};
+use comity_core::access::{AccessedResource, TABLED};
 use comity_core::action::CommandAction;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
@@ -114,11 +114,11 @@ impl Ballots {
 
     /// Records that every member gets the public parts of these proposals. INVARIANT: this is recorded before the texts are sent.
     async fn record_tabled(&self, tabled: &[Tabling]) -> Result<(), AppError> {
-        let touch = |&(proposal, version, ballot): &Tabling| Touched {
+        let touch = |&(proposal, version, ballot): &Tabling| AccessedResource {
             because: vec![ballot.to_string()],
-            ..Touched::record(proposal, Some(version)).by("public_part")
+            ..AccessedResource::record(proposal, Some(version)).by("public_part")
         };
-        let touched: Vec<Touched> = tabled.iter().map(touch).collect();
+        let touched: Vec<AccessedResource> = tabled.iter().map(touch).collect();
         let mut writes = Vec::new();
         for member in self.members.others_with_list() {
             writes.push(self.access_log.record_own(

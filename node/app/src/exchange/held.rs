@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::canonical;
 use comity_core::no_access::NoAccess;
 use comity_core::release::ReleaseLevel;
@@ -70,7 +70,7 @@ impl Exchange {
         keys.push(self.members.keys().node.verifying_key());
         let records = self.proven(partner, &held, &keys);
         if !records.is_empty() {
-            let touched = records.keys().map(|record| Touched {
+            let touched = records.keys().map(|record| AccessedResource {
                 resource: record.to_string(),
                 version: None,
                 view: Some("held".to_owned()),

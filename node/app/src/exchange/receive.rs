@@ -1,6 +1,6 @@
 //! Receiving: what partners' nodes release to this one.
 
-use comity_core::access::{self, AccessRecord, ExchangedPage, Touched};
+use comity_core::access::{self, AccessRecord, AccessedResource, ExchangedPage};
 use comity_core::dsse::Envelope;
 use comity_core::view::{
     self, Change, DiscoverView, PageStatement, ProvenItem, ReceiptStatement, SealedItem, sign_receipt, verify_page,
@@ -29,7 +29,7 @@ pub type HeldPosition = (u64, u64);
 #[derive(Debug)]
 pub struct VerifiedPage {
     page: ReceivedPage,
-    touched: Vec<Touched>,
+    touched: Vec<AccessedResource>,
     statement: PageStatement,
 }
 
@@ -97,7 +97,7 @@ impl Exchange {
         let held = held.map_err(InternalError::Store)?;
         let next = held.last().filter(|_| held.len() >= HELD_MAX).map(|(page, copy)| (*page, copy.item.number));
         if !held.is_empty() {
-            let touched = held.iter().map(|(_, copy)| Touched {
+            let touched = held.iter().map(|(_, copy)| AccessedResource {
                 resource: copy.record.to_string(),
                 version: None,
                 view: Some("held".to_owned()),
@@ -147,7 +147,7 @@ impl Exchange {
                 Change::Upsert(documents) if !is_refused => documents.iter().rev().find_map(|d| d.view.level()),
                 Change::Upsert(_) | Change::Retract => None,
             };
-            touched.push(Touched {
+            touched.push(AccessedResource {
                 resource: item.record.to_string(),
                 version: discover.map(|discover| discover.version),
                 view: Some(view.unwrap_or("retract").to_owned()),

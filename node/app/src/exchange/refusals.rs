@@ -2,7 +2,7 @@
 //! them.
 
 use comity_core::MemberId;
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_store::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
@@ -52,7 +52,7 @@ impl Exchange {
             if refused.is_empty() {
                 return Ok(());
             }
-            let touched = refused.iter().map(|(record, refused)| Touched {
+            let touched = refused.iter().map(|(record, refused)| AccessedResource {
                 resource: record.to_string(),
                 version: Some(refused.version),
                 view: None,
@@ -72,7 +72,7 @@ impl Exchange {
 }
 
 /// Splits a list of resources so that each part fits into one access record.
-fn in_records(touched: Vec<Touched>) -> Vec<Vec<Touched>> {
+fn in_records(touched: Vec<AccessedResource>) -> Vec<Vec<AccessedResource>> {
     let (mut parts, mut bytes) = (Vec::new(), usize::MAX);
     for touched in touched {
         let size = size_in_record(&touched);
@@ -95,7 +95,8 @@ mod tests {
 
     #[test]
     fn refusals_fill_as_few_access_records_as_their_limit_allows() {
-        let touched: Vec<Touched> = (0..3_000).map(|n| Touched::resource(format!("{n:020}"))).collect();
+        let touched: Vec<AccessedResource> =
+            (0..3_000).map(|n| AccessedResource::resource(format!("{n:020}"))).collect();
         let fit = RECORD_FULL_BYTES / size_in_record(&touched[0]);
         assert!(fit < touched.len());
         assert_eq!(in_records(touched.clone()), touched.chunks(fit).collect::<Vec<_>>());

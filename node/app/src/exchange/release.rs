@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::access::{ExchangedPage, Touched};
+use comity_core::access::{AccessedResource, ExchangedPage};
 use comity_core::canonical::Hex32;
 use comity_core::no_access::NoAccess;
 use comity_core::release::{Party, PartyStatus, ReleaseLevel};
@@ -42,7 +42,7 @@ pub struct Page {
     /// The values that its receipt must contain.
     pub sent: SentPage,
     /// For the access record, which must be durable before the page leaves.
-    pub touched: Vec<Touched>,
+    pub touched: Vec<AccessedResource>,
 }
 
 /// What there is to send to a partner.
@@ -321,12 +321,12 @@ fn upsert(
     level: ReleaseLevel,
     candidate: &DeliveryCandidate,
     decision: Decision,
-) -> (Change, Touched) {
+) -> (Change, AccessedResource) {
     // INVARIANT: the version that was decided on is sent, even if the record has changed since.
     let Some(views) = views else {
         return (Change::Retract, retracted(candidate.record, vec!["overtaken".into()]));
     };
-    let access = Touched {
+    let access = AccessedResource {
         resource: candidate.record.to_string(),
         version: Some(candidate.version),
         view: Some(level.as_str().to_owned()),
@@ -335,7 +335,7 @@ fn upsert(
     (Change::Upsert(views.up_to(level, &candidate.marking, decision.terms, decision.links)), access)
 }
 
-fn retracted(record: RecordId, because: Vec<String>) -> Touched {
+fn retracted(record: RecordId, because: Vec<String>) -> AccessedResource {
     let because = because.into_iter().take(REASONS_MAX).collect();
-    Touched { resource: record.to_string(), version: None, view: Some("retract".to_owned()), because }
+    AccessedResource { resource: record.to_string(), version: None, view: Some("retract".to_owned()), because }
 }

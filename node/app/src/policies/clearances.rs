@@ -1,6 +1,6 @@
 //! The table of this member's people, and the checks against it.
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::clearance::{Clearance, People};
 use comity_core::reason::Reason;
 use comity_core::release::{RecordHeader, ReleaseLevel};
@@ -113,7 +113,11 @@ impl Policies {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn changes_of_people(&self, version: u64, approved: Timestamp) -> Result<Vec<Touched>, AppError> {
+    pub async fn changes_of_people(
+        &self,
+        version: u64,
+        approved: Timestamp,
+    ) -> Result<Vec<AccessedResource>, AppError> {
         let versions = self.policy_history(self.members.member(), Some(version + 1), 2).await?;
         let Some(after) = versions.first().filter(|after| after.at >= approved) else { return Ok(Vec::new()) };
         let before = match versions.get(1) {

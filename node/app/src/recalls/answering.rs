@@ -1,6 +1,6 @@
 //! Carries out the recalls of partners, and signs the answers.
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::dsse::Envelope;
 use comity_core::reason::Reason;
 use comity_core::recall::{Answer, AnswerStatement, sign_answer, verify_recall};
@@ -122,7 +122,7 @@ impl Recalls {
         record: RecordId,
         step: &str,
     ) -> Result<(), InternalError> {
-        let touched = Touched {
+        let touched = AccessedResource {
             resource: record.to_string(),
             version: None,
             view: Some(step.to_owned()),

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use comity_core::access::{APPROVER_PREFIX, RECORD_ERASED, Touched};
+use comity_core::access::{APPROVER_PREFIX, AccessedResource, RECORD_ERASED};
 use comity_core::action::BulkErasure;
 use comity_core::canonical::Hex32;
 use comity_core::document::Recall;
@@ -210,7 +210,7 @@ impl Recalls {
                     erased => erased?,
                 }
                 let because = vec![format!("{APPROVER_PREFIX}{}", due.approver)];
-                let touched = vec![Touched { because, ..Touched::record(record, None).by("erased") }];
+                let touched = vec![AccessedResource { because, ..AccessedResource::record(record, None).by("erased") }];
                 self.access_log.record_own(RECORD_ERASED, "this node".to_owned(), None, touched).await?;
             }
         }

@@ -1,6 +1,6 @@
 //! Carries recalls and their answers between nodes.
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::dsse::Envelope;
 use comity_core::recall::{RecallStatement, sign_recall, verify_answer};
 use comity_core::{FieldProblem, MemberId, Violations};
@@ -19,7 +19,7 @@ pub struct OutgoingRecalls {
     /// The party's position after them.
     pub position: u64,
     /// For the access record.
-    pub touched: Vec<Touched>,
+    pub touched: Vec<AccessedResource>,
 }
 
 impl Recalls {
@@ -51,7 +51,7 @@ impl Recalls {
             .map_err(InternalError::Store)?;
         // A recall that is sent again has an older position.
         let position = told.iter().map(|told| told.position).fold(after, u64::max);
-        let touched = told.iter().map(|told| Touched {
+        let touched = told.iter().map(|told| AccessedResource {
             resource: told.record.to_string(),
             version: None,
             view: Some("recall".to_owned()),
@@ -77,7 +77,7 @@ impl Recalls {
     /// # Errors
     /// The party did not sign it, or it is not about a recall that was sent to the party.
     #[boxed]
-    pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<Touched, AppError> {
+    pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<AccessedResource, AppError> {
         let refuse = |problem: String| AppError::from(Violations::one("answer", FieldProblem::invalid(problem)));
         let key = self.members.node_key_of(party)?;
         let envelope = Envelope::from_bytes(answer).map_err(|e| refuse(e.to_string()))?;
@@ -92,7 +92,7 @@ impl Recalls {
             comity_system::now(),
         );
         match kept.await {
-            Ok(()) => Ok(Touched::record(statement.record, None).by(statement.answer.as_str())),
+            Ok(()) => Ok(AccessedResource::record(statement.record, None).by(statement.answer.as_str())),
             // A recall that was not addressed to this party gives the same error as a missing one.
             Err(RecallError::NotAsked { .. }) => Err(AppError::NotFound("recall")),
             Err(error) => Err(error.into()),

@@ -3,7 +3,7 @@
 
 use std::sync::PoisonError;
 
-use comity_core::access::{AccessRecord, DeclaredLoss, LOST_RANGES_MAX, LostRange, Touched, log_origin};
+use comity_core::access::{AccessRecord, AccessedResource, DeclaredLoss, LOST_RANGES_MAX, LostRange, log_origin};
 use comity_core::action::LogAction;
 use comity_core::checkpoint::Checkpoint;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
@@ -247,8 +247,8 @@ impl RollbackCheck {
             store.approvals().end_pending(approver, comity_system::now()).await.map_err(InternalError::Store)?;
         // INVARIANT: no origin is used for two histories, even if this store never knew the first.
         let incarnation = self.latest_incarnation().saturating_add(1);
-        let leaves = lost.iter().map(|lost| Touched::resource(lost.origin.as_str()).by(range(lost)));
-        let writes = self.lost_by_own_account().map(|_| Touched::resource("national-store").by(LAST_WRITES));
+        let leaves = lost.iter().map(|lost| AccessedResource::resource(lost.origin.as_str()).by(range(lost)));
+        let writes = self.lost_by_own_account().map(|_| AccessedResource::resource("national-store").by(LAST_WRITES));
         let touched = leaves.chain(writes).collect();
         let mut loss = DeclaredLoss {
             incarnation,

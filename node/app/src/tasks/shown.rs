@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use comity_core::access::Touched;
+use comity_core::access::AccessedResource;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::task::{Deadline, TaskKind};
@@ -38,7 +38,7 @@ pub struct TaskView {
     pub approval: Option<ApprovalView>,
     pub ticked: Option<Ticked>,
     /// What the task shows, for the access log.
-    pub touched: Vec<Touched>,
+    pub touched: Vec<AccessedResource>,
 }
 
 /// The place of a task in the list. It has nothing that the task does not show.
@@ -110,14 +110,14 @@ impl TaskServices {
             };
             for Item { about, name, .. } in items.into_iter().take(NAMED_MAX) {
                 if !matches!(&name, Name::Title(record, _) if record.to_string() == about) {
-                    view.touched.push(Touched::resource(about));
+                    view.touched.push(AccessedResource::resource(about));
                 }
                 match name {
                     Name::None | Name::Record(_) => {}
                     Name::Public(name) => view.names.push(name),
                     Name::Subject(digest) => view.names.extend(texts.get(&digest).map(|it| subject_name(&it.bytes))),
                     Name::Title(record, title) => {
-                        view.touched.push(Touched::record(record, None).by("title"));
+                        view.touched.push(AccessedResource::record(record, None).by("title"));
                         view.names.push(title);
                     }
                     Name::Approval(undecided) => {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::access::{AccessRecord, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED};
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::{MemberId, Role, Timestamp};
 
@@ -49,7 +49,7 @@ impl Access {
     }
 
     /// What the access did to one of the things that it touched.
-    pub(crate) fn touch_of(&self, thing: Option<&Touched>) -> Touch {
+    pub(crate) fn touch_of(&self, thing: Option<&AccessedResource>) -> Touch {
         let touch = self.touch(thing.map(key).unwrap_or_default());
         // The rows of a report's figure have every beginning, whether or not its call has ended.
         if touch.part == Part::Unfinished { Touch { part: Part::Person, ..touch } } else { touch }
@@ -101,7 +101,7 @@ impl Access {
 /// Resource, version, view and policies.
 type Thing = (String, String, String, BTreeSet<String>);
 
-fn key(touched: &Touched) -> Thing {
+fn key(touched: &AccessedResource) -> Thing {
     let version = touched.version.map(|version| version.to_string()).unwrap_or_default();
     let view = touched.view.clone().unwrap_or_default();
     (touched.resource.clone(), version, view, touched.because.iter().cloned().collect())
@@ -120,7 +120,7 @@ fn record(wire: LoggedAccess) -> Result<AccessRecord, &'static str> {
     let mut touched = Vec::with_capacity(wire.touched.len());
     for t in wire.touched {
         let version = non_empty(t.version).map(|version| version.parse().map_err(|_| "version")).transpose()?;
-        touched.push(Touched { resource: t.resource, version, view: non_empty(t.view), because: t.because });
+        touched.push(AccessedResource { resource: t.resource, version, view: non_empty(t.view), because: t.because });
     }
     Ok(AccessRecord {
         who: non_empty(wire.who).map(|who| who.parse().map_err(|_| "who")).transpose()?,
@@ -192,7 +192,7 @@ mod tests {
 
     use super::*;
 
-    fn access(touched: Vec<Touched>) -> Access {
+    fn access(touched: Vec<AccessedResource>) -> Access {
         let at = Timestamp::from_micros(1_800_000_000_000_000).unwrap();
         Access { leaf: 1, record: AccessRecord { touched, ..AccessRecord::new(at, "10.0.0.1:5", "x") } }
     }
@@ -212,9 +212,9 @@ mod tests {
     #[test]
     fn a_resource_that_a_leaf_names_twice_is_one_row() {
         let version = Some("00000000000000000000000000000001".parse().unwrap());
-        let plain = Touched::resource("FR-P-0000000000000000");
-        let read = Touched { version, ..plain.clone().by("read") };
-        let touches = access(vec![plain, read, Touched::resource("other")]).touches();
+        let plain = AccessedResource::resource("FR-P-0000000000000000");
+        let read = AccessedResource { version, ..plain.clone().by("read") };
+        let touches = access(vec![plain, read, AccessedResource::resource("other")]).touches();
         let views: Vec<_> = touches.iter().map(|touch| (touch.resource.as_str(), touch.view.as_str())).collect();
         assert_eq!(views, [("FR-P-0000000000000000", "read"), ("other", "")]);
         assert_eq!(access(Vec::new()).touches()[0].resource, "");

@@ -58,11 +58,11 @@ impl AccessFilter {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::Touched;
+    use comity_core::access::AccessedResource;
 
     use super::*;
 
-    fn access(second: i64, who: &str, action: &str, touched: Vec<Touched>) -> AccessRecord {
+    fn access(second: i64, who: &str, action: &str, touched: Vec<AccessedResource>) -> AccessRecord {
         let at = comity_core::Timestamp::from_micros(1_800_000_000_000_000 + second * 1_000_000).unwrap();
         let who = (!who.is_empty()).then(|| format!("spiffe://fr.comity.example/{who}").parse().unwrap());
         AccessRecord { who, member: "FR".parse().ok(), touched, ..AccessRecord::new(at, "10.0.0.1:5", action) }
@@ -70,7 +70,7 @@ mod tests {
 
     #[test]
     fn an_access_must_match_every_field_of_the_filter() {
-        let found = access(5, "operator/desk-1", "RecordService/GetRecord", vec![Touched::resource("R-1")]);
+        let found = access(5, "operator/desk-1", "RecordService/GetRecord", vec![AccessedResource::resource("R-1")]);
         let at = |record: &AccessRecord| Some(record.at.to_jiff());
         let wanted = AccessFilter {
             who: Some("spiffe://fr.comity.example/operator/desk-1".parse().unwrap()),

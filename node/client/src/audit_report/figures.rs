@@ -1,8 +1,8 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
 
 use comity_core::access::{
-    APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT,
-    RECORD_ERASED, SEGMENT_ARCHIVED, TABLED, Touched,
+    APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN,
+    Outcome, PAGE_SENT, RECORD_ERASED, SEGMENT_ARCHIVED, TABLED,
 };
 use comity_core::clearance::changes::ClearanceEvent;
 use comity_core::dossier::AUTHORITY_PREFIX;
@@ -116,7 +116,7 @@ impl Figure {
     /// Calls `count` each time that a record counts for a figure, with the thing that its row shows.
     ///
     /// INVARIANT: exactly one of these figures is of [`Section::Leaves`], whatever the record says.
-    pub(super) fn each(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&Touched>)) {
+    pub(super) fn each(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&AccessedResource>)) {
         let mut explained_by = None;
         Self::each_known(record, zone, |figure, thing| {
             // The chart of the weeks does not say what was done.
@@ -143,7 +143,7 @@ impl Figure {
         Self::new(Section::Leaves, "", "", "other actions")
     }
 
-    fn each_known(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&Touched>)) {
+    fn each_known(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&AccessedResource>)) {
         use Section as S;
         let (action, first) = (record.action.as_str(), record.touched.first());
         let party = record.member.as_ref().map_or("", |member| member.as_str());
@@ -153,7 +153,7 @@ impl Figure {
             let day = zone.to_datetime(record.at.to_jiff()).date();
             count(Self::week(day.saturating_sub(day.weekday().to_monday_zero_offset().days())), first);
         }
-        let mut count = |section, subject: &str, object: &str, kind: &str, thing: Option<&Touched>| {
+        let mut count = |section, subject: &str, object: &str, kind: &str, thing: Option<&AccessedResource>| {
             count(Self::new(section, subject, object, kind), thing);
         };
         let things = record.touched.iter().map(|thing| (Some(thing), thing, thing.view.as_deref()));

@@ -1,5 +1,7 @@
 use comity_core::access::review::{Review, SIGNED_OFF};
-use comity_core::access::{APPROVER_PREFIX, AccessRecord, NOT_RELEASED, Outcome, RECORD_ERASED, TAKEN_BACK, Touched};
+use comity_core::access::{
+    APPROVER_PREFIX, AccessRecord, AccessedResource, NOT_RELEASED, Outcome, RECORD_ERASED, TAKEN_BACK,
+};
 use comity_core::canonical::Hex32;
 use comity_core::rpc::RPCS;
 
@@ -32,7 +34,7 @@ fn read_on(n: i64) -> Option<AccessRecord> {
     Some(AccessRecord { who: Some(auditor()), ..AccessRecord::new(day(n), "x", "RecordService/GetRecord") })
 }
 
-fn signed(touched: Vec<Touched>) -> Option<AccessRecord> {
+fn signed(touched: Vec<AccessedResource>) -> Option<AccessRecord> {
     Some(AccessRecord { action: SIGNED_OFF.to_owned(), touched, ..read_on(12)? })
 }
 
@@ -116,8 +118,10 @@ fn a_week_begins_on_monday_in_the_readers_zone() {
 #[test]
 fn each_leaf_is_in_one_row_and_an_own_recall_is_no_refusal() {
     let leaf = |action: &str, outcome, view: &str, because: &str| {
-        let thing =
-            Touched { because: vec![because.to_owned()], ..Touched::resource("FR-P-0000000000000001").by(view) };
+        let thing = AccessedResource {
+            because: vec![because.to_owned()],
+            ..AccessedResource::resource("FR-P-0000000000000001").by(view)
+        };
         Some(AccessRecord { action: action.to_owned(), outcome, touched: vec![thing; 2], ..read_on(15)? })
     };
     let log = [
@@ -148,7 +152,7 @@ fn every_export_and_every_erasure_is_counted_under_its_person() {
         found.retain(|figure| figure.section == Section::Exports);
         Vec::from_iter(found.into_iter().map(|figure| (figure.subject, figure.kind)))
     };
-    let read = Touched::resource("FR-P-0000000000000001").by("read");
+    let read = AccessedResource::resource("FR-P-0000000000000001").by("read");
     let leaf = AccessRecord { touched: vec![read.clone()], ..read_on(15).unwrap() };
     let person = leaf.who.clone().unwrap().to_string();
     // Dossiers have a section of their own, and the agreed list is public.
@@ -157,7 +161,7 @@ fn every_export_and_every_erasure_is_counted_under_its_person() {
         let counted = figures(AccessRecord { action: rpc.name.to_owned(), ..leaf.clone() });
         assert!(matches!(&counted[..], [(subject, _)] if *subject == person), "{}: {counted:?}", rpc.name);
     }
-    let erased = Touched { because: vec![format!("{APPROVER_PREFIX}{person}")], ..read.by("erased") };
+    let erased = AccessedResource { because: vec![format!("{APPROVER_PREFIX}{person}")], ..read.by("erased") };
     let by_the_node = AccessRecord { action: RECORD_ERASED.to_owned(), who: None, touched: vec![erased], ..leaf };
     assert_eq!(figures(by_the_node), [(person, "records_erased".to_owned())]);
 }

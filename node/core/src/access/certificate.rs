@@ -1,7 +1,7 @@
 //! The certificate of a connection, as the access log names it. It is written into fields that every released verifier
 //! reads.
 
-use crate::access::{AccessRecord, Touched};
+use crate::access::{AccessRecord, AccessedResource};
 use crate::canonical::Hex32;
 use crate::rpc::Listener;
 use crate::timestamp::Timestamp;
@@ -70,14 +70,17 @@ pub struct LoggedCertificate {
 
 impl LoggedCertificate {
     /// Its key alone.
-    pub fn touched_key(&self) -> Touched {
-        Touched::resource(format!("{KEY_PREFIX}{}", self.key))
+    pub fn touched_key(&self) -> AccessedResource {
+        AccessedResource::resource(format!("{KEY_PREFIX}{}", self.key))
     }
 
     /// Its key and its serial number.
-    pub fn touched(&self) -> Vec<Touched> {
-        let serial = Touched::resource(format!("{SERIAL_PREFIX}{}", self.serial));
-        vec![self.touched_key(), Touched { because: vec![format!("{ISSUED_PREFIX}{}", self.issued)], ..serial }]
+    pub fn touched(&self) -> Vec<AccessedResource> {
+        let serial = AccessedResource::resource(format!("{SERIAL_PREFIX}{}", self.serial));
+        vec![
+            self.touched_key(),
+            AccessedResource { because: vec![format!("{ISSUED_PREFIX}{}", self.issued)], ..serial },
+        ]
     }
 
     /// The port and the certificate, if this is the leaf of a connection.

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::access::bundle::BundleVerifier;
-use crate::access::{AccessRecord, ExchangedPage, Touched};
+use crate::access::{AccessRecord, AccessedResource, ExchangedPage};
 use crate::testing::{AccessLogOf, Federation, instant, member};
 
 fn side(log: &AccessLogOf, partner: &str, first: u64) -> Side {
@@ -99,7 +99,7 @@ fn a_receipt_of_another_page_does_not_match_a_release() {
     let page = |record: &str| AccessRecord {
         member: Some(member("DE")),
         page: Some(ExchangedPage { root: Hex32([4; 32]), last_number: 1 }),
-        touched: vec![Touched::resource(record)],
+        touched: vec![AccessedResource::resource(record)],
         ..AccessRecord::new(instant(1), "a", PAGE_SENT)
     };
     let (mut fr, mut de) = logs();
@@ -121,7 +121,7 @@ fn items_outside_the_period_of_a_bundle_are_not_reported_as_missing() {
     young.push(AccessRecord {
         member: Some(member("DE")),
         page: Some(ExchangedPage { root: Hex32([4; 32]), last_number: 2 }),
-        touched: vec![Touched::resource("FR-P-0000000000000001")],
+        touched: vec![AccessedResource::resource("FR-P-0000000000000001")],
         ..AccessRecord::new(instant(3_000), "a", PAGE_SENT)
     });
     let found = reconcile(&side(&young, "DE", 0), &side(&de, "FR", 0));

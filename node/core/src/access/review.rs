@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::access::{AccessRecord, Touched};
+use crate::access::{AccessRecord, AccessedResource};
 use crate::canonical::Hex32;
 use crate::quarter::Quarter;
 use crate::spiffe::SpiffeId;
@@ -49,14 +49,15 @@ pub struct SignOff {
 
 impl Review {
     /// How its leaf names it.
-    pub fn touched(&self) -> Vec<Touched> {
+    pub fn touched(&self) -> Vec<AccessedResource> {
         let since = self.since.map_or_else(|| "..".to_owned(), |since| since.to_string());
         let mut touched = vec![
-            Touched::resource(REVIEW).by(format!("{since}/{}", self.until)),
-            Touched::resource(format!("{CHECKPOINT_PREFIX}{}", self.root)).by(format!("{} {}", self.origin, self.size)),
-            Touched::resource(format!("{REPORT_PREFIX}{}", self.report_sha256)),
+            AccessedResource::resource(REVIEW).by(format!("{since}/{}", self.until)),
+            AccessedResource::resource(format!("{CHECKPOINT_PREFIX}{}", self.root))
+                .by(format!("{} {}", self.origin, self.size)),
+            AccessedResource::resource(format!("{REPORT_PREFIX}{}", self.report_sha256)),
         ];
-        touched.extend(self.unread_archives.then(|| Touched::resource("access-log").by("archives_unread")));
+        touched.extend(self.unread_archives.then(|| AccessedResource::resource("access-log").by("archives_unread")));
         touched
     }
 

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{AccessRecord, Outcome, Touched};
+use super::{AccessRecord, AccessedResource, Outcome};
 use crate::Role;
 use crate::member::MemberId;
 use crate::spiffe::SpiffeId;
@@ -65,7 +65,7 @@ fn shared_leaf(mut counts: Vec<AccessRecord>) -> Option<AccessRecord> {
     let callers: Vec<String> = by_member.iter().map(|(member, count)| format!("{member} {count}")).collect();
     Some(AccessRecord {
         // The roster limits its length, so it is not shortened like a caller's text.
-        touched: vec![Touched { view: Some(callers.join(", ")), ..Touched::resource(CALLERS) }],
+        touched: vec![AccessedResource { view: Some(callers.join(", ")), ..AccessedResource::resource(CALLERS) }],
         count: by_member.into_values().fold(0, u64::saturating_add),
         ..AccessRecord::new(first.at, SEVERAL_NODES, first.action.as_str())
     })

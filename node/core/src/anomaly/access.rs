@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::access::{AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, Touched};
+use crate::access::{AccessRecord, AccessedResource, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT};
 use crate::anomaly::finding::Identity;
 use crate::anomaly::track::{Shown, Weight};
 use crate::list::BallotId;
@@ -82,7 +82,7 @@ impl<'a> Access<'a> {
 
     pub(super) fn is_refusal(&self) -> bool {
         let AccessRecord { outcome, action, touched, .. } = self.record;
-        *outcome == Outcome::Denied && !(action == NOT_RELEASED && touched.iter().all(Touched::is_taken_back))
+        *outcome == Outcome::Denied && !(action == NOT_RELEASED && touched.iter().all(AccessedResource::is_taken_back))
     }
 
     /// A person must have opened a record, because even a page that is refused makes other calls that are allowed.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::*;
-use crate::access::{Outcome, PAGE_SENT, Touched};
+use crate::access::{AccessedResource, Outcome, PAGE_SENT};
 use crate::anomaly::access::READS;
 use crate::member::MemberId;
 use crate::record::RecordId;
@@ -56,7 +56,7 @@ fn access() -> impl Strategy<Value = (i64, AccessRecord)> {
             let party: MemberId = if who == 0 { "DE" } else { "CA" }.parse().unwrap();
             let touched = touched.into_iter().map(|(n, retracted)| {
                 let view = retracted.then(|| "retract".to_owned());
-                Touched { view, ..Touched::record(record(n), None) }
+                AccessedResource { view, ..AccessedResource::record(record(n), None) }
             });
             let mut access = AccessRecord {
                 outcome: if denied { Outcome::Denied } else { Outcome::Allowed },
@@ -76,7 +76,8 @@ fn access() -> impl Strategy<Value = (i64, AccessRecord)> {
                 5 => {
                     access.action = "ApprovalService/DecideApproval".to_owned();
                     let changed = if who == 2 { "people".to_owned() } else { format!("policy/{party}") };
-                    access.touched = vec![Touched::resource(changed).by(if count == 1 { "done" } else { "refused" })];
+                    access.touched =
+                        vec![AccessedResource::resource(changed).by(if count == 1 { "done" } else { "refused" })];
                     access.who = Some(person);
                 }
                 6 => access.count = count,

@@ -1,5 +1,5 @@
 use super::*;
-use crate::access::{NOT_RELEASED, Outcome, TAKEN_BACK, Touched};
+use crate::access::{AccessedResource, NOT_RELEASED, Outcome, TAKEN_BACK};
 use crate::anomaly::access::READS;
 use crate::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
@@ -17,7 +17,7 @@ fn person(name: &str) -> SpiffeId {
 fn read(at: Timestamp, who: &str, n: u64) -> AccessRecord {
     AccessRecord {
         who: Some(person(who)),
-        touched: vec![Touched::resource(format!("FR-P-{n:016}"))],
+        touched: vec![AccessedResource::resource(format!("FR-P-{n:016}"))],
         ..AccessRecord::new(at, "10.0.0.1:1", READS[0])
     }
 }

@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 use super::{People, Person};
-use crate::access::Touched;
+use crate::access::AccessedResource;
 
 /// So many fit into a leaf.
 const CHANGES_MAX: usize = 900;
@@ -29,10 +29,11 @@ crate::words! {
 
 impl People {
     /// Each has its event as the view. Its `because` is the person's name and, for another tier, the old and the new.
-    pub fn changes_since(&self, before: &Self) -> Vec<Touched> {
+    pub fn changes_since(&self, before: &Self) -> Vec<AccessedResource> {
         let names: BTreeSet<&str> = self.people.keys().chain(before.people.keys()).map(String::as_str).collect();
         let names = std::iter::once(DEFAULT).chain(names);
-        let mut all: Vec<Touched> = names.flat_map(|name| changes(name, &before.row(name), &self.row(name))).collect();
+        let mut all: Vec<AccessedResource> =
+            names.flat_map(|name| changes(name, &before.row(name), &self.row(name))).collect();
         if all.len() > CHANGES_MAX {
             let more = all.split_off(CHANGES_MAX).len();
             all.push(touched(ClearanceEvent::More, &[&more.to_string()]));
@@ -41,7 +42,7 @@ impl People {
     }
 }
 
-fn changes(name: &str, old: &Person, new: &Person) -> Vec<Touched> {
+fn changes(name: &str, old: &Person, new: &Person) -> Vec<AccessedResource> {
     let tiers = format!("{} → {}", old.tier, new.tier);
     let of_tier = match new.tier.cmp(&old.tier) {
         Ordering::Greater => Some(touched(ClearanceEvent::Raised, &[name, &tiers])),
@@ -58,9 +59,9 @@ fn changes(name: &str, old: &Person, new: &Person) -> Vec<Touched> {
     of_tier.into_iter().chain(others).collect()
 }
 
-fn touched(event: ClearanceEvent, because: &[&str]) -> Touched {
+fn touched(event: ClearanceEvent, because: &[&str]) -> AccessedResource {
     let because = because.iter().map(ToString::to_string).collect();
-    Touched { because, ..Touched::resource("people").by(event.as_str()) }
+    AccessedResource { because, ..AccessedResource::resource("people").by(event.as_str()) }
 }
 
 #[cfg(test)]
@@ -75,7 +76,8 @@ mod tests {
         let after = br#"{"default":{"tier":"restricted"},"people":{"same":{"tier":"secret","display_name":"Ana"},
             "moved":{"tier":"secret","compartments":["TIGER"],"sees_titles":true}}}"#;
         let changes = People::from_json(after).unwrap().changes_since(&People::from_json(before).unwrap());
-        let line = |change: Touched| format!("{} {}", change.view.unwrap(), change.because.join(": ")).to_lowercase();
+        let line =
+            |change: AccessedResource| format!("{} {}", change.view.unwrap(), change.because.join(": ")).to_lowercase();
         let expected = [
             "clearance_raised (default): official → restricted",
             "clearance_lowered left: secret → restricted",

@@ -2,7 +2,7 @@
 
 use super::{Federation, member, roster_member};
 use crate::access::bundle::{self, Header, OlderHead, Shape};
-use crate::access::{AccessLeaf, AccessRecord, ExchangedPage, PAGE_RECEIVED, PAGE_SENT, Touched, log_origin};
+use crate::access::{AccessLeaf, AccessRecord, AccessedResource, ExchangedPage, PAGE_RECEIVED, PAGE_SENT, log_origin};
 use crate::canonical::Hex32;
 use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::genesis::Genesis;
@@ -32,7 +32,7 @@ impl AccessLogOf {
                 3 => log.page(PAGE_SENT, partner, 2 * (n / 7 + 1), &[n, n + 1]),
                 5 => log.page(PAGE_RECEIVED, partner, n / 7 + 1, &[n]),
                 _ => log.push(AccessRecord {
-                    touched: vec![Touched::resource(format!("CW-2026-{n:04}")).by("read")],
+                    touched: vec![AccessedResource::resource(format!("CW-2026-{n:04}")).by("read")],
                     ..AccessRecord::new(instant(n), "10.0.0.7:50412", "ListService/GetEntry")
                 }),
             }
@@ -67,11 +67,11 @@ impl AccessLogOf {
     pub fn page_sealed(&mut self, action: &str, partner: MemberId, last_number: u64, records: &[u64], again: u64) {
         let at = instant(self.leaves.len() as u64);
         let root = Hex32(crate::sha256(format!("{last_number} {records:?} {again}").as_bytes()));
-        let touched = records.iter().map(|record| Touched {
+        let touched = records.iter().map(|record| AccessedResource {
             version: Some(version_id(*record)),
             view: Some("read".into()),
             because: if action == PAGE_SENT { vec![format!("for-{partner}")] } else { Vec::new() },
-            ..Touched::resource(record_id(*record).to_string())
+            ..AccessedResource::resource(record_id(*record).to_string())
         });
         self.push(AccessRecord {
             member: Some(partner),

@@ -389,7 +389,7 @@ pub(super) async fn check(
 #[cfg(test)]
 mod tests {
     use comity_core::Timestamp;
-    use comity_core::access::Touched;
+    use comity_core::access::AccessedResource;
 
     use super::*;
 
@@ -398,7 +398,7 @@ mod tests {
         let record = AccessRecord {
             who: Some("spiffe://fr.comity.example/operator/desk-7".parse().unwrap()),
             member: Some("FR".parse().unwrap()),
-            touched: ["\u{ff}", "", "\u{ff}"].map(|id| Touched::resource(id.to_owned())).into(),
+            touched: ["\u{ff}", "", "\u{ff}"].map(|id| AccessedResource::resource(id.to_owned())).into(),
             ..AccessRecord::new(Timestamp::from_micros(1).unwrap(), "127.0.0.1:1", "Get")
         };
         let mut run = Run::new(10);

@@ -5,7 +5,7 @@ mod kept;
 
 use std::path::Path;
 
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, AccessedResource};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::{self, Frontier};
@@ -35,7 +35,7 @@ fn access(n: u64) -> AccessRecord {
     AccessRecord {
         who: Some(person("operator", &format!("desk-{}", n % 3))),
         member: Some(member("FR")),
-        touched: vec![Touched::resource(format!("R-{}", n % 7)), Touched::resource("R-all")],
+        touched: vec![AccessedResource::resource(format!("R-{}", n % 7)), AccessedResource::resource("R-all")],
         ..AccessRecord::new(at(n as i64), "127.0.0.1:4000", "GetProposal")
     }
 }

@@ -2,7 +2,7 @@ mod archive;
 mod search;
 mod superseded;
 
-use comity_core::access::{AccessRecord, DeclaredLoss, Outcome, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, DeclaredLoss, Outcome};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle;
@@ -24,9 +24,9 @@ fn access(n: i64) -> AccessRecord {
         member: Some(member(if n % 2 == 0 { "FR" } else { "DE" })),
         outcome: if n % 4 == 0 { Outcome::Denied } else { Outcome::Allowed },
         touched: vec![
-            Touched::resource(format!("R-{}", n % 7)),
-            Touched::resource(format!("R-{}", n % 7)),
-            Touched::resource("R-all"),
+            AccessedResource::resource(format!("R-{}", n % 7)),
+            AccessedResource::resource(format!("R-{}", n % 7)),
+            AccessedResource::resource("R-all"),
         ],
         ..AccessRecord::new(at(n), "127.0.0.1:4000", if n % 5 == 0 { "GetProposal" } else { "ListProposals" })
     }
@@ -184,11 +184,11 @@ async fn if_the_disk_fails_all_callers_fail_until_it_works_again_on_sqlite() {
 async fn a_record_that_is_too_large_is_refused_alone() {
     let test = TestStore::new().await;
     let mut large = access(1);
-    large.touched = (0..20_000).map(|n| Touched::resource(format!("R-{n}"))).collect();
+    large.touched = (0..20_000).map(|n| AccessedResource::resource(format!("R-{n}"))).collect();
     let refused = test.store.access_log().append(large).await;
     assert!(matches!(refused, Err(AccessLogError::TooLarge { .. })));
     let mut wide = access(1);
-    wide.touched = (0..3_000).map(|n| Touched::resource(format!("R-{n}"))).collect();
+    wide.touched = (0..3_000).map(|n| AccessedResource::resource(format!("R-{n}"))).collect();
     assert_eq!(test.store.access_log().append(wide).await.unwrap(), 0);
     assert!(test.store.access_log().verify_stored().await.unwrap().is_sound());
 }

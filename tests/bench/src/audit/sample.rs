@@ -1,7 +1,7 @@
 //! The access records that the benchmark appends.
 
 use comity_core::MemberId;
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, AccessedResource};
 use comity_tests::Problem;
 
 pub(crate) fn member() -> Result<MemberId, Problem> {
@@ -10,10 +10,10 @@ pub(crate) fn member() -> Result<MemberId, Problem> {
 
 /// An access record of the usual length: an operator reads a record.
 pub(crate) fn record(n: u64) -> Result<AccessRecord, Problem> {
-    let touched = Touched {
+    let touched = AccessedResource {
         because: vec!["own-people".to_owned()],
         view: Some("read".to_owned()),
-        ..Touched::resource(format!("FR-P-{:016}", n % 10_000))
+        ..AccessedResource::resource(format!("FR-P-{:016}", n % 10_000))
     };
     Ok(AccessRecord {
         who: Some(format!("spiffe://fr.comity.example/operator/desk-{}", n % 50).parse()?),

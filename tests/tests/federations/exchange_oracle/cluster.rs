@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use comity_app::{AppError, ApprovalRequest, Decided, Node, Page};
-use comity_core::access::{self, AccessRecord, Outcome, Touched};
+use comity_core::access::{self, AccessRecord, AccessedResource, Outcome};
 use comity_core::genesis::{Genesis, GenesisDocument};
 use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
 use comity_demo::federation::{Federation, Host};
@@ -196,7 +196,7 @@ impl TestNode {
     }
 
     /// What the newest access record with this action, outcome and member touched.
-    pub async fn last_record(&self, action: &str, outcome: Outcome, member: MemberId) -> Option<Vec<Touched>> {
+    pub async fn last_record(&self, action: &str, outcome: Outcome, member: MemberId) -> Option<Vec<AccessedResource>> {
         let filter = AccessFilter {
             action: Some(action.into()),
             outcome: Some(outcome),

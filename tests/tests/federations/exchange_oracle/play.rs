@@ -400,7 +400,7 @@ impl Play {
             let (underway, touched) = (page.sent, page.touched.clone());
             let receipt = to.receive(from.member(), page).await;
             let received = to.last_record("receive page", Outcome::Allowed, from.member()).await.unwrap();
-            let named = |touched: &[comity_core::access::Touched]| -> Vec<_> {
+            let named = |touched: &[comity_core::access::AccessedResource]| -> Vec<_> {
                 touched.iter().map(|t| (t.resource.clone(), t.version, t.view.clone())).collect()
             };
             assert_eq!(named(&received), named(&touched), "both logs say the same of a page");

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
-use comity_core::access::{NOTHING_SHOWN, Touched};
+use comity_core::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::pins::{NotAdmitted, Restriction};
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
@@ -45,7 +45,7 @@ pub(super) async fn page(
     let (drafts, next_page_token) = page.map_err(status::of)?;
     if request.page_token.is_empty() && drafts.len() < ids.len() {
         let left_out = node.records.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
-        scope.touch_all(left_out.into_iter().map(|id| Touched::record(id, None).by("left_out")));
+        scope.touch_all(left_out.into_iter().map(|id| AccessedResource::record(id, None).by("left_out")));
     }
     if is_export && !request.export.is_empty() && !drafts.is_empty() {
         let ids = drafts.iter().map(|own| own.id).collect();
@@ -64,7 +64,7 @@ pub(super) async fn note_left_out(
     let (_, scope) = context(&request)?;
     let call = Repeatable::new(node, &request, |r| &r.request_id)?;
     let ids = distinct_ids(&request.get_ref().ids)?;
-    scope.touch_all(ids.iter().map(|id| Touched::record(*id, None).by(NOTHING_SHOWN)));
+    scope.touch_all(ids.iter().map(|id| AccessedResource::record(*id, None).by(NOTHING_SHOWN)));
     let note = move |node: Arc<Node>, person| async move {
         node.records.note_left_out(&person, &ids).await.map_err(status::of)?;
         Ok(v1::NoteLeftOutDraftsResponse {})
@@ -114,7 +114,7 @@ pub(super) async fn save(
         let refusal = result.and_then(|it| it.refusal.as_ref()).filter(|it| it.code == Reason::NotFound.as_str());
         let (view, result) = (refusal.map(|_| NOTHING_SHOWN.to_owned()), result.filter(|it| !it.id.is_empty()));
         let (id, version) = result.map_or((named, None), |result| (&result.id, result.etag.parse().ok()));
-        scope.touch_all(id.parse().ok().map(|id| Touched { view, ..Touched::record(id, version) }));
+        scope.touch_all(id.parse().ok().map(|id| AccessedResource { view, ..AccessedResource::record(id, version) }));
     }
     answer
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{FeedChange, GoneReason, Node, RecordFeed, ShownRecord};
-use comity_core::access::{AccessRecord, NOTHING_SHOWN, Touched};
+use comity_core::access::{AccessRecord, AccessedResource, NOTHING_SHOWN};
 use comity_core::rpc::Rpc;
 use comity_proto::v1;
 use futures::stream::try_unfold;
@@ -55,7 +55,7 @@ impl Follower {
     }
 
     /// INVARIANT: no text leaves before its leaf is durable.
-    async fn log(&self, touched: Vec<Touched>) -> Result<(), Status> {
+    async fn log(&self, touched: Vec<AccessedResource>) -> Result<(), Status> {
         let Self { node, caller, .. } = self;
         caller.record_connection(node).await;
         let record = AccessRecord {
@@ -85,6 +85,6 @@ fn event(change: FeedChange, scope: &AccessScope) -> v1::RecordEvent {
         FeedChange::Gone(id, GoneReason::NotStated) => (id, "gone", None, ""),
     };
     let record = record.map(|record| convert::record(record, scope));
-    scope.touch_all(record.is_none().then(|| Touched::record(id, None).by(NOTHING_SHOWN)));
+    scope.touch_all(record.is_none().then(|| AccessedResource::record(id, None).by(NOTHING_SHOWN)));
     v1::RecordEvent { id: id.to_string(), change: change.to_owned(), record, reason: reason.to_owned() }
 }

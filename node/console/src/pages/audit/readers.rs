@@ -120,7 +120,7 @@ fn extent(touch: &Touch) -> (u8, bool) {
 mod tests {
     use comity_client::accesses::Access;
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, Outcome, PAGE_SENT, Touched};
+    use comity_core::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
     use comity_core::dossier::AUTHORITY_PREFIX;
 
     use super::*;
@@ -143,7 +143,7 @@ mod tests {
                 who: format!("spiffe://fr.example/{who}").parse().ok(),
                 member: who.parse().ok(),
                 outcome: if view == "denied" { Outcome::Denied } else { Outcome::Allowed },
-                touched: vec![Touched { because, ..Touched::resource("R").by(view) }],
+                touched: vec![AccessedResource { because, ..AccessedResource::resource("R").by(view) }],
                 ..AccessRecord::new(at, "x", action)
             };
             let seen = Seen { times: 1, first: at, last: at, first_leaf: leaf, last_leaf: leaf };

@@ -331,14 +331,14 @@ fn short(text: &str) -> String {
 mod tests {
     use comity_client::accesses::Access;
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, Outcome, PAGE_SENT, Touched};
+    use comity_core::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
 
     use super::*;
 
     #[test]
     fn ids_are_links_to_further_questions() {
         let at = Timestamp::from_micros(1_800_000_000_000_000).unwrap();
-        let touched = vec![Touched::resource("FR-P-0000000000000000").by("read")];
+        let touched = vec![AccessedResource::resource("FR-P-0000000000000000").by("read")];
         let sent = AccessRecord { member: "DE".parse().ok(), touched, ..AccessRecord::new(at, "x", PAGE_SENT) };
         let touch = Access { leaf: 7, record: sent }.touches().remove(0);
         let seen = Seen { times: 1, first: at, last: at, first_leaf: 7, last_leaf: 7 };
@@ -363,7 +363,7 @@ mod tests {
             ("ApprovalService/DecideApproval", Outcome::Denied, false),
             ("BallotService/CastVote", Outcome::Denied, true),
         ] {
-            let touched = vec![Touched::resource("ab".repeat(32))];
+            let touched = vec![AccessedResource::resource("ab".repeat(32))];
             let record = AccessRecord { outcome, touched, ..AccessRecord::new(at, "x", action) };
             let touch = Access { leaf: 7, record }.touches().remove(0);
             let cell = thing(Language::English, &Titles::default(), &touch.resource, is_any_hash(&touch));
