@@ -13,7 +13,7 @@ use crate::list::command::{BallotId, Command, CommandId, MeasureId, Motion};
 use crate::list::command_log::CommandLog;
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
-use crate::list::heard::Attestation;
+use crate::list::liveness::Attestation;
 use crate::list::publication::{Authority, Publication};
 use crate::list::used_ids::{UsedId, UsedIds};
 use crate::member::MemberId;

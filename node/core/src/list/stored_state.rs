@@ -15,7 +15,7 @@ use crate::list::command::{BallotId, MeasureId};
 use crate::list::command_log::{CommandLog, SEGMENT_COMMANDS};
 use crate::list::entry::Entry;
 use crate::list::entry_id::EntryId;
-use crate::list::heard::Attestation;
+use crate::list::liveness::Attestation;
 use crate::list::publication::Publication;
 use crate::list::state::{ListState, StatePosition};
 use crate::list::used_ids::Remembered;

@@ -4,7 +4,7 @@ use crate::fault::{self, Fault};
 use crate::list::apply::Step;
 use crate::list::ballot::Procedure;
 use crate::list::command::{AttestTime, BallotId};
-use crate::list::heard::{Attestation, leaps};
+use crate::list::liveness::{Attestation, leaps};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
 use crate::list::used_ids::attestation_expires;

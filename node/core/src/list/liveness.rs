@@ -24,7 +24,7 @@ const DAY_MICROS: i64 = 24 * 3_600 * 1_000_000;
 /// A period in which a node was heard without a gap of more than two hours, in list time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Heard {
+pub struct LivenessPeriod {
     /// The first sign of life in it.
     pub since: Timestamp,
     /// The last sign of life in it.
@@ -40,7 +40,7 @@ pub struct Attestation {
     /// The highest version of the rules that the node supports.
     pub supports: u32,
     /// The period in which the node was heard without a gap, up to its last sign of life.
-    pub heard: Option<Heard>,
+    pub heard: Option<LivenessPeriod>,
 }
 
 fn micros_between(one: Timestamp, other: Timestamp) -> i64 {
@@ -62,7 +62,7 @@ impl Attestation {
             Some(heard) if micros_between(heard.last, now) <= GAP_MAX_MICROS => heard.since,
             _ => now,
         };
-        self.heard = Some(Heard { since, last: now });
+        self.heard = Some(LivenessPeriod { since, last: now });
     }
 
     /// Whether the node was heard throughout the day before `end`. Ask this when `end` is reached, before later signs of life are recorded.
