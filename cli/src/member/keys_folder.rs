@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::MemberId;
-use comity_core::roster::{Roster, Standing};
+use comity_core::roster::{MemberState, Roster};
 use comity_identity::key_file;
 use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, AUTHORITY_KEY_FILE};
 use comity_offline::exit::Exit;
@@ -30,7 +30,7 @@ pub(super) fn node_name(incarnation: u32) -> String {
 }
 
 /// The member's entry in the roster, if that has the node key of the signed replacement in `replacement`.
-pub(super) fn accepted<'a>(replacement: &Path, roster: &'a Roster) -> Result<Option<&'a Standing>, Failure> {
+pub(super) fn accepted<'a>(replacement: &Path, roster: &'a Roster) -> Result<Option<&'a MemberState>, Failure> {
     let row = read_row(&replacement.join(MEMBER_FILE))?;
     Ok(roster.get(row.member).filter(|standing| standing.row.node_key == row.node_key))
 }

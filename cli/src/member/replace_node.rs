@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
 use comity_core::dsse::PublicKey;
-use comity_core::roster::{MemberStatus, Standing};
+use comity_core::roster::{MemberState, MemberStatus};
 use comity_core::{KeyId, MemberId};
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, passphrase, pki as authority};
@@ -61,7 +61,7 @@ fn sign(
     session: &mut Session<'_>,
     options: &ReplaceNodeOptions,
     invitation: &Invitation,
-    standing: &Standing,
+    standing: &MemberState,
     folder: &Path,
 ) -> Result<(), Failure> {
     let recovery_file = recovery_file(options);
@@ -105,7 +105,7 @@ fn sign(
         .map_err(|e| Failure::error(format!("{}: cannot be written: {e}", file.display())))
 }
 
-fn new_decision_key(options: &ReplaceNodeOptions, standing: &Standing) -> Result<DecisionKey, Failure> {
+fn new_decision_key(options: &ReplaceNodeOptions, standing: &MemberState) -> Result<DecisionKey, Failure> {
     let folder = match &options.keys {
         Some(keys) => keys_folder::of(keys, options.member),
         None => comity_system::file::folder_of(&recovery_file(options)).to_owned(),
@@ -121,7 +121,7 @@ fn recovery_file(options: &ReplaceNodeOptions) -> PathBuf {
 }
 
 /// The member's state in the roster, if its node can be replaced.
-fn replaceable(invitation: &Invitation, member: MemberId) -> Result<&Standing, Failure> {
+fn replaceable(invitation: &Invitation, member: MemberId) -> Result<&MemberState, Failure> {
     let standing = invitation.list.state.roster().get(member).ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("{member} is neither a member nor a recipient of this federation"))
             .next("comity member join --help")
@@ -141,7 +141,7 @@ fn recovery_key(
     session: &mut Session<'_>,
     options: &ReplaceNodeOptions,
     path: &Path,
-    standing: &Standing,
+    standing: &MemberState,
 ) -> Result<SigningKeyFile, Failure> {
     let key = pki::open_signing_key(session, path, &options.passphrase)?;
     let (found, expected) = (PublicKey(key.verifying_key()), standing.row.recovery_key);

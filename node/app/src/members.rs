@@ -13,7 +13,7 @@ use comity_core::document::DocumentVersion;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::release::Party;
-use comity_core::roster::{Roster, Standing};
+use comity_core::roster::{MemberState, Roster};
 use comity_core::rule::Rules;
 use comity_core::warning::Warning;
 use comity_core::{KnownSync, MemberId, Role, SpiffeId, Timestamp, TrustDomain};
@@ -58,7 +58,7 @@ pub struct Fields {
 /// A member or recipient, whatever its status.
 #[derive(Debug, Clone)]
 pub struct MemberView {
-    pub standing: Standing,
+    pub standing: MemberState,
     /// The last time that its node attested.
     pub attested: Option<Timestamp>,
     /// The highest rules version that its node can follow, as it has attested.
@@ -244,7 +244,7 @@ impl Members {
         let from_members = self.consensus.kept_in_force().filter(|_| self.consensus.observes());
         self.consensus.read(|list| {
             let roster = from_members.as_ref().map_or(list.roster(), |kept| kept.roster());
-            let view = |standing: &Standing| {
+            let view = |standing: &MemberState| {
                 let attested = list.attested(standing.row.member);
                 MemberView {
                     standing: standing.clone(),

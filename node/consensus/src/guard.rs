@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_core::{MemberId, Role};
 use comity_identity::Peer;
 use openraft::EntryPayload;
@@ -68,7 +68,7 @@ impl Guard {
         }
         let actual = self.applied.roster(|roster| {
             let voter = roster.voters().get(&member).map(|voter| voter.node_id);
-            voter.or_else(|| roster.get(member).map(Standing::node_id).filter(|node| needed.contains(node)))
+            voter.or_else(|| roster.get(member).map(MemberState::node_id).filter(|node| needed.contains(node)))
         });
         let actual = actual.ok_or(PeerRejection::NotAVoter(member))?;
         if actual != claimed.node {

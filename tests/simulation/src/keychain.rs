@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, ListState, PublicText, Submission};
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_core::testing::MemberKeys;
 use ed25519_dalek::SigningKey;
 
@@ -72,13 +72,13 @@ impl Keychain {
 }
 
 /// One key of each person who can sign.
-fn personal_keys(standing: &Standing) -> Vec<PublicKey> {
+fn personal_keys(standing: &MemberState) -> Vec<PublicKey> {
     let mut names = BTreeSet::new();
     standing.enrolled().filter(|person| names.insert(&person.name)).map(|person| person.key).collect()
 }
 
 /// Whether a member has a vote and the keys to decide and to attest time.
 pub(crate) fn is_able(list: &ListState, member: MemberId) -> bool {
-    let has_keys = |standing: &Standing| !standing.decision_revoked && !standing.node_revoked;
+    let has_keys = |standing: &MemberState| !standing.decision_revoked && !standing.node_revoked;
     list.roster().get(member).is_some_and(|standing| standing.is_voter() && has_keys(standing))
 }

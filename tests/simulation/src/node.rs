@@ -7,7 +7,7 @@ use std::time::Duration;
 use comity_consensus::simulation::SimulatedConfig;
 use comity_consensus::{Consensus, Timing, Tuning};
 use comity_core::list::ListState;
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use tonic::transport::Server;
 
 use crate::clients;
@@ -57,7 +57,7 @@ async fn bootstrap_list(world: &Shared, machine: usize) -> Option<Arc<ListState>
             if incarnation == 1 && world.federation.genesis.member(member).is_some() {
                 return None;
             }
-            let is_this = |standing: &Standing| standing.is_voter() && standing.incarnation == incarnation;
+            let is_this = |standing: &MemberState| standing.is_voter() && standing.incarnation == incarnation;
             let list = world.furthest(|list| list.roster().get(member).is_some_and(is_this).then(|| list.clone()));
             if let Some(list) = list.flatten() {
                 return Some(Arc::new(list));

@@ -6,14 +6,14 @@ use std::path::Path;
 use comity_client::invitation::Invitation;
 use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
-use comity_core::roster::{MemberStatus, Standing};
+use comity_core::roster::{MemberState, MemberStatus};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::files::{CONFIG_FILE, LIST_FILE};
 
 /// The recipient whose node is set up in this folder for this federation.
-pub(super) fn recipient_in<'a>(invitation: &'a Invitation, member: MemberId, folder: &Path) -> Option<&'a Standing> {
+pub(super) fn recipient_in<'a>(invitation: &'a Invitation, member: MemberId, folder: &Path) -> Option<&'a MemberState> {
     let standing = invitation.list.state.roster().get(member)?;
     let config = read(&folder.join(CONFIG_FILE));
     let setting = |name: &str| config.get(name).and_then(toml::Value::as_str);

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_offline::failure::Failure;
 use comity_system::known_lists::compared_file;
 use serde::Serialize;
@@ -18,7 +18,7 @@ use crate::session::Session;
 pub(super) fn write(
     session: &mut Session<'_>,
     invitation: &Invitation,
-    standing: &Standing,
+    standing: &MemberState,
     folder: &Path,
 ) -> Result<(), Failure> {
     let (config, list) = (folder.join(CONFIG_FILE), folder.join(LIST_FILE));

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{key_file, pki as authority};
 use comity_offline::failure::Failure;
@@ -24,7 +24,7 @@ impl LeftOver {
     pub(super) fn find(
         session: &mut Session<'_>,
         options: &ReplaceNodeOptions,
-        standing: &Standing,
+        standing: &MemberState,
     ) -> Result<Self, Failure> {
         let Some(keys) = &options.keys else { return Ok(Self::default()) };
         if !keys.is_dir() {

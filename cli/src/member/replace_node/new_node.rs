@@ -7,7 +7,7 @@ use comity_client::signing;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
 use comity_core::list::{Command, ReplaceNode};
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, pki as authority};
 use comity_offline::failure::Failure;
@@ -34,7 +34,7 @@ impl NewNode {
     pub(super) fn make(
         authority: NodeAuthority,
         decision: DecisionKey,
-        standing: &Standing,
+        standing: &MemberState,
         endpoint: Option<String>,
     ) -> Result<Self, Failure> {
         let mut row = standing.row.clone();
@@ -49,7 +49,7 @@ impl NewNode {
     }
 
     /// It names only what differs from the member's entry in the roster.
-    pub(super) fn command(&self, invitation: &Invitation, standing: &Standing) -> Result<Command, Failure> {
+    pub(super) fn command(&self, invitation: &Invitation, standing: &MemberState) -> Result<Command, Failure> {
         let (new, old) = (&self.row, &standing.row);
         Ok(Command::ReplaceNode(ReplaceNode {
             federation: invitation.genesis.federation(),

@@ -5,7 +5,7 @@ use std::path::Path;
 use comity_client::invitation::Invitation;
 use comity_client::signing;
 use comity_core::list::{Command, check_accepted};
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_identity::decision_key::DecisionKey;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
@@ -63,7 +63,7 @@ impl Signed {
     }
 
     /// Checks that a replacement which an earlier run signed can still be submitted, and is what the options ask for.
-    pub(super) fn ensure_as_asked(&self, options: &ReplaceNodeOptions, standing: &Standing) -> Result<(), Failure> {
+    pub(super) fn ensure_as_asked(&self, options: &ReplaceNodeOptions, standing: &MemberState) -> Result<(), Failure> {
         let why = if !self.submitted && self.incarnation <= standing.incarnation {
             format!("the members have accepted another node {} since", standing.incarnation)
         } else if (options.new_keys || options.token.is_some()) && self.decision_key != NEW {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use comity_core::action::Action;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::reason::Reason;
-use comity_core::roster::Standing;
+use comity_core::roster::MemberState;
 use comity_core::{KeyId, SpiffeId};
 use comity_store::approvals::ApprovalSignature;
 
@@ -118,7 +118,7 @@ impl Approvals {
     /// The pseudonyms and keys of this member's enrolled people.
     pub(super) fn enrolled_keys(&self) -> BTreeSet<(String, KeyId)> {
         self.members.roster(|roster| {
-            let people = roster.get(self.members.member()).into_iter().flat_map(Standing::enrolled);
+            let people = roster.get(self.members.member()).into_iter().flat_map(MemberState::enrolled);
             people.map(|person| (person.name.to_string(), KeyId::of(&person.key.0))).collect()
         })
     }

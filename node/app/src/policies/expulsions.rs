@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::dsse::PublicKey;
-use comity_core::roster::{MemberStatus, Standing};
+use comity_core::roster::{MemberState, MemberStatus};
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_store::expulsions::MEMBERSHIPS;
 use serde::{Deserialize, Serialize};
@@ -27,9 +27,9 @@ struct Membership {
 }
 
 impl Membership {
-    fn of(standing: &Standing) -> Self {
+    fn of(standing: &MemberState) -> Self {
         let is_expelled = standing.status == MemberStatus::Expelled;
-        let Standing { since, incarnation, row, .. } = standing;
+        let MemberState { since, incarnation, row, .. } = standing;
         Self {
             is_expelled,
             since: *since,

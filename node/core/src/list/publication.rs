@@ -12,7 +12,7 @@ use crate::list::command::{BallotId, Ground, Measure, MeasureId};
 use crate::list::entry_id::EntryId;
 use crate::member::MemberId;
 use crate::merkle;
-use crate::roster::members::Standing;
+use crate::roster::members::MemberState;
 use crate::rule::{BallotKind, Rule};
 use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
@@ -110,8 +110,8 @@ impl From<&RosterMember> for PublishedMember {
     }
 }
 
-impl From<&Standing> for PublishedMember {
-    fn from(standing: &Standing) -> Self {
+impl From<&MemberState> for PublishedMember {
+    fn from(standing: &MemberState) -> Self {
         Self::from(&standing.row)
     }
 }

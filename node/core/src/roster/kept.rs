@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::keyring::{KeyUse, Keyring};
-use super::members::{Roster, Standing, voters_of};
+use super::members::{MemberState, Roster, voters_of};
 use crate::canonical::{self, Hex32};
 use crate::genesis::Genesis;
 use crate::list::{ListState, Publication};
@@ -136,7 +136,7 @@ impl KeptRoster {
         if document.federation != expected {
             return Err(InvalidKeptRoster::OtherFederation { found: document.federation, expected });
         }
-        let members: BTreeMap<MemberId, Standing> =
+        let members: BTreeMap<MemberId, MemberState> =
             document.members.into_iter().map(|standing| (standing.row.member, standing)).collect();
         let founding = Roster::new(genesis);
         let voters = voters_of(&members);
@@ -159,7 +159,7 @@ struct Document {
     commands: u64,
     version: u64,
     rules: Rules,
-    members: Vec<Standing>,
+    members: Vec<MemberState>,
     keys: Vec<KeyUse>,
     domains: BTreeMap<TrustDomain, MemberId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -38,7 +38,7 @@ impl std::fmt::Display for MemberStatus {
 /// The present state of a member or recipient.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Standing {
+pub struct MemberState {
     /// Trust domain, authorities, keys, endpoint, ceiling and vote.
     pub row: RosterMember,
     pub status: MemberStatus,
@@ -56,7 +56,7 @@ pub struct Standing {
     pub people: Vec<Person>,
 }
 
-impl Standing {
+impl MemberState {
     /// The most people's keys that a member can register, revoked ones included.
     pub const MAX_PEOPLE: usize = 256;
 
@@ -116,7 +116,7 @@ pub type Voters = BTreeMap<MemberId, Voter>;
 /// The roster, and the voting members at each time.
 #[derive(Debug, Clone)]
 pub struct Roster {
-    pub(crate) members: BTreeMap<MemberId, Standing>,
+    pub(crate) members: BTreeMap<MemberId, MemberState>,
     pub(crate) rules: Rules,
     /// How many times the roster has changed.
     pub(crate) version: u64,
@@ -133,8 +133,8 @@ pub struct Roster {
 impl Roster {
     pub(crate) fn new(genesis: &Genesis) -> Self {
         let created = genesis.document().created;
-        let members: BTreeMap<MemberId, Standing> =
-            genesis.members().values().map(|row| (row.member, Standing::founding(row, created))).collect();
+        let members: BTreeMap<MemberId, MemberState> =
+            genesis.members().values().map(|row| (row.member, MemberState::founding(row, created))).collect();
         let mut keyring = Keyring::default();
         for row in genesis.members().values() {
             keyring.add_row(row);
@@ -155,17 +155,17 @@ impl Roster {
     }
 
     /// A member or recipient, whatever its status.
-    pub fn get(&self, member: MemberId) -> Option<&Standing> {
+    pub fn get(&self, member: MemberId) -> Option<&MemberState> {
         self.members.get(&member)
     }
 
     /// All members and recipients, expelled ones included.
-    pub fn iter(&self) -> impl Iterator<Item = &Standing> {
+    pub fn iter(&self) -> impl Iterator<Item = &MemberState> {
         self.members.values()
     }
 
     /// The active members and recipients.
-    pub fn active(&self) -> impl Iterator<Item = &Standing> {
+    pub fn active(&self) -> impl Iterator<Item = &MemberState> {
         self.iter().filter(|standing| standing.status == MemberStatus::Active)
     }
 
@@ -226,7 +226,7 @@ pub(crate) struct RosterDocument {
     version: u64,
     changed_at: u64,
     rules: Rules,
-    members: Vec<Standing>,
+    members: Vec<MemberState>,
     keys: Vec<KeyUse>,
     domains: BTreeMap<TrustDomain, MemberId>,
     changes: Vec<(u64, Voters)>,
@@ -261,7 +261,7 @@ impl RosterDocument {
     }
 }
 
-pub(super) fn voters_of(members: &BTreeMap<MemberId, Standing>) -> Voters {
+pub(super) fn voters_of(members: &BTreeMap<MemberId, MemberState>) -> Voters {
     let voters = members.iter().filter(|(_, standing)| standing.is_voter());
     voters
         .map(|(member, standing)| {

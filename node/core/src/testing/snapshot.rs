@@ -6,7 +6,7 @@ use crate::canonical::Hex32;
 use crate::list::{Attestation, Ballot, BallotId, CommandId, Entry, EntryId, ListState, MeasureId};
 use crate::member::MemberId;
 use crate::record::RecordId;
-use crate::roster::Standing;
+use crate::roster::MemberState;
 use crate::rule::Rules;
 use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
@@ -32,7 +32,7 @@ pub struct Snapshot {
     /// The ballot that adopted each proposal.
     pub adopted: BTreeMap<RecordId, BallotId>,
     /// All members and recipients.
-    pub roster: Vec<Standing>,
+    pub roster: Vec<MemberState>,
     /// Every trust domain that was ever used.
     pub domains: BTreeMap<TrustDomain, MemberId>,
     /// The rules, their version, and how often the roster has changed.

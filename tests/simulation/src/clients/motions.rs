@@ -3,7 +3,7 @@
 use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::list::{EntryId, EntryStatus, Ground, ListState, Motion, ReplacedKeys, Submission};
-use comity_core::roster::{MemberStatus, Standing};
+use comity_core::roster::{MemberState, MemberStatus};
 use comity_core::rule::BallotKind;
 use comity_core::testing::{proposal_id, public_text, roster_member, statement_text};
 
@@ -79,7 +79,7 @@ fn roster(world: &mut World, machine: usize, member: MemberId, list: &ListState)
     }
 }
 
-fn replace(world: &mut World, standing: &Standing) -> Motion {
+fn replace(world: &mut World, standing: &MemberState) -> Motion {
     let keys = ReplacedKeys {
         decision_key: world.keychain.make(),
         node_key: world.keychain.make(),

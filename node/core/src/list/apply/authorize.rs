@@ -8,11 +8,11 @@ use crate::list::checked::Checked;
 use crate::list::command::Command;
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
-use crate::roster::{MemberStatus, PersonName, Standing};
+use crate::roster::{MemberState, MemberStatus, PersonName};
 
 impl ListState {
     /// Checks that the member's status lets it send this command.
-    pub(super) fn sender(&self, command: &Command) -> Result<&Standing, Refusal> {
+    pub(super) fn sender(&self, command: &Command) -> Result<&MemberState, Refusal> {
         let member = command.member();
         let standing = self.roster.get(member).ok_or(Refusal::NotAMember(member))?;
         match standing.status {
@@ -120,7 +120,7 @@ fn no_stranger(signed: &BTreeSet<KeyId>, accounted: &BTreeSet<KeyId>, checked: &
 
 /// INVARIANT: the decision key signed, each new key signed (which proves that somebody holds it), and two different registered people
 /// signed if the member requires it. There is no other signature, so nobody can add one to an accepted envelope.
-fn signed_by_member(checked: &Checked, standing: &Standing) -> Result<(), Refusal> {
+fn signed_by_member(checked: &Checked, standing: &MemberState) -> Result<(), Refusal> {
     let command = checked.command();
     must_sign(checked, &standing.row.decision_key, "decision")?;
     let new_keys = match command {

@@ -17,7 +17,7 @@ use crate::list::publication::{
 use crate::list::state::{Event, ListState};
 use crate::member::MemberId;
 use crate::record::RecordId;
-use crate::roster::{MemberStatus, Standing};
+use crate::roster::{MemberState, MemberStatus};
 use crate::rule::Rule;
 
 impl ListState {
@@ -224,7 +224,7 @@ impl ListState {
         let incarnation = self.roster.get(row.member).map_or(1, |before| before.incarnation.saturating_add(1));
         Arc::make_mut(&mut self.roster.keyring).add_row(row);
         self.roster.domains.insert(row.trust_domain.clone(), row.member);
-        let standing = Standing::admitted(row.clone(), self.list_time, incarnation);
+        let standing = MemberState::admitted(row.clone(), self.list_time, incarnation);
         self.roster.members.insert(row.member, standing);
         self.roster_changed(step);
         self.publish(PublishedEvent::Admitted { member: PublishedMember::from(row) }, decided(ballot), step);
@@ -254,7 +254,7 @@ impl ListState {
         };
         let (status, since) = (standing.status, standing.since);
         // A thief of the keys may have registered people, so the member must register its own again.
-        *standing = Standing { status, since, ..Standing::admitted(row.clone(), since, keys.incarnation) };
+        *standing = MemberState { status, since, ..MemberState::admitted(row.clone(), since, keys.incarnation) };
         Arc::make_mut(&mut self.roster.keyring).add_row(&row);
         self.roster_changed(step);
         self.publish(PublishedEvent::KeysReplaced { member: PublishedMember::from(&row) }, decided(ballot), step);

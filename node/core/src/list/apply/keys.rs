@@ -10,10 +10,10 @@ use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMemb
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::member::MemberId;
-use crate::roster::{Person, PersonName, Standing};
+use crate::roster::{MemberState, Person, PersonName};
 
 impl ListState {
-    fn standing_of(&self, member: MemberId) -> Result<&Standing, Refusal> {
+    fn standing_of(&self, member: MemberId) -> Result<&MemberState, Refusal> {
         self.roster.get(member).ok_or(Refusal::NotAMember(member))
     }
 
@@ -76,8 +76,8 @@ impl ListState {
 
     pub(super) fn enroll_person(&mut self, enroll: &EnrollPerson, step: &mut Step<'_>) -> Result<(), Refusal> {
         let standing = self.standing_of(enroll.member)?;
-        if standing.people.len() >= Standing::MAX_PEOPLE {
-            return Err(Refusal::Bound { what: "people's keys of one member", limit: Standing::MAX_PEOPLE });
+        if standing.people.len() >= MemberState::MAX_PEOPLE {
+            return Err(Refusal::Bound { what: "people's keys of one member", limit: MemberState::MAX_PEOPLE });
         }
         self.fresh_key("key", enroll.key)?;
         // Nothing is refused after this line.

@@ -6,7 +6,7 @@ use crate::list::command::{ERASURE_OF_TEXTS, Motion, RULE_WITH_DAYS_OFF, Replace
 use crate::list::refusal::Refusal;
 use crate::list::state::{ListState, Matter};
 use crate::member::MemberId;
-use crate::roster::{MAX_INCARNATION, MemberStatus, Standing};
+use crate::roster::{MAX_INCARNATION, MemberState, MemberStatus};
 
 impl ListState {
     /// Checks whether a motion can be carried out now.
@@ -77,7 +77,7 @@ impl ListState {
         member: MemberId,
         expected: &'static str,
         fits: impl FnOnce(MemberStatus) -> bool,
-    ) -> Result<&Standing, Refusal> {
+    ) -> Result<&MemberState, Refusal> {
         let standing = self.roster.get(member).ok_or_else(|| Refusal::Standing {
             member,
             found: "not in the roster".to_owned(),
@@ -113,7 +113,7 @@ impl ListState {
         row.keys().into_iter().try_for_each(|(field, key)| self.fresh_key(field, key))
     }
 
-    fn replaceable(&self, standing: &Standing, keys: &ReplacedKeys) -> Result<(), Refusal> {
+    fn replaceable(&self, standing: &MemberState, keys: &ReplacedKeys) -> Result<(), Refusal> {
         let now = standing.incarnation;
         let next = now.saturating_add(1).min(MAX_INCARNATION);
         if keys.incarnation != now && keys.incarnation != next {

@@ -334,7 +334,7 @@ fn the_people_of_a_member_are_limited() {
         key: public(&person(1)),
         revoked: true,
     };
-    let limit = crate::roster::Standing::MAX_PEOPLE;
+    let limit = crate::roster::MemberState::MAX_PEOPLE;
     history.state.roster.members.get_mut(&de()).unwrap().people = vec![person; limit];
     let key = self::person(2);
     let enrolment = command(&mut history, Say::Enroll("desk-1", public(&key)));
