@@ -23,7 +23,7 @@ use crate::violation::{FieldProblem, Violations};
 /// All entries, with their links resolved.
 #[derive(Debug, Default)]
 pub struct Network {
-    entries: BTreeMap<EntryId, (Standing, Arc<LinkedText>)>,
+    entries: BTreeMap<EntryId, (LinkTargetStatus, Arc<LinkedText>)>,
     mergers: Mergers,
     /// The entries that have each official record, after merges.
     holders: HashMap<SourceRecord, BTreeSet<EntryId>>,
@@ -33,7 +33,7 @@ pub struct Network {
 /// What has become of an entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "a name that says everything needs no comment")]
-pub enum Standing {
+pub enum LinkTargetStatus {
     Listed,
     Delisted,
     Annulled,
@@ -83,14 +83,14 @@ impl Link {
 
 impl Network {
     /// Only the links of listed entries make ties.
-    pub fn new(entries: impl IntoIterator<Item = (EntryId, Standing, Arc<LinkedText>)>) -> Self {
+    pub fn new(entries: impl IntoIterator<Item = (EntryId, LinkTargetStatus, Arc<LinkedText>)>) -> Self {
         let entry = |(id, standing, text)| {
-            let text = if standing == Standing::Annulled { Arc::default() } else { text };
+            let text = if standing == LinkTargetStatus::Annulled { Arc::default() } else { text };
             (id, (standing, text))
         };
         let mut network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
         for (id, (standing, _)) in &network.entries {
-            if let Standing::MergedInto(into) = standing {
+            if let LinkTargetStatus::MergedInto(into) = standing {
                 network.mergers.add(id.clone(), into.clone());
             }
         }
@@ -139,12 +139,12 @@ impl Network {
     }
 
     /// An entry of a proven list, for [`Self::new`].
-    pub fn part_of(list: &PublicList, entry: &PublicEntry) -> (EntryId, Standing, Arc<LinkedText>) {
+    pub fn part_of(list: &PublicList, entry: &PublicEntry) -> (EntryId, LinkTargetStatus, Arc<LinkedText>) {
         let standing = match &entry.status {
-            _ if list.is_annulled(&entry.id) => Standing::Annulled,
-            PublishedStatus::Listed => Standing::Listed,
-            PublishedStatus::Merged(into) => Standing::MergedInto(into.clone()),
-            _ => Standing::Delisted,
+            _ if list.is_annulled(&entry.id) => LinkTargetStatus::Annulled,
+            PublishedStatus::Listed => LinkTargetStatus::Listed,
+            PublishedStatus::Merged(into) => LinkTargetStatus::MergedInto(into.clone()),
+            _ => LinkTargetStatus::Delisted,
         };
         let text = entry.whole_text().map(|part| LinkedText::of(&part.subject));
         (entry.id.clone(), standing, text.unwrap_or_default())
@@ -157,7 +157,9 @@ impl Network {
 
     /// As [`Self::ties`]. For a delisted entry, its own links and those that listed entries have to it.
     pub fn ties_also_if_delisted(&self, entry: &EntryId) -> Vec<Tie> {
-        let Some((Standing::Delisted, text)) = self.entries.get(entry) else { return self.ties(entry).to_vec() };
+        let Some((LinkTargetStatus::Delisted, text)) = self.entries.get(entry) else {
+            return self.ties(entry).to_vec();
+        };
         let own = text.links.iter().map(|link| self.tie_of(link));
         let own = own.filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
         let mut ties = StatedTies { own, of_others: Vec::new() };
@@ -181,9 +183,9 @@ impl Network {
         let id = self.after_merges(entry)?;
         let (standing, text) = self.entries.get(id)?;
         let status = match standing {
-            Standing::Listed => EndStatus::Listed,
-            Standing::Annulled => EndStatus::Annulled,
-            Standing::Delisted | Standing::MergedInto(_) => EndStatus::Delisted,
+            LinkTargetStatus::Listed => EndStatus::Listed,
+            LinkTargetStatus::Annulled => EndStatus::Annulled,
+            LinkTargetStatus::Delisted | LinkTargetStatus::MergedInto(_) => EndStatus::Delisted,
         };
         let name = if text.name.is_empty() { id.to_string() } else { text.name.clone() };
         Some(End { status, name, entry: Some(id.clone()) })
@@ -246,7 +248,7 @@ impl Network {
     }
 
     fn is_listed(&self, id: &EntryId) -> bool {
-        matches!(self.entries.get(id), Some((Standing::Listed, _)))
+        matches!(self.entries.get(id), Some((LinkTargetStatus::Listed, _)))
     }
 
     /// `None` if there is no such entry.

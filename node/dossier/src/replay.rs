@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_core::contact::Contact;
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
-use comity_core::network::{LinkedText, Network, Standing, Tie};
+use comity_core::network::{LinkTargetStatus, LinkedText, Network, Tie};
 use comity_core::same_subject::Profile;
 use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
@@ -38,7 +38,7 @@ pub(crate) struct Replay<'a> {
 #[derive(Default)]
 struct EntryState<'a> {
     /// `None` while it is listed.
-    end: Option<Standing>,
+    end: Option<LinkTargetStatus>,
     /// The last one that is known.
     text: Option<&'a EntryText>,
     /// The last ones of the entries that were merged into it.
@@ -96,11 +96,11 @@ impl<'a> Replay<'a> {
                 state.texts += 1;
             }
             PublishedEvent::Delisted { ground, .. } => {
-                state.end = Some(if ground.annuls() { Standing::Annulled } else { Standing::Delisted });
+                state.end = Some(if ground.annuls() { LinkTargetStatus::Annulled } else { LinkTargetStatus::Delisted });
                 state.reasons = step.reasons.as_deref();
             }
             PublishedEvent::Merged { into, .. } => {
-                state.end = Some(Standing::MergedInto(into.clone()));
+                state.end = Some(LinkTargetStatus::MergedInto(into.clone()));
                 let measures = std::mem::take(&mut state.measures);
                 let texts = Vec::from_iter(state.merged_texts.drain(..).chain(state.text));
                 let stays = self.entries.entry(into).or_default();
@@ -179,7 +179,7 @@ impl<'a> Replay<'a> {
     /// The new entry, if a step seems to list the subject of the dossier's delisted one.
     pub(crate) fn relisting(&self, step: &Step) -> Option<EntryId> {
         let PublishedEvent::Listed { entry, .. } = &step.event else { return None };
-        let own = self.entries.get(self.entry).filter(|own| matches!(own.end, Some(Standing::Delisted)))?;
+        let own = self.entries.get(self.entry).filter(|own| matches!(own.end, Some(LinkTargetStatus::Delisted)))?;
         let former = own.text.iter().chain(&own.merged_texts);
         let former = Vec::from_iter(former.map(|text| Profile::of_subject(self.entry, &text.part.subject)));
         // It may take an amendment to show who it is, and the first text may be erased.
@@ -220,7 +220,7 @@ impl<'a> Replay<'a> {
         let parts = ids.into_iter().filter_map(|id| {
             let state = self.entries.get(id)?;
             let text = if id == self.entry { Arc::clone(own_links) } else { state.links() };
-            Some((id.clone(), state.end.clone().unwrap_or(Standing::Listed), text))
+            Some((id.clone(), state.end.clone().unwrap_or(LinkTargetStatus::Listed), text))
         });
         Network::new(parts).ties_also_if_delisted(self.entry)
     }

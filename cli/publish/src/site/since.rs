@@ -7,7 +7,7 @@ use std::ops::Bound;
 use comity_core::attack;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
-use comity_core::network::{LinkedText, Network, Standing};
+use comity_core::network::{LinkTargetStatus, LinkedText, Network};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{CountryCode, SourceRecord};
 use comity_core::whole_text::WholeText;
@@ -180,7 +180,7 @@ fn with_other_ties(proven: &Proven, size: u64, changed: &BTreeSet<EntryId>) -> B
     let then =
         Network::new(older.map(
             |(entry, same)| match changed.get(&entry.id).and_then(|id| proven.standing(id, size)) {
-                Some(listed) => (entry.id.clone(), Standing::Listed, LinkedText::of(&listed.part.subject)),
+                Some(listed) => (entry.id.clone(), LinkTargetStatus::Listed, LinkedText::of(&listed.part.subject)),
                 None => same.clone(),
             },
         ));

@@ -111,7 +111,7 @@ fn doubt(held: Option<Held>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::network::{LinkedText, Standing};
+    use comity_core::network::{LinkTargetStatus, LinkedText};
     use serde_json::json;
 
     use super::*;
@@ -126,7 +126,7 @@ mod tests {
                     json!({ "kind": "person", "names": [{ "full": name, "kind": "primary" }], "links": links });
                 (
                     id(number).parse().unwrap(),
-                    Standing::Listed,
+                    LinkTargetStatus::Listed,
                     LinkedText::of(&serde_json::from_value(subject).unwrap()),
                 )
             }));
@@ -148,8 +148,13 @@ mod tests {
     #[test]
     fn a_chain_of_successors_leads_through_delisted_entries_and_never_through_an_annulled_one() {
         let id = |number: usize| format!("CW-2026-000{number}").parse::<EntryId>().unwrap();
-        let standings =
-            [Standing::Listed, Standing::Delisted, Standing::Delisted, Standing::Annulled, Standing::Listed];
+        let standings = [
+            LinkTargetStatus::Listed,
+            LinkTargetStatus::Delisted,
+            LinkTargetStatus::Delisted,
+            LinkTargetStatus::Annulled,
+            LinkTargetStatus::Listed,
+        ];
         let network = Network::new((1..).zip(standings).map(|(number, standing)| {
             let links = json!([{ "relation": "successor_of", "name": id(number + 1) }]);
             let names = json!([{ "full": format!("Front {number}"), "kind": "primary" }]);
@@ -177,7 +182,7 @@ mod tests {
         ]);
         let subject = json!({ "kind": "person", "names": [{ "full": "A", "kind": "primary" }], "links": links });
         let (id, text) = ("CW-2026-0001".parse().unwrap(), LinkedText::of(&serde_json::from_value(subject).unwrap()));
-        let network = Network::new([(EntryId::clone(&id), Standing::Listed, text)]);
+        let network = Network::new([(EntryId::clone(&id), LinkTargetStatus::Listed, text)]);
         let on = |date: &str| Walk::new(&network, &id, 1, date.parse().ok()).unwrap();
         assert_eq!(["", "2014-08-21", "2017"].map(|date| on(date).links.len()), [3, 2, 1]);
         let tree = [

@@ -7,7 +7,7 @@ use comity_consensus::Consensus;
 use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
-use comity_core::network::{LinkedText, Network, Standing};
+use comity_core::network::{LinkTargetStatus, LinkedText, Network};
 use comity_core::proposal::{IncidentMention, PublicPart};
 use comity_core::same_subject::{NameBearers, NameForms};
 use tokio::sync::Mutex;
@@ -73,7 +73,7 @@ impl KeptNetwork {
             let mut named = NameBearers::default();
             for (id, standing, digest) in entries {
                 let text = digest.and_then(|digest| texts.get(&digest)).cloned().unwrap_or_default();
-                if standing == Standing::Listed {
+                if standing == LinkTargetStatus::Listed {
                     attacks.add(Some(&id), &text.incidents);
                 }
                 named.add(&id, &text.names);
@@ -88,11 +88,11 @@ impl KeptNetwork {
     }
 }
 
-fn standing(list: &ListState, entry: &Entry) -> Standing {
+fn standing(list: &ListState, entry: &Entry) -> LinkTargetStatus {
     match &entry.status {
-        EntryStatus::Listed => Standing::Listed,
-        _ if list.is_annulled(&entry.id) => Standing::Annulled,
-        EntryStatus::Merged { into, .. } => Standing::MergedInto(into.clone()),
-        EntryStatus::Delisted { .. } => Standing::Delisted,
+        EntryStatus::Listed => LinkTargetStatus::Listed,
+        _ if list.is_annulled(&entry.id) => LinkTargetStatus::Annulled,
+        EntryStatus::Merged { into, .. } => LinkTargetStatus::MergedInto(into.clone()),
+        EntryStatus::Delisted { .. } => LinkTargetStatus::Delisted,
     }
 }

@@ -151,14 +151,14 @@ fn details_left_out(surveyed: &SurveyResult, requested: &[Gap]) -> BTreeSet<GapI
 mod tests {
     use std::sync::Arc;
 
-    use comity_core::network::Standing;
+    use comity_core::network::LinkTargetStatus;
 
     use super::*;
 
     #[test]
     fn an_amendment_adds_only_links_to_entries_and_drops_those_to_annulled_ones() {
         let link = |name| serde_json::from_value(serde_json::json!({ "relation": "owns", "name": name })).unwrap();
-        let entries = [("CW-2026-0001", Standing::Annulled), ("CW-2026-0002", Standing::Listed)];
+        let entries = [("CW-2026-0001", LinkTargetStatus::Annulled), ("CW-2026-0002", LinkTargetStatus::Listed)];
         let network = Network::new(entries.map(|(id, standing)| (id.parse().unwrap(), standing, Arc::default())));
         let all: [Link; 4] = ["CW-2026-0001", "Adopted Ltd", "CW-2026-0002", "Annulled Ltd"].map(link);
         let mut links = all.to_vec();

@@ -157,7 +157,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::network::{LinkedText, Standing};
+    use crate::network::{LinkTargetStatus, LinkedText};
 
     /// The rows, each with its superiors, and whether they are cut. Entry 9 is annulled.
     fn chain(links: &[(usize, &str, usize)], listed: &[usize]) -> (String, bool) {
@@ -167,7 +167,11 @@ mod tests {
             let links = Vec::from_iter(own.map(|(_, relation, to)| json!({ "relation": relation, "name": id(to) })));
             let names = json!([{ "full": number.to_string(), "kind": "primary" }]);
             let subject = serde_json::from_value(json!({ "kind": "person", "names": names, "links": links })).unwrap();
-            (id(&number), if number == 9 { Standing::Annulled } else { Standing::Listed }, LinkedText::of(&subject))
+            (
+                id(&number),
+                if number == 9 { LinkTargetStatus::Annulled } else { LinkTargetStatus::Listed },
+                LinkedText::of(&subject),
+            )
         }));
         let listed = Vec::from_iter(listed.iter().map(id));
         let chain = ChainOfCommand::new(&network, &Vec::from_iter(&listed), "2017".parse().unwrap());

@@ -18,25 +18,25 @@ fn link(text: &str) -> Link {
 }
 
 fn network() -> Network {
-    let entries: [(Standing, &str, &str, &[&str]); 8] = [
+    let entries: [(LinkTargetStatus, &str, &str, &[&str]); 8] = [
         (
-            Standing::Listed,
+            LinkTargetStatus::Listed,
             "Front",
             "us:1",
             &["front_for|Centre, as OFAC has it|us:2", "feeds|CW-2026-0003", "owns|Nobody"],
         ),
         (
-            Standing::Listed,
+            LinkTargetStatus::Listed,
             "Center",
             "us:2",
             &["has_front|CW-2026-0001", "owns|CW-2026-0003", "employer_of|Wrong Man|agreed:CW-2026-0005"],
         ),
-        (Standing::MergedInto(id(2)), "Centre", "uk:2", &[]),
-        (Standing::Delisted, "Former", "us:4", &["acts_for|CW-2026-0002"]),
-        (Standing::Annulled, "Wrong Man", "us:5", &["acts_for|CW-2026-0002"]),
-        (Standing::Listed, "Twin", "us:6", &["linked_to|F.|us:4"]),
-        (Standing::Listed, "Other twin", "us:6", &[]),
-        (Standing::Delisted, "Front, earlier", "us:1", &[]),
+        (LinkTargetStatus::MergedInto(id(2)), "Centre", "uk:2", &[]),
+        (LinkTargetStatus::Delisted, "Former", "us:4", &["acts_for|CW-2026-0002"]),
+        (LinkTargetStatus::Annulled, "Wrong Man", "us:5", &["acts_for|CW-2026-0002"]),
+        (LinkTargetStatus::Listed, "Twin", "us:6", &["linked_to|F.|us:4"]),
+        (LinkTargetStatus::Listed, "Other twin", "us:6", &[]),
+        (LinkTargetStatus::Delisted, "Front, earlier", "us:1", &[]),
     ];
     Network::new((1..).zip(entries).map(|(number, (standing, name, record, links))| {
         let (records, links) = (vec![record.parse().unwrap()], links.iter().copied().map(link).collect());

@@ -6,7 +6,7 @@ use super::*;
 use crate::approval::CautionCode;
 use crate::common_words::{common_words, in_public};
 use crate::document::Document;
-use crate::network::{LinkedText, Network, Standing, are_numbered};
+use crate::network::{LinkTargetStatus, LinkedText, Network, are_numbered};
 use crate::same_subject::Mention;
 use crate::{RecordKind, Tier};
 
@@ -84,7 +84,8 @@ fn both_ends_have_each_period_of_a_link_and_numbering_keeps_them() {
     let back = [None, Some("2013")].map(|from| link("commanded_by", 1, from, None));
     let subjects = [json!(periods), json!(back)].map(|links| read(&links, json!({})).unwrap().subject);
     let ids = ["CW-2026-0001", "CW-2026-0002"].map(|id| id.parse::<crate::list::EntryId>().unwrap());
-    let network = Network::new([0, 1].map(|at| (ids[at].clone(), Standing::Listed, LinkedText::of(&subjects[at]))));
+    let network =
+        Network::new([0, 1].map(|at| (ids[at].clone(), LinkTargetStatus::Listed, LinkedText::of(&subjects[at]))));
     for id in &ids {
         let shown = Vec::from_iter(network.ties(id).iter().map(|tie| tie.caption(0)));
         assert_eq!(shown, ["(2013 – 2015) Vek", "(from 2018) Vek"]);
@@ -112,7 +113,7 @@ fn dates_are_joined_across_the_two_ends_of_a_link_and_never_within_one_text() {
                 let date = |text: &'static str| Some(text).filter(|text| !text.is_empty());
                 let periods = periods.split(' ').filter_map(|period| period.split_once(".."));
                 let links = Vec::from_iter(periods.map(|(from, until)| link(relation, to, date(from), date(until))));
-                (id(3 - to), Standing::Listed, LinkedText::of(&read(&json!(links), json!({})).unwrap().subject))
+                (id(3 - to), LinkTargetStatus::Listed, LinkedText::of(&read(&json!(links), json!({})).unwrap().subject))
             }));
         assert_eq!(Vec::from_iter(network.ties(&id(1)).iter().map(|tie| tie.caption(0))).join(", "), expected);
     }

@@ -159,7 +159,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::network::{LinkedText, Standing};
+    use crate::network::{LinkTargetStatus, LinkedText};
 
     fn part(aliases: &[&str], address: &Value, statement: &str) -> PublicPart {
         let aliases = aliases.iter().map(|alias| json!({ "full": alias, "kind": "alias" }));
@@ -211,7 +211,8 @@ mod tests {
         let named = |id| linking(json!({"relation": "part_of", "name": "Centre", "record": {"list": "us", "id": id}}));
         let mut centre = Subject::new(crate::subject::SubjectKind::Organization);
         centre.source_records = vec!["us:1".parse().unwrap()];
-        let network = Network::new([("CW-2026-0002".parse().unwrap(), Standing::Listed, LinkedText::of(&centre))]);
+        let network =
+            Network::new([("CW-2026-0002".parse().unwrap(), LinkTargetStatus::Listed, LinkedText::of(&centre))]);
         let mut numbered = named("1");
         assert!(network.number(&mut numbered.subject.links));
         assert_eq!(named("1").lost_in(&numbered, &network).texts, [""; 0]);

@@ -3,7 +3,7 @@
 use comity_client::answer::{Entry, ListStatus};
 use comity_core::Role;
 use comity_core::list::{EntryId, EntryTexts, Motion};
-use comity_core::network::{LinkedText, Network, Standing};
+use comity_core::network::{LinkTargetStatus, LinkedText, Network};
 use comity_core::subject::Link;
 
 use super::delist;
@@ -45,7 +45,7 @@ async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<Network, Problem
     let links = entry.text().map(|text| text.into_part().subject.links).unwrap_or_default();
     let ids = Vec::from_iter(links.iter().filter_map(Link::number));
     let linked = Entry::with_texts(visit.node(), &ids).await?;
-    let part = |it: &Entry| Some((it.id.clone(), Standing::Listed, LinkedText::of(&it.text().ok()?.subject)));
+    let part = |it: &Entry| Some((it.id.clone(), LinkTargetStatus::Listed, LinkedText::of(&it.text().ok()?.subject)));
     Ok(Network::new(linked.iter().filter_map(part)))
 }
 
