@@ -32,7 +32,7 @@ pub struct Scope {
 
 /// Whether a subject is in scope, and why.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing<'a> {
+pub enum ScopeVerdict<'a> {
     /// No rule is about it.
     Outside,
     /// The first rule that includes it.
@@ -41,7 +41,7 @@ pub enum Standing<'a> {
     Excluded(&'a Exclude),
 }
 
-impl Standing<'_> {
+impl ScopeVerdict<'_> {
     pub fn is_in_scope(&self) -> bool {
         matches!(self, Self::Included(_))
     }
@@ -120,20 +120,20 @@ impl Scope {
     }
 
     /// The result for each subject, in the order of [`Groups::all`].
-    pub fn apply<'a>(&'a self, groups: &Groups) -> Vec<Standing<'a>> {
+    pub fn apply<'a>(&'a self, groups: &Groups) -> Vec<ScopeVerdict<'a>> {
         let index = Index::new(groups, &self.exclude);
-        let mut standings = vec![Standing::Outside; groups.all().len()];
+        let mut standings = vec![ScopeVerdict::Outside; groups.all().len()];
         // In reverse order, so that the first rule that applies remains.
         for rule in self.include.iter().rev() {
             for subject in index.subjects(&rule.concern) {
                 if let Some(standing) = standings.get_mut(subject) {
-                    *standing = Standing::Included(rule);
+                    *standing = ScopeVerdict::Included(rule);
                 }
             }
         }
         for (subject, rule) in &index.excluded {
             if let Some((standing, rule)) = standings.get_mut(*subject).zip(self.exclude.get(*rule)) {
-                *standing = Standing::Excluded(rule);
+                *standing = ScopeVerdict::Excluded(rule);
             }
         }
         standings

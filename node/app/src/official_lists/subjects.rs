@@ -8,7 +8,7 @@ use comity_core::designation::{Designation, marks_weak_aliases};
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
-use comity_core::scope::{Scope, Standing};
+use comity_core::scope::{Scope, ScopeVerdict};
 use comity_core::subject::{NameQuality, Slug};
 use comity_store::notes::NoteKind;
 use comity_store::official::Snapshot;
@@ -249,9 +249,9 @@ fn standing(scope: &Scope, groups: &Groups) -> HashMap<usize, (bool, Arc<str>)> 
     let mut reasons: HashMap<&str, Arc<str>> = HashMap::new();
     let ruled = scope.apply(groups).into_iter().enumerate().filter_map(|(at, standing)| {
         let because = match standing {
-            Standing::Included(rule) => rule.because.as_str(),
-            Standing::Excluded(rule) => rule.because.as_str(),
-            Standing::Outside => return None,
+            ScopeVerdict::Included(rule) => rule.because.as_str(),
+            ScopeVerdict::Excluded(rule) => rule.because.as_str(),
+            ScopeVerdict::Outside => return None,
         };
         Some((at, (standing.is_in_scope(), Arc::clone(reasons.entry(because).or_insert_with(|| because.into())))))
     });

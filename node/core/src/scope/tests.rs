@@ -42,11 +42,11 @@ fn standings(profiles: Vec<Profile>, same: &[(&str, &str)]) -> Vec<String> {
     };
     let groups = Groups::new(profiles, &same.iter().map(decision).collect::<Vec<_>>());
     let scope = scope();
-    let shown = |(group, standing): (&Group, Standing<'_>)| {
+    let shown = |(group, standing): (&Group, ScopeVerdict<'_>)| {
         let because = match standing {
-            Standing::Outside => "outside",
-            Standing::Included(rule) => &rule.because,
-            Standing::Excluded(rule) => &rule.because,
+            ScopeVerdict::Outside => "outside",
+            ScopeVerdict::Included(rule) => &rule.because,
+            ScopeVerdict::Excluded(rule) => &rule.because,
         };
         format!("{}: {because}", group.name())
     };
