@@ -3,8 +3,8 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::edtf::DateRange;
+use comity_core::entry_graph::{End, EndStatus, Relation, Tie};
 use comity_core::list::ShownMeasure;
-use comity_core::network::{End, EndStatus, Relation, Tie};
 use comity_core::subject::{Address, Link, NameKind, NameQuality, Slug, Subject};
 use comity_core::whole_text::WholeText;
 

@@ -4,8 +4,8 @@ use std::io::{self, Write};
 
 use comity_core::csv::{guarded, row};
 use comity_core::document::DocumentVersion;
+use comity_core::entry_graph::{EndStatus, Relation};
 use comity_core::ftm::{self, Entity};
-use comity_core::network::{EndStatus, Relation};
 use comity_core::subject::Link;
 
 use crate::lines::with_spaces;

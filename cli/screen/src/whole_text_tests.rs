@@ -6,9 +6,9 @@ use std::fs;
 use std::rc::Rc;
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{ListExport, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground, ListState, Motion};
-use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
@@ -162,7 +162,7 @@ impl World {
             Decision::Amend(id, part) => {
                 next.decisions.push(format!("amend {id} to {:?}", stated(&part.subject)));
                 let amendment = Amendment::new(self.text(&id).unwrap(), *part.clone());
-                shown.extend(amendment.before().lost_in(amendment.after(), &Network::default()).texts);
+                shown.extend(amendment.before().lost_in(amendment.after(), &EntryGraph::default()).texts);
                 // A number that the ballot's text marks as forged is not removed: it still hits, with that remark.
                 shown.extend(part.subject.identifiers.iter().filter(|it| it.is_forged()).map(|it| it.value.clone()));
                 next.history.amend_text(france(), id.clone(), canonical::to_vec(&part));

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use clap::Args;
 use comity_core::edtf::DateRange;
+use comity_core::entry_graph::{EndStatus, EntryGraph};
 use comity_core::export::Known;
 use comity_core::list::EntryId;
-use comity_core::network::{EndStatus, Network};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::{self, ComparedOption};
@@ -73,7 +73,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> R
             proven(Path::new("the node's list"), &genesis, verified)?
         }
     };
-    let network = Network::of(&verified.list);
+    let network = EntryGraph::of(&verified.list);
     let network = if former { network.including_delisted() } else { network };
     let walk = Walk::new(&network, &entry, steps, on).ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("entry {entry}: it is not in the agreed list"))

@@ -4,10 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
+use comity_core::entry_graph::{EndStatus, EntryGraph};
 use comity_core::export::{Known, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Ground};
-use comity_core::network::{EndStatus, Network};
 use comity_core::subject::state_name;
 use comity_core::{MemberId, Timestamp, counted};
 use comity_dossier::{ChangeRow, Cover, Report, Signed, Verdict};
@@ -118,7 +118,7 @@ impl<'a> ProvenDossier<'a> {
         }
         let entry = &signed.contents.entry;
         let latest = newer.map_or(&proof, Proven::list);
-        let entry_status = Network::of(&latest.list).end(&entry.id).map(|end| end.status);
+        let entry_status = EntryGraph::of(&latest.list).end(&entry.id).map(|end| end.status);
         let mut caveats = match &newer_list {
             Some(newer) => newer.caveats(),
             None => {

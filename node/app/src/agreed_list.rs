@@ -24,9 +24,9 @@ use comity_consensus::Consensus;
 use comity_consensus::cosign::{Agreed, Cosigner};
 use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
+use comity_core::entry_graph::EntryGraph;
 use comity_core::genesis::Genesis;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};
-use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::KnownNames;
 use comity_core::whole_text::{Lineage, WholeText};
@@ -212,7 +212,7 @@ impl AgreedList {
     /// # Errors
     /// The list's storage cannot be read.
     #[boxed]
-    pub async fn network(&self) -> Result<std::sync::Arc<Network>, AppError> {
+    pub async fn network(&self) -> Result<std::sync::Arc<EntryGraph>, AppError> {
         Ok(self.network.get(&self.consensus).await?.network)
     }
 

@@ -1,6 +1,6 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
-use comity_core::network::{Period, Relation};
+use comity_core::entry_graph::{Period, Relation};
 use comity_core::proposal::{
     IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent, Translation,
 };

@@ -1,7 +1,7 @@
 //! The other end of a link, with its present name.
 
 use comity_client::answer::Entry;
-use comity_core::network::{End, EndStatus, Relation};
+use comity_core::entry_graph::{End, EndStatus, Relation};
 use comity_core::subject::Link;
 
 use crate::case::{Case, dated};

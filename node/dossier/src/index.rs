@@ -3,10 +3,10 @@
 use askama::Template;
 use comity_core::csv::{guarded, row};
 use comity_core::document::IntendedUse;
+use comity_core::entry_graph::Tie;
 use comity_core::export::ListDigest;
 use comity_core::genesis::Genesis;
 use comity_core::list::{AttachedMeasure, Publication};
-use comity_core::network::Tie;
 use comity_core::whole_text::MergedDetail;
 
 use crate::contents::{Cover, EntryFacts};

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use comity_core::contact::Contact;
+use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, Tie};
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
-use comity_core::network::{LinkTargetStatus, LinkedText, Network, Tie};
 use comity_core::same_subject::Profile;
 use comity_core::whole_text::{FollowedText, WholeText};
 use comity_core::{MemberId, Timestamp};
@@ -222,7 +222,7 @@ impl<'a> Replay<'a> {
             let text = if id == self.entry { Arc::clone(own_links) } else { state.links() };
             Some((id.clone(), state.end.clone().unwrap_or(LinkTargetStatus::Listed), text))
         });
-        Network::new(parts).ties_also_if_delisted(self.entry)
+        EntryGraph::new(parts).ties_also_if_delisted(self.entry)
     }
 
     /// The last one that is known of the dossier's entry.

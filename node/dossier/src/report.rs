@@ -5,10 +5,10 @@
 use askama::Template;
 use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
+use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{PublicList, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, Publication};
-use comity_core::network::Network;
 use comity_core::sha256;
 use serde::Serialize;
 
@@ -146,7 +146,7 @@ impl Report<'_> {
         let text = with_text.get(&id).and_then(|entry| entry.whole_text());
         let measures = latest.list.after_merges(own).into_iter().flat_map(|entry| &entry.measures);
         // The network of an older proof would call entries listed that are annulled today.
-        let ties = if has_text { Network::of(with_text).ties_also_if_delisted(&id) } else { Vec::new() };
+        let ties = if has_text { EntryGraph::of(with_text).ties_also_if_delisted(&id) } else { Vec::new() };
         ProvenEntry {
             source_of_text,
             text: text.map(|it| Facts::of_whole_entry(it.voted()).with_merged(it.merged_details())).unwrap_or_default(),

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use comity_core::Timestamp;
 use comity_core::dossier::Difference;
+use comity_core::entry_graph::{LinkedText, Tie};
 use comity_core::list::EntryId;
-use comity_core::network::{LinkedText, Tie};
 
 use crate::compare::differences;
 use crate::facts::{Facts, tie_row};

@@ -6,9 +6,9 @@ use comity_core::canonical::Hex32;
 use comity_core::contact::Contact;
 use comity_core::document::{Document, IntendedUse};
 use comity_core::dossier::{Addressee, Chosen, Selection};
+use comity_core::entry_graph::EntryGraph;
 use comity_core::export::VerifiedList;
 use comity_core::list::{EntryId, Ground, Motion, Publication};
-use comity_core::network::Network;
 use comity_core::testing::{Depth, Federation, History};
 use comity_core::{MemberId, RecordKind, VersionId, sha256};
 use serde_json::{Value, json};
@@ -77,7 +77,7 @@ pub(super) fn files_with(history: &History, id: &EntryId, with_sources: bool, ch
         publications: &publications,
         delisting: Some("Acquitted by the court.".into()),
         measures: &[],
-        ties: &Network::of(&list.list).ties_also_if_delisted(id),
+        ties: &EntryGraph::of(&list.list).ties_also_if_delisted(id),
         exhibits,
         list: list.digest(),
         proof_sha256: Hex32([9; 32]),
@@ -107,7 +107,7 @@ fn the_index_of_a_former_entry_has_its_network_its_delisting_and_states_in_words
         assert!(index.contains(words), "{words}: {index}");
     }
     assert!(!index.contains("<b>"));
-    assert!(Network::of(&proven(&history).list).ties(&commander).is_empty());
+    assert!(EntryGraph::of(&proven(&history).list).ties(&commander).is_empty());
 }
 
 #[test]
@@ -364,7 +364,7 @@ fn each_decision_on_another_entry_is_a_change_exactly_if_the_index_would_have_an
                 2..5 if is_listed(&entry) => drop(history.amend_text(france(), entry, part)),
                 _ => entries.push(history.list_text(france(), part)),
             }
-            let ties = |history: &History| Network::of(&proven(history).list).ties_also_if_delisted(&own);
+            let ties = |history: &History| EntryGraph::of(&proven(history).list).ties_also_if_delisted(&own);
             let is_told = changes(&then, &history, &own).concat().contains("Network: ");
             assert_eq!(is_told, ties(&then) != ties(&history), "seed {seed}, step {step}");
             changed += usize::from(is_told);

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use clap::Args;
 use comity_core::counted;
+use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{
     Known, KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
 };
 use comity_core::genesis::Genesis;
 use comity_core::list::ShownMeasure;
-use comity_core::network::Network;
 use comity_core::whole_text::MergedDetail;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};
@@ -209,7 +209,7 @@ fn entries_page(style: &Style, verified: &VerifiedList, view: &VerifiedView, sho
         ));
         return text;
     }
-    let network = Network::of(&verified.list);
+    let network = EntryGraph::of(&verified.list);
     for (entry, proved) in entries() {
         let mut page = Page::new(style);
         page.heading(&entry.id);

@@ -5,9 +5,9 @@ use std::collections::{BTreeSet, HashSet};
 use std::ops::Bound;
 
 use comity_core::attack;
+use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
-use comity_core::network::{LinkTargetStatus, LinkedText, Network};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{CountryCode, SourceRecord};
 use comity_core::whole_text::WholeText;
@@ -174,17 +174,17 @@ impl Since {
 /// Compares the network with that at this size of the log. Only the entries in `changed` can have been different then.
 fn with_other_ties(proven: &Proven, size: u64, changed: &BTreeSet<EntryId>) -> BTreeSet<EntryId> {
     let list = &proven.list().list;
-    let now: Vec<_> = list.entries().map(|entry| Network::part_of(list, entry)).collect();
+    let now: Vec<_> = list.entries().map(|entry| EntryGraph::part_of(list, entry)).collect();
     let older = list.entries().zip(&now).filter(|(entry, _)| existed(entry, size));
     // An entry that had left the list has kept its text and its status since.
     let then =
-        Network::new(older.map(
+        EntryGraph::new(older.map(
             |(entry, same)| match changed.get(&entry.id).and_then(|id| proven.standing(id, size)) {
                 Some(listed) => (entry.id.clone(), LinkTargetStatus::Listed, LinkedText::of(&listed.part.subject)),
                 None => same.clone(),
             },
         ));
-    let now = Network::new(now);
+    let now = EntryGraph::new(now);
     list.entries().map(|entry| &entry.id).filter(|id| then.ties(id) != now.ties(id)).cloned().collect()
 }
 

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::entry_graph::EntryGraph;
 use comity_core::export::PublicEntry;
 use comity_core::list::{Authority, EntryId, PublishedEvent};
-use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::CountryCode;
 use comity_core::{MemberId, Timestamp};
@@ -23,8 +23,8 @@ pub(crate) struct Site<'a> {
     pub(super) counts: Counts,
     /// Former ones too, by number.
     pub(super) entries: Vec<&'a PublicEntry>,
-    pub(super) network: Network,
-    /// See [`Network::relistings`].
+    pub(super) network: EntryGraph,
+    /// See [`EntryGraph::relistings`].
     pub(super) relistings: BTreeMap<EntryId, BTreeSet<EntryId>>,
     pub(super) names: Vec<LetterPage<'a>>,
     pub(super) countries: BTreeMap<CountryCode, Vec<LetterPage<'a>>>,
@@ -74,7 +74,7 @@ impl<'a> Site<'a> {
             let pages = all(named.collect());
             (name, (incident, pages))
         });
-        let network = Network::of(&proven.list().list);
+        let network = EntryGraph::of(&proven.list().list);
         Self {
             proven,
             now,

@@ -1,8 +1,8 @@
 //! An entry's links in both directions: a picture and a list on its page, and pages of their own if there are many.
 
 use askama::Template;
+use comity_core::entry_graph::{EndStatus, EntryGraph, Tie};
 use comity_core::list::EntryId;
-use comity_core::network::{EndStatus, Network, Tie};
 use comity_design::{Branch, Picture};
 
 use super::facts::{Fact, Facts, Value};
@@ -26,7 +26,7 @@ impl<'a> Ties<'a> {
         ties.first()?;
         let (language, words, up) = (frame.language, frame.words, frame.up());
         let (mut facts, mut branches, mut before) = (Facts::default(), Vec::new(), 0);
-        for (relation, ties) in Network::by_relation(ties) {
+        for (relation, ties) in EntryGraph::by_relation(ties) {
             let (relation, page) =
                 (language.relation(relation), (ties.len() > SHOWN_MAX).then(|| path(id, before / ON_A_PAGE)));
             let all =
@@ -50,7 +50,7 @@ impl<'a> Ties<'a> {
 
 /// The paths of an entry's pages of ties. None if its own page has them all.
 pub(super) fn paths<'a>(id: &'a EntryId, ties: &[Tie]) -> impl Iterator<Item = String> + use<'a> {
-    let has_more = Network::by_relation(ties).any(|(_, ties)| ties.len() > SHOWN_MAX);
+    let has_more = EntryGraph::by_relation(ties).any(|(_, ties)| ties.len() > SHOWN_MAX);
     (0..if has_more { ties.len().div_ceil(ON_A_PAGE) } else { 0 }).map(|page| path(id, page))
 }
 
@@ -69,9 +69,9 @@ pub(super) struct TiesPage<'a> {
 
 impl<'a> TiesPage<'a> {
     /// `page` is from 0.
-    pub(super) fn new(frame: Frame<'a>, network: &'a Network, id: &EntryId, page: usize) -> Self {
+    pub(super) fn new(frame: Frame<'a>, network: &'a EntryGraph, id: &EntryId, page: usize) -> Self {
         let (ties, mut facts) = (network.ties(id), Facts::default());
-        let all = Network::by_relation(ties).flat_map(|(_, ties)| ties);
+        let all = EntryGraph::by_relation(ties).flat_map(|(_, ties)| ties);
         let shown = Vec::from_iter(all.skip(page * ON_A_PAGE).take(ON_A_PAGE));
         for ties in shown.chunk_by(|a, b| a.relation == b.relation) {
             let Some(Tie { relation, .. }) = ties.first() else { continue };

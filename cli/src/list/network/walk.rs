@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use comity_core::edtf::DateRange;
+use comity_core::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on_or_all};
 use comity_core::list::EntryId;
-use comity_core::network::{End, EndStatus, Held, Network, Tie, ties_on_or_all};
 use comity_offline::page::one_line;
 use serde::Serialize;
 
@@ -37,7 +37,7 @@ struct Step<'a> {
 
 impl<'a> Walk<'a> {
     /// `None` if there is no such entry.
-    pub(super) fn new(network: &'a Network, entry: &EntryId, steps: u8, on: Option<DateRange>) -> Option<Self> {
+    pub(super) fn new(network: &'a EntryGraph, entry: &EntryId, steps: u8, on: Option<DateRange>) -> Option<Self> {
         let start = network.end(entry)?;
         let mut next = VecDeque::from([(start.entry.clone()?, 1)]);
         let (mut reached, mut done, mut links) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
@@ -111,7 +111,7 @@ fn doubt(held: Option<Held>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::network::{LinkTargetStatus, LinkedText};
+    use comity_core::entry_graph::{LinkTargetStatus, LinkedText};
     use serde_json::json;
 
     use super::*;
@@ -120,7 +120,7 @@ mod tests {
     fn each_link_of_a_cycle_is_shown_once_and_names_stay_text() {
         let id = |number: usize| format!("CW-2026-000{number}");
         let network =
-            Network::new((1..).zip([("A", 2), ("B", 3), ("C\"];\\", 1), ("D", 3)]).map(|(number, (name, to))| {
+            EntryGraph::new((1..).zip([("A", 2), ("B", 3), ("C\"];\\", 1), ("D", 3)]).map(|(number, (name, to))| {
                 let links = json!([{ "relation": "owns", "name": id(to) }]);
                 let subject =
                     json!({ "kind": "person", "names": [{ "full": name, "kind": "primary" }], "links": links });
@@ -155,13 +155,13 @@ mod tests {
             LinkTargetStatus::Annulled,
             LinkTargetStatus::Listed,
         ];
-        let network = Network::new((1..).zip(standings).map(|(number, standing)| {
+        let network = EntryGraph::new((1..).zip(standings).map(|(number, standing)| {
             let links = json!([{ "relation": "successor_of", "name": id(number + 1) }]);
             let names = json!([{ "full": format!("Front {number}"), "kind": "primary" }]);
             let subject = json!({ "kind": "organization", "names": names, "links": links });
             (id(number), standing, LinkedText::of(&serde_json::from_value(subject).unwrap()))
         }));
-        let reached = |network: &Network, from| {
+        let reached = |network: &EntryGraph, from| {
             Vec::from_iter(
                 Walk::new(network, &id(from), 20, None).unwrap().links.iter().map(|it| it.tie.end.name.clone()),
             )
@@ -182,7 +182,7 @@ mod tests {
         ]);
         let subject = json!({ "kind": "person", "names": [{ "full": "A", "kind": "primary" }], "links": links });
         let (id, text) = ("CW-2026-0001".parse().unwrap(), LinkedText::of(&serde_json::from_value(subject).unwrap()));
-        let network = Network::new([(EntryId::clone(&id), LinkTargetStatus::Listed, text)]);
+        let network = EntryGraph::new([(EntryId::clone(&id), LinkTargetStatus::Listed, text)]);
         let on = |date: &str| Walk::new(&network, &id, 1, date.parse().ok()).unwrap();
         assert_eq!(["", "2014-08-21", "2017"].map(|date| on(date).links.len()), [3, 2, 1]);
         let tree = [

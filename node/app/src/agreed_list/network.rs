@@ -6,8 +6,8 @@ use std::sync::Arc;
 use comity_consensus::Consensus;
 use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
+use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
 use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
-use comity_core::network::{LinkTargetStatus, LinkedText, Network};
 use comity_core::proposal::{IncidentMention, PublicPart};
 use comity_core::same_subject::{NameBearers, NameForms};
 use tokio::sync::Mutex;
@@ -30,7 +30,7 @@ struct Kept {
 /// What follows from the last texts of all entries.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Derived {
-    pub(super) network: Arc<Network>,
+    pub(super) network: Arc<EntryGraph>,
     pub(super) attacks: Arc<KnownAttacks>,
     pub(super) named: Arc<NameBearers<EntryId>>,
 }
@@ -81,7 +81,7 @@ impl KeptNetwork {
             }
             let size = missing.iter().all(|digest| texts.contains_key(digest)).then_some(size);
             let derived =
-                Derived { network: Network::new(linked).into(), attacks: attacks.into(), named: named.into() };
+                Derived { network: EntryGraph::new(linked).into(), attacks: attacks.into(), named: named.into() };
             *kept = Kept { size, texts, derived };
         }
         Ok(kept.derived.clone())

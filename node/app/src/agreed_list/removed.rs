@@ -1,9 +1,9 @@
 //! What amendments have removed from an entry. Before a text is erased, the node notes keyed digests of that.
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::entry_graph::EntryGraph;
 use comity_core::gaps::{Removed, RemovedDigests};
 use comity_core::list::EntryId;
-use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_store::notes::{NoteKind, StoredNote};
 
@@ -20,7 +20,7 @@ impl AgreedList {
         &self,
         entry: &EntryId,
         present: &PublicPart,
-        network: &Network,
+        network: &EntryGraph,
     ) -> Result<Removed, AppError> {
         let texts = self.consensus.read(|list| list.entry_texts(entry));
         let mut removed = Removed::default();

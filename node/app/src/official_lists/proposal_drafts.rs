@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::Document;
+use comity_core::entry_graph::{EndStatus, EntryGraph};
 use comity_core::gaps::{Gap, GapId, GapKind, History, amend, draft, revise, without_details};
 use comity_core::list::EntryId;
 use comity_core::marking::Marking;
-use comity_core::network::{EndStatus, Network};
 use comity_core::proposal::Proposal;
 use comity_core::subject::Link;
 use comity_core::{RecordKind, SpiffeId, Violations, canonical};
@@ -85,7 +85,7 @@ impl OfficialLists {
         surveyed: &SurveyResult,
         entry: &EntryId,
         (closed, left_out): (&[&Gap], &BTreeSet<GapId>),
-        network: &Network,
+        network: &EntryGraph,
         marking: &Marking,
     ) -> Result<Option<Proposal>, AppError> {
         let Some(view) = surveyed.entry(entry) else { return Ok(None) };
@@ -106,7 +106,7 @@ impl OfficialLists {
 }
 
 /// An amendment adds no name to the links: official lists still have the names of annulled entries, which the node no longer knows.
-fn keep_links(links: &mut Vec<Link>, adopted: &[Link], network: &Network) {
+fn keep_links(links: &mut Vec<Link>, adopted: &[Link], network: &EntryGraph) {
     // An official list has no dates, and its link would make an ended one look current.
     let dated = Vec::from_iter(adopted.iter().filter(|it| !it.period().is_unknown()).map(|it| network.tie_of(it)));
     links.retain(|link| {
@@ -151,7 +151,7 @@ fn details_left_out(surveyed: &SurveyResult, requested: &[Gap]) -> BTreeSet<GapI
 mod tests {
     use std::sync::Arc;
 
-    use comity_core::network::LinkTargetStatus;
+    use comity_core::entry_graph::LinkTargetStatus;
 
     use super::*;
 
@@ -159,7 +159,7 @@ mod tests {
     fn an_amendment_adds_only_links_to_entries_and_drops_those_to_annulled_ones() {
         let link = |name| serde_json::from_value(serde_json::json!({ "relation": "owns", "name": name })).unwrap();
         let entries = [("CW-2026-0001", LinkTargetStatus::Annulled), ("CW-2026-0002", LinkTargetStatus::Listed)];
-        let network = Network::new(entries.map(|(id, standing)| (id.parse().unwrap(), standing, Arc::default())));
+        let network = EntryGraph::new(entries.map(|(id, standing)| (id.parse().unwrap(), standing, Arc::default())));
         let all: [Link; 4] = ["CW-2026-0001", "Adopted Ltd", "CW-2026-0002", "Annulled Ltd"].map(link);
         let mut links = all.to_vec();
         keep_links(&mut links, &all[..2], &network);

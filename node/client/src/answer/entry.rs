@@ -1,8 +1,8 @@
 //! A subject on the agreed list.
 
 use comity_core::approval::CautionCode;
+use comity_core::entry_graph::{End, EndStatus, Period, Relation, Tie};
 use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
-use comity_core::network::{End, EndStatus, Period, Relation, Tie};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
 use comity_core::whole_text::{MergedDetail, Supplies, WholeText};

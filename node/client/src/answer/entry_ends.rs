@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::entry_graph::{End, EndStatus};
 use comity_core::list::{EntryId, Mergers};
-use comity_core::network::{End, EndStatus};
 
 use super::entry::Entry;
 use crate::connection::Node;

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use crate::edtf::DateRange;
+use crate::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on};
 use crate::list::EntryId;
-use crate::network::{End, EndStatus, Held, Network, Tie, ties_on};
 
 /// The most rows of a chain.
 const ROWS_MAX: usize = 200;
@@ -43,7 +43,7 @@ struct Step<'a> {
 
 impl ChainOfCommand {
     /// The chain above the entries that are `listed` for an attack. Annulled entries are left out.
-    pub fn new<'a>(network: &'a Network, listed: &[&'a EntryId], date: DateRange) -> Self {
+    pub fn new<'a>(network: &'a EntryGraph, listed: &[&'a EntryId], date: DateRange) -> Self {
         let (mut superiors, mut open) = (BTreeSet::new(), listed.to_vec());
         while let Some(entry) = open.pop() {
             let above = links(network, entry, date, &UPWARDS).filter_map(|(tie, _)| tie.end.entry.as_ref());
@@ -111,7 +111,7 @@ fn place(mut row: ChainRow, open: &mut Vec<ChainRow>, placed: &mut Vec<ChainRow>
 
 /// The ties of an entry that have one of these relations, and may have held on the date.
 fn links<'a>(
-    network: &'a Network,
+    network: &'a EntryGraph,
     entry: &EntryId,
     date: DateRange,
     relations: &'static [&str],
@@ -122,7 +122,7 @@ fn links<'a>(
 
 /// The tree of one entry. `has_tree` says whether a unit is drawn elsewhere, so that its members do not repeat it.
 fn tree<'a>(
-    network: &'a Network,
+    network: &'a EntryGraph,
     root: &EntryId,
     date: DateRange,
     has_tree: impl Fn(&EntryId) -> bool,
@@ -157,12 +157,12 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::network::{LinkTargetStatus, LinkedText};
+    use crate::entry_graph::{LinkTargetStatus, LinkedText};
 
     /// The rows, each with its superiors, and whether they are cut. Entry 9 is annulled.
     fn chain(links: &[(usize, &str, usize)], listed: &[usize]) -> (String, bool) {
         let id = |number: &usize| format!("CW-2026-{number:04}").parse::<EntryId>().unwrap();
-        let network = Network::new((1..400).map(|number| {
+        let network = EntryGraph::new((1..400).map(|number| {
             let own = links.iter().filter(|(from, ..)| *from == number);
             let links = Vec::from_iter(own.map(|(_, relation, to)| json!({ "relation": relation, "name": id(to) })));
             let names = json!([{ "full": number.to_string(), "kind": "primary" }]);

@@ -1,11 +1,11 @@
 //! Writes subjects and measures as entities.
 
 use crate::edtf::{DateRange, PartialDate};
+use crate::entry_graph::Period;
 use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::{identifier, link};
 use crate::list::Measure;
 use crate::member::MemberId;
-use crate::network::Period;
 use crate::proposal::{IncidentMention, PublicPart};
 use crate::subject::{
     Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use crate::designation::Designation;
+use crate::entry_graph::EntryGraph;
 use crate::gaps::fact::{Fact, Facts, Field};
 use crate::gaps::generated::texts_in;
 use crate::gaps::history::History;
@@ -13,7 +14,6 @@ use crate::gaps::listed_measure::is_under;
 use crate::gaps::normal::{letters, words};
 use crate::gaps::removed::Removed;
 use crate::list::Measure;
-use crate::network::Network;
 use crate::timestamp::Timestamp;
 
 /// How much of one fact is quoted, and how many facts of one field.
@@ -65,7 +65,7 @@ struct Text<'a> {
 }
 
 impl Changes {
-    pub(super) fn of(history: &History, agreed: &Agreed<'_>, network: &Network) -> Self {
+    pub(super) fn of(history: &History, agreed: &Agreed<'_>, network: &EntryGraph) -> Self {
         let mut changes = Self::default();
         let texts = Vec::from_iter(history.texts().map(|text| {
             let mut numbered = text.designation.clone();

@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use super::tests::listed_entry;
 use super::*;
 use crate::designation::Designation;
+use crate::entry_graph::EntryGraph;
 use crate::list::{AttachedMeasure, Measure};
 use crate::marking::{Marking, Tier};
-use crate::network::Network;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord};
 use crate::testing::member;
@@ -149,7 +149,7 @@ impl Scene {
             unread: &self.unread,
             marking_weak: &BTreeSet::from(["us".parse().unwrap(), "un".parse().unwrap()]),
             with_foreign_notes: &self.with_foreign_notes,
-            network: &Network::default(),
+            network: &EntryGraph::default(),
             own,
             now: day(30),
         })

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::PartialDate;
+use crate::entry_graph::EntryGraph;
 use crate::gaps::gap::Gap;
 use crate::gaps::history::{History, RecordText};
 use crate::gaps::pairing::Pairing;
 use crate::gaps::removed::Removed;
 use crate::list::{Entry, Measure};
 use crate::member::MemberId;
-use crate::network::Network;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
@@ -47,7 +47,7 @@ pub struct EntrySources<'a> {
     pub marking_weak: &'a BTreeSet<Slug>,
     /// The lists whose notes may have a column that is not the authority's.
     pub with_foreign_notes: &'a BTreeSet<Slug>,
-    pub network: &'a Network,
+    pub network: &'a EntryGraph,
     /// The member whose node compares. Only it can tell whether it has worded a measure otherwise on purpose.
     pub own: MemberId,
     pub now: Timestamp,

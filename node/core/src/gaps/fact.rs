@@ -4,9 +4,9 @@
 
 use crate::designation::Designation;
 use crate::edtf::DateRange;
+use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::normal::{letters, sentences, words};
-use crate::network::Network;
 use crate::proposal::PublicPart;
 use crate::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Subject,
@@ -250,7 +250,7 @@ impl Facts {
     }
 
     /// Links are compared by the entries that they lead to.
-    pub(super) fn of_entry(part: &PublicPart, network: &Network) -> Self {
+    pub(super) fn of_entry(part: &PublicPart, network: &EntryGraph) -> Self {
         let mut all = Self::of_entrys_subject(part, network).all;
         for paragraph in part.statements().flat_map(|text| text.split("\n\n")) {
             all.extend(Fact::of_prose(Field::Reasons, without_citation(paragraph)));
@@ -259,7 +259,7 @@ impl Facts {
     }
 
     /// The facts of an entry without its statement, which may quote a post or a remark that the subject no longer has.
-    pub(super) fn of_entrys_subject(part: &PublicPart, network: &Network) -> Self {
+    pub(super) fn of_entrys_subject(part: &PublicPart, network: &EntryGraph) -> Self {
         let mut subject = part.subject.clone();
         network.number(&mut subject.links);
         subject.notes.iter_mut().for_each(|note| *note = without_citation(note).to_owned());

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
+use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::fact::{Fact, Facts, Field, parts_of_craft};
-use crate::network::Network;
 use crate::proposal::PublicPart;
 use crate::subject::Name;
 
@@ -34,7 +34,7 @@ pub struct Removed {
 
 impl RemovedDigests {
     /// `key` must be random if the result is stored.
-    pub fn of(earlier: &PublicPart, later: &PublicPart, network: &Network, key: Hex32) -> Self {
+    pub fn of(earlier: &PublicPart, later: &PublicPart, network: &EntryGraph, key: Hex32) -> Self {
         let removed = only_in(earlier, later, network).into_iter();
         let is_weak_later =
             |name: &&Name| later.subject.names.iter().any(|it| it.is_doubted() && it.key() == name.key());
@@ -45,7 +45,7 @@ impl RemovedDigests {
 }
 
 /// What one text has and the other lacks. A quotation in the statement does not stand for a post or a note.
-fn only_in(text: &PublicPart, other: &PublicPart, network: &Network) -> Vec<Fact> {
+fn only_in(text: &PublicPart, other: &PublicPart, network: &EntryGraph) -> Vec<Fact> {
     let whole = Facts::of_entry(other, network);
     let subject = Facts::of_entrys_subject(other, network);
     let is_backed = |fact: &Fact| if fact.field == Field::Reasons { whole.backs(fact) } else { subject.backs(fact) };
@@ -73,13 +73,13 @@ impl Removed {
     }
 
     /// The first parts of a new text that an amendment has removed before, in words.
-    pub fn restored_by(&self, new: &PublicPart, present: &PublicPart, network: &Network) -> Vec<String> {
+    pub fn restored_by(&self, new: &PublicPart, present: &PublicPart, network: &EntryGraph) -> Vec<String> {
         let restored = only_in(new, present, network).into_iter().filter(|fact| self.has(fact));
         restored.map(|fact| fact.text).take(RESTORED_MAX).collect()
     }
 
     /// Takes out of a drafted amendment what was removed before, and is added without a gap of its own.
-    pub fn keep_out(&self, drafted: &mut PublicPart, present: &PublicPart, network: &Network) {
+    pub fn keep_out(&self, drafted: &mut PublicPart, present: &PublicPart, network: &EntryGraph) {
         let present = Facts::of_entrys_subject(present, network);
         let may_stay = |fact: Fact| present.backs(&fact) || !(self.is_incomplete || self.has(&fact));
         let subject = &mut drafted.subject;

@@ -7,8 +7,8 @@ use super::comparison_tests::{Scene, day, history, read};
 use super::*;
 use crate::canonical::Hex32;
 use crate::designation::Designation;
+use crate::entry_graph::EntryGraph;
 use crate::marking::{Marking, Tier};
-use crate::network::Network;
 use crate::proposal::PublicPart;
 use crate::subject::{NameKind, NameQuality, SourceRecord};
 
@@ -65,7 +65,7 @@ impl Desk {
     fn amend(&mut self, change: impl FnOnce(&mut PublicPart)) {
         let mut part = self.text().clone();
         change(&mut part);
-        let removed = |earlier| RemovedDigests::of(earlier, &part, &Network::default(), Hex32([7; 32]));
+        let removed = |earlier| RemovedDigests::of(earlier, &part, &EntryGraph::default(), Hex32([7; 32]));
         self.scene.removed.from_texts = self.texts.iter().map(removed).collect();
         self.texts.push(part);
     }
@@ -363,7 +363,7 @@ fn a_programme_is_that_of_its_authority_and_a_stored_digest_of_its_code_still_co
         part
     };
     let bare = Desk::listing(&[record("us:7", &[], &[], &[])]).text().clone();
-    let network = Network::default();
+    let network = EntryGraph::default();
     let key = Hex32([7; 32]);
     let removed = |digests| Removed { from_texts: vec![digests], is_incomplete: false };
     let fresh = removed(RemovedDigests::of(&under("US-OFAC"), &bare, &network, key));

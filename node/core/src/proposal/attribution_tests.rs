@@ -6,7 +6,7 @@ use super::*;
 use crate::approval::CautionCode;
 use crate::common_words::{common_words, in_public};
 use crate::document::Document;
-use crate::network::{LinkTargetStatus, LinkedText, Network, are_numbered};
+use crate::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, are_numbered};
 use crate::same_subject::Mention;
 use crate::{RecordKind, Tier};
 
@@ -85,7 +85,7 @@ fn both_ends_have_each_period_of_a_link_and_numbering_keeps_them() {
     let subjects = [json!(periods), json!(back)].map(|links| read(&links, json!({})).unwrap().subject);
     let ids = ["CW-2026-0001", "CW-2026-0002"].map(|id| id.parse::<crate::list::EntryId>().unwrap());
     let network =
-        Network::new([0, 1].map(|at| (ids[at].clone(), LinkTargetStatus::Listed, LinkedText::of(&subjects[at]))));
+        EntryGraph::new([0, 1].map(|at| (ids[at].clone(), LinkTargetStatus::Listed, LinkedText::of(&subjects[at]))));
     for id in &ids {
         let shown = Vec::from_iter(network.ties(id).iter().map(|tie| tie.caption(0)));
         assert_eq!(shown, ["(2013 – 2015) Vek", "(from 2018) Vek"]);
@@ -109,7 +109,7 @@ fn dates_are_joined_across_the_two_ends_of_a_link_and_never_within_one_text() {
     ] {
         let id = |number: u8| format!("CW-2026-000{number}").parse().unwrap();
         let network =
-            Network::new([(own, "commands", 2), (theirs, "commanded_by", 1)].map(|(periods, relation, to)| {
+            EntryGraph::new([(own, "commands", 2), (theirs, "commanded_by", 1)].map(|(periods, relation, to)| {
                 let date = |text: &'static str| Some(text).filter(|text| !text.is_empty());
                 let periods = periods.split(' ').filter_map(|period| period.split_once(".."));
                 let links = Vec::from_iter(periods.map(|(from, until)| link(relation, to, date(from), date(until))));

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use serde_json::Value;
 
-use crate::network::Network;
+use crate::entry_graph::EntryGraph;
 use crate::proposal::PublicPart;
 use crate::sentences::sentences;
 use crate::subject::{Link, Subject};
@@ -40,13 +40,13 @@ impl Parts {
 
 impl PublicPart {
     /// The parts that are lost if this text is erased, and the entry keeps that one or none.
-    pub fn lost_by_erasure(&self, kept: Option<&Self>, network: &Network) -> Parts {
+    pub fn lost_by_erasure(&self, kept: Option<&Self>, network: &EntryGraph) -> Parts {
         self.lost_in(kept.unwrap_or(&Self::new(Subject::new(self.subject.kind), String::new())), network)
     }
 
     /// The parts that are lost if the entry with this text is merged into another. Its names, dates of birth and
     /// numbers go along.
-    pub fn lost_by_merger(&self, stays: &Self, network: &Network) -> Parts {
+    pub fn lost_by_merger(&self, stays: &Self, network: &EntryGraph) -> Parts {
         let mut rest = self.clone();
         rest.subject.names.clear();
         rest.subject.birth_dates.clear();
@@ -56,7 +56,7 @@ impl PublicPart {
 
     /// The first names, numbers, paragraphs and other parts of this text that `new` lacks, then `…` if there are more.
     /// A part to which `new` only adds something is not lost, and nor is a link that only gets its entry's number.
-    pub fn lost_in(&self, new: &Self, network: &Network) -> Parts {
+    pub fn lost_in(&self, new: &Self, network: &EntryGraph) -> Parts {
         let mut lost = Vec::new();
         let mut old = self.clone();
         let kept = Vec::from_iter(new.subject.links.iter().map(|link| numbered(link, network)));
@@ -74,7 +74,7 @@ impl PublicPart {
     }
 }
 
-fn numbered(link: &Link, network: &Network) -> Vec<Link> {
+fn numbered(link: &Link, network: &EntryGraph) -> Vec<Link> {
     let mut links = vec![link.clone()];
     network.number(&mut links);
     links
@@ -159,7 +159,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::network::{LinkTargetStatus, LinkedText};
+    use crate::entry_graph::{LinkTargetStatus, LinkedText};
 
     fn part(aliases: &[&str], address: &Value, statement: &str) -> PublicPart {
         let aliases = aliases.iter().map(|alias| json!({ "full": alias, "kind": "alias" }));
@@ -170,7 +170,7 @@ mod tests {
 
     #[test]
     fn what_is_removed_or_replaced_is_lost_and_what_is_moved_or_extended_is_not() {
-        let none = Network::default();
+        let none = EntryGraph::default();
         let old = part(&["Ali", "Doranek"], &json!([{ "city": "Homs" }]), "First.\n\nSecond.");
         let address = json!([{ "city": "Homs", "country": "SY" }]);
         let longer = part(&["Doranek", "Halvesti", "Ali"], &address, "First. And more.\n\nThird.\n\nSecond.");
@@ -195,7 +195,7 @@ mod tests {
         let attack = json!([{ "date": "2017-04-04", "place": "Tellban", "country": "SY", "agent": "sarin" }]);
         let old =
             PublicPart { incidents: serde_json::from_value(attack).unwrap(), ..part(&["Ali"], &json!([]), "No.") };
-        let Parts { texts, fields } = old.lost_in(&new, &Network::default());
+        let Parts { texts, fields } = old.lost_in(&new, &EntryGraph::default());
         let mut lost: Vec<String> = fields.iter().zip(texts).map(|(field, text)| format!("{field}: {text}")).collect();
         lost.sort();
         assert_eq!(lost, ["incidents: Tellban, 2017-04-04", "names: Ali", "statement_of_case: No."]);
@@ -212,7 +212,7 @@ mod tests {
         let mut centre = Subject::new(crate::subject::SubjectKind::Organization);
         centre.source_records = vec!["us:1".parse().unwrap()];
         let network =
-            Network::new([("CW-2026-0002".parse().unwrap(), LinkTargetStatus::Listed, LinkedText::of(&centre))]);
+            EntryGraph::new([("CW-2026-0002".parse().unwrap(), LinkTargetStatus::Listed, LinkedText::of(&centre))]);
         let mut numbered = named("1");
         assert!(network.number(&mut numbered.subject.links));
         assert_eq!(named("1").lost_in(&numbered, &network).texts, [""; 0]);

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use comity_client::answer::{ListedAttack, Record};
 use comity_core::MemberId;
 use comity_core::document::Document;
+use comity_core::entry_graph::End;
 use comity_core::list::EntryId;
-use comity_core::network::End;
 use comity_core::subject::Subject;
 
 use super::input::{Group, Input};

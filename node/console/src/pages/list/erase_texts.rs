@@ -2,8 +2,8 @@
 
 use comity_client::answer::{Entry, ListStatus};
 use comity_core::Role;
+use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
 use comity_core::list::{EntryId, EntryTexts, Motion};
-use comity_core::network::{LinkTargetStatus, LinkedText, Network};
 use comity_core::subject::Link;
 
 use super::delist;
@@ -41,12 +41,12 @@ texts! { struct Words {
 } }
 
 /// The entries that this one links to, so that an earlier link to one of their records is known to stay.
-async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<Network, Problem> {
+async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<EntryGraph, Problem> {
     let links = entry.text().map(|text| text.into_part().subject.links).unwrap_or_default();
     let ids = Vec::from_iter(links.iter().filter_map(Link::number));
     let linked = Entry::with_texts(visit.node(), &ids).await?;
     let part = |it: &Entry| Some((it.id.clone(), LinkTargetStatus::Listed, LinkedText::of(&it.text().ok()?.subject)));
-    Ok(Network::new(linked.iter().filter_map(part)))
+    Ok(EntryGraph::new(linked.iter().filter_map(part)))
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {

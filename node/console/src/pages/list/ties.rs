@@ -2,8 +2,8 @@
 
 use comity_client::answer::Entry;
 use comity_core::edtf::DateRange;
+use comity_core::entry_graph::{EntryGraph, Held, Tie, ties_on_or_all};
 use comity_core::list::EntryId;
-use comity_core::network::{Held, Network, Tie, ties_on_or_all};
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;
@@ -48,7 +48,7 @@ impl Ties {
         let date = (!typed.is_empty()).then(|| language.read_dates(typed)).transpose();
         let on = Field::new(language, "on", words.on, Some(typed), date.err().unwrap_or_default().to_owned());
         let (date, mut branches, mut rows) = (date.unwrap_or_default(), Vec::new(), Vec::new());
-        for (relation, ties) in Network::by_relation(&entry.ties) {
+        for (relation, ties) in EntryGraph::by_relation(&entry.ties) {
             let ties = ties_on_or_all(ties, date);
             let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| page(id, date));
             for is_uncertain in [false, true] {

@@ -17,7 +17,7 @@ fn link(text: &str) -> Link {
     }
 }
 
-fn network() -> Network {
+fn network() -> EntryGraph {
     let entries: [(LinkTargetStatus, &str, &str, &[&str]); 8] = [
         (
             LinkTargetStatus::Listed,
@@ -38,7 +38,7 @@ fn network() -> Network {
         (LinkTargetStatus::Listed, "Other twin", "us:6", &[]),
         (LinkTargetStatus::Delisted, "Front, earlier", "us:1", &[]),
     ];
-    Network::new((1..).zip(entries).map(|(number, (standing, name, record, links))| {
+    EntryGraph::new((1..).zip(entries).map(|(number, (standing, name, record, links))| {
         let (records, links) = (vec![record.parse().unwrap()], links.iter().copied().map(link).collect());
         (id(number), standing, Arc::new(LinkedText { name: name.into(), records, links }))
     }))

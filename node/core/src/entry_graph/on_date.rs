@@ -89,7 +89,7 @@ fn margin_months(date: PartialDate) -> i32 {
 mod tests {
     use super::Held::{EndUnknown, Possibly, Undated, Yes};
     use super::*;
-    use crate::network::{End, EndStatus, Relation};
+    use crate::entry_graph::{End, EndStatus, Relation};
 
     #[test]
     fn a_link_held_only_if_every_reading_of_its_dates_says_so() {

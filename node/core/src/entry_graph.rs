@@ -22,7 +22,7 @@ use crate::violation::{FieldProblem, Violations};
 
 /// All entries, with their links resolved.
 #[derive(Debug, Default)]
-pub struct Network {
+pub struct EntryGraph {
     entries: BTreeMap<EntryId, (LinkTargetStatus, Arc<LinkedText>)>,
     mergers: Mergers,
     /// The entries that have each official record, after merges.
@@ -81,7 +81,7 @@ impl Link {
     }
 }
 
-impl Network {
+impl EntryGraph {
     /// Only the links of listed entries make ties.
     pub fn new(entries: impl IntoIterator<Item = (EntryId, LinkTargetStatus, Arc<LinkedText>)>) -> Self {
         let entry = |(id, standing, text)| {
@@ -266,7 +266,7 @@ pub fn only_holder(holders: &BTreeSet<EntryId>, is_listed: impl Fn(&EntryId) -> 
     }
 }
 
-/// Whether [`Network::number`] can have made `after` of `before`, in some network.
+/// Whether [`EntryGraph::number`] can have made `after` of `before`, in some network.
 pub fn are_numbered(before: &[Link], after: &[Link]) -> bool {
     let becomes = |old: &Link, new: &Link| {
         let can_lead_there = old.number().map_or(old.record.is_some(), |number| Some(number) == new.number());
