@@ -6,7 +6,7 @@ use comity_core::document::{Attribution, Collected, CustodyEvent, Document, Purp
 use comity_core::edtf::PartialDate;
 use comity_core::marking::Marking;
 use comity_core::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_offline::page::Page;
 use comity_offline::subject_page::whole_subject;
 pub(crate) use comity_offline::subject_page::{side_by_side, subject};
@@ -147,7 +147,7 @@ pub(crate) fn public_part(page: &mut Page, part: &PublicPart) {
 }
 
 /// An entry's text, and which of its details come from a merger.
-pub(crate) fn whole_text(page: &mut Page, text: &WholeText) {
+pub(crate) fn whole_text(page: &mut Page, text: &ConsolidatedText) {
     whole_subject(page, text);
     case(page, text);
 }

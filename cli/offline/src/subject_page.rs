@@ -6,11 +6,11 @@ use comity_core::edtf::DateRange;
 use comity_core::entry_graph::{End, EndStatus, Relation, Tie};
 use comity_core::list::ShownMeasure;
 use comity_core::subject::{Address, Link, NameKind, NameQuality, Slug, Subject};
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 
 use crate::page::{Page, Style, table};
 
-pub fn whole_subject(page: &mut Page, text: &WholeText) {
+pub fn whole_subject(page: &mut Page, text: &ConsolidatedText) {
     subject(page, &text.subject);
     let merged = text.merged_details().iter();
     page.fields("from a merger", merged.map(|merged| format!("{} ({})", merged.detail.spelling(), merged.entry)));

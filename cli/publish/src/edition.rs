@@ -7,7 +7,7 @@ use comity_core::export::PublicList;
 use comity_core::list::{EntryId, Measure, MeasureStanding};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Identifier;
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_core::{MemberId, Timestamp};
 
 /// A member, its measure, and the date on which the member ended it.
@@ -81,7 +81,7 @@ impl Edition {
     }
 
     /// What the files have of an entry's text.
-    pub(crate) fn part_of(self, text: &WholeText) -> Cow<'_, PublicPart> {
+    pub(crate) fn part_of(self, text: &ConsolidatedText) -> Cow<'_, PublicPart> {
         if self >= Self::Tenth {
             Cow::Borrowed(text)
         } else if self == Self::Ninth && !text.supplies().is_empty() {

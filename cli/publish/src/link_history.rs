@@ -9,7 +9,7 @@ use comity_core::export::{PublicEntry, PublicList};
 use comity_core::list::{EntryId, Mergers, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{Link, SourceRecord, SubjectKind};
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_core::{ftm, sha256};
 
 use crate::edition::Edition;
@@ -103,7 +103,7 @@ impl LinkHistory {
                 history.add(
                     entry,
                     edition,
-                    earlier_texts(entry).iter().chain(entry.whole_text().map(WholeText::voted)),
+                    earlier_texts(entry).iter().chain(entry.whole_text().map(ConsolidatedText::voted)),
                 );
             }
         }

@@ -13,7 +13,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::{FollowedText, WholeText};
+use comity_core::whole_text::{ConsolidatedText, FollowedText};
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
 
@@ -217,7 +217,7 @@ impl Proven {
     }
 
     /// The last text of a present or former entry, if it may be shown.
-    pub(crate) fn text_of<'a>(&self, entry: &'a PublicEntry) -> Option<&'a WholeText> {
+    pub(crate) fn text_of<'a>(&self, entry: &'a PublicEntry) -> Option<&'a ConsolidatedText> {
         entry.whole_text().filter(|_| !self.hides_texts(&entry.id))
     }
 
@@ -249,12 +249,12 @@ impl Proven {
     }
 
     /// The whole text of an entry at this size of the log. `None` if it is erased.
-    fn whole_text_at(&self, entry: &PublicEntry, size: u64) -> Option<WholeText> {
+    fn whole_text_at(&self, entry: &PublicEntry, size: u64) -> Option<ConsolidatedText> {
         let list = &self.list.list;
         let merged = list.mergers().merged_into(&entry.id);
         // Without a merger the earlier texts do not matter.
         if merged.is_empty() {
-            return self.text_at(text_leaves(entry, size).last()?).map(WholeText::unmerged);
+            return self.text_at(text_leaves(entry, size).last()?).map(ConsolidatedText::unmerged);
         }
         let all = merged.into_iter().filter_map(|id| list.get(id)).chain([entry]);
         let by_leaf: BTreeMap<_, _> =

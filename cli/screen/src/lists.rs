@@ -13,7 +13,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::export::{KnownAs, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_core::{MemberId, Timestamp};
 use comity_import::text::{Encoding, UnknownEncoding};
 use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};
@@ -292,7 +292,7 @@ impl List {
 }
 
 impl Entry {
-    fn agreed(entry: &PublicEntry, text: &WholeText, now: Timestamp) -> Self {
+    fn agreed(entry: &PublicEntry, text: &ConsolidatedText, now: Timestamp) -> Self {
         let measures = entry.measures.iter().filter_map(|(state, measure, ended)| {
             let begins = match measure.standing(*ended, now) {
                 MeasureStanding::InForce(_) => None,

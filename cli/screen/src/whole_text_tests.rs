@@ -12,7 +12,7 @@ use comity_core::list::{EntryId, Ground, ListState, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
-use comity_core::whole_text::{Amendment, Lineage, WholeText};
+use comity_core::whole_text::{Amendment, ConsolidatedText, Lineage};
 use comity_core::{MemberId, Timestamp};
 use comity_dossier::{Change, Given, ListHistory};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};
@@ -79,7 +79,7 @@ fn stated(subject: &Subject) -> Stated {
     names.chain(subject.identifiers.iter().map(|number| (number.value.clone(), number.is_forged()))).collect()
 }
 
-fn firm(text: &WholeText) -> BTreeSet<String> {
+fn firm(text: &ConsolidatedText) -> BTreeSet<String> {
     stated(&text.subject).into_iter().filter(|(_, is_doubted)| !is_doubted).map(|(spelling, _)| spelling).collect()
 }
 
@@ -119,12 +119,12 @@ impl World {
     }
 
     /// An entry's text as a node works it out, even before it has deleted an erased text.
-    fn text(&self, id: &EntryId) -> Option<WholeText> {
+    fn text(&self, id: &EntryId) -> Option<ConsolidatedText> {
         let entry = self.list().entry(id).filter(|_| !self.list().is_without_text(id))?;
         Lineage::of(self.list(), &self.list().mergers(), entry).whole_text(|digest| self.texts.get(&digest).cloned())
     }
 
-    fn listed(&self) -> impl Iterator<Item = (&EntryId, WholeText)> {
+    fn listed(&self) -> impl Iterator<Item = (&EntryId, ConsolidatedText)> {
         let listed = self.ids.iter().filter(|id| self.list().entry(id).unwrap().is_listed());
         listed.map(|id| (id, self.text(id).unwrap()))
     }

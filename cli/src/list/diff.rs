@@ -13,7 +13,7 @@ use comity_core::export::{Older, PublicEntry, PublicList, PublishedStatus};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Measure, MeasureId};
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::{self, ComparedOption};
@@ -141,7 +141,7 @@ fn compare(older: &PublicList, newer: &PublicList, a: &str, b: &str) -> DiffView
 
 /// A merger has a line of its own, and is no amendment.
 fn voted(entry: &PublicEntry) -> Option<&PublicPart> {
-    entry.whole_text().map(WholeText::voted)
+    entry.whole_text().map(ConsolidatedText::voted)
 }
 
 fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry, known: &Measures<'_>) {

@@ -29,7 +29,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::KnownNames;
-use comity_core::whole_text::{Lineage, WholeText};
+use comity_core::whole_text::{ConsolidatedText, Lineage};
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
 use comity_store::NationalStore;
@@ -76,7 +76,7 @@ pub struct EntryView {
     pub entry: Entry,
     /// The exact bytes of its voted text; empty if it was erased.
     pub text: Vec<u8>,
-    pub whole_text: Option<WholeText>,
+    pub whole_text: Option<ConsolidatedText>,
     /// If it was listed by silence: the members that acknowledged and did not vote for it.
     pub silent: Vec<MemberId>,
     /// If it was listed by silence: the members that did not acknowledge, and were not counted.
@@ -325,12 +325,12 @@ impl AgreedList {
     }
 
     /// `None` if there is no such entry, or its text is erased or has not arrived.
-    pub(crate) async fn whole_text(&self, id: &EntryId) -> Result<Option<WholeText>, AppError> {
+    pub(crate) async fn whole_text(&self, id: &EntryId) -> Result<Option<ConsolidatedText>, AppError> {
         let entry = self.consensus.read(|list| list.entry(id).cloned());
         Ok(self.entry_views(Vec::from_iter(entry)).await?.pop().and_then(|view| view.whole_text))
     }
 
-    fn entry_view(&self, entry: Entry, text: Vec<u8>, whole_text: Option<WholeText>) -> EntryView {
+    fn entry_view(&self, entry: Entry, text: Vec<u8>, whole_text: Option<ConsolidatedText>) -> EntryView {
         let last = entry.history.last().copied().unwrap_or(entry.public_leaf);
         // INVARIANT: an entry is shown as agreed only if a cosigned checkpoint includes its latest change.
         let agreed = last < self.agreed_publications();

@@ -7,7 +7,7 @@ use comity_core::proposal::{
 use comity_core::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
-use comity_core::whole_text::{Detail, MergedDetail, WholeText};
+use comity_core::whole_text::{ConsolidatedText, Detail, MergedDetail};
 use comity_core::word_runs::WordRuns;
 
 use crate::gist;
@@ -118,7 +118,7 @@ impl Case {
     }
 
     /// The whole text of an entry, with what comes from a merger.
-    pub(crate) fn of_entry(language: Language, text: &WholeText) -> Self {
+    pub(crate) fn of_entry(language: Language, text: &ConsolidatedText) -> Self {
         let mut case = Self::new(language, text);
         let cell = |merged: &MergedDetail| {
             let spelling = match &merged.detail {

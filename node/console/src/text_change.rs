@@ -120,7 +120,7 @@ fn split_by<'a>(text: &'a str, other: &str) -> (Vec<&'a str>, Vec<&'a str>) {
 #[cfg(test)]
 mod tests {
     use comity_core::list::EntryId;
-    use comity_core::whole_text::WholeText;
+    use comity_core::whole_text::ConsolidatedText;
     use serde_json::json;
 
     use super::*;
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn a_merged_name_that_the_tabled_text_lacks_is_shown_to_stay_and_not_to_go() {
-        let [stays, goes] = ["A", "B"].map(|name| WholeText::unmerged(part(&[name], "He signed.")));
+        let [stays, goes] = ["A", "B"].map(|name| ConsolidatedText::unmerged(part(&[name], "He signed.")));
         let before = stays.merged_with(&"CW-2026-0002".parse::<EntryId>().unwrap(), &goes);
         let change = TextChange::of(Language::English, &Amendment::new(before, part(&["A", "C"], "He signed.")));
         assert_eq!(change.lines(), [vec![], vec!["Names: C (alias)"]]);

@@ -18,7 +18,7 @@ pub use self::detail::{Detail, MergedDetail};
 pub use self::followed::FollowedText;
 pub use self::lineage::Lineage;
 pub use self::supplies::Supplies;
-pub use self::text::WholeText;
+pub use self::text::ConsolidatedText;
 
 #[cfg(test)]
 mod tests;

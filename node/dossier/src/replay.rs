@@ -7,7 +7,7 @@ use comity_core::contact::Contact;
 use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, Tie};
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
 use comity_core::same_subject::Profile;
-use comity_core::whole_text::{FollowedText, WholeText};
+use comity_core::whole_text::{ConsolidatedText, FollowedText};
 use comity_core::{MemberId, Timestamp};
 
 use crate::facts::{Facts, addresses, measure_row};
@@ -226,12 +226,13 @@ impl<'a> Replay<'a> {
     }
 
     /// The last one that is known of the dossier's entry.
-    fn whole_text(&self, state: &EntryState<'_>) -> Option<WholeText> {
+    fn whole_text(&self, state: &EntryState<'_>) -> Option<ConsolidatedText> {
         if state.merged_texts.is_empty() {
-            return Some(WholeText::unmerged(state.text?.part.clone()));
+            return Some(ConsolidatedText::unmerged(state.text?.part.clone()));
         }
         let decisions = self.own_steps.iter().map(|step| (&step.event, step.text.as_ref().map(|it| it.part.clone())));
-        FollowedText::after(self.entry, decisions).or_else(|| Some(WholeText::unmerged(state.text?.part.clone())))
+        FollowedText::after(self.entry, decisions)
+            .or_else(|| Some(ConsolidatedText::unmerged(state.text?.part.clone())))
     }
 
     /// What a dossier says by the entry's text.

@@ -7,7 +7,7 @@ use comity_core::citation::{KnownList, official_number};
 use comity_core::export::PublicEntry;
 use comity_core::list::PublishedEvent;
 use comity_core::subject::{SourceRecord, Subject};
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 
 use super::facts::{Fact, Facts, Value};
 use super::words::{Language, order_of};
@@ -52,7 +52,7 @@ pub(super) fn citations(proven: &Proven, entry: &PublicEntry, language: Language
     let earlier = proven.earlier_texts(entry);
     let texts = entry
         .whole_text()
-        .map(WholeText::voted)
+        .map(ConsolidatedText::voted)
         .into_iter()
         .chain(earlier.iter().rev())
         .map(|part| listings(&part.subject, language));

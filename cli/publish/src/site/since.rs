@@ -10,7 +10,7 @@ use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{CountryCode, SourceRecord};
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_core::{MemberId, Timestamp};
 use comity_design::StateTable;
 
@@ -96,7 +96,7 @@ impl Since {
             since.states.extend(members_of(entry));
             since.changes_page_starts.extend(entry.history.iter().map(|(leaf, _)| first_on_page(*leaf)));
             let earlier = proven.earlier_texts(entry);
-            for part in earlier.iter().chain(entry.whole_text().map(WholeText::voted)) {
+            for part in earlier.iter().chain(entry.whole_text().map(ConsolidatedText::voted)) {
                 since.add_text(part, amended.contains(&entry.id));
             }
         }

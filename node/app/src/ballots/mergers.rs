@@ -11,7 +11,7 @@ use comity_core::list::{BallotId, EntryId, ListState, Mergers, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::proposal::lost::Parts;
 use comity_core::reason::Reason;
-use comity_core::whole_text::{Amendment, WholeText};
+use comity_core::whole_text::{Amendment, ConsolidatedText};
 
 use crate::ballots::Ballots;
 use crate::error::AppError;
@@ -116,7 +116,7 @@ impl Ballots {
     ) -> Result<BTreeSet<String>, AppError> {
         let texts = self.agreed_list.whole_text(amended).await?.zip(self.agreed_list.whole_text(goes).await?);
         let Some((present, merged)) = texts else { return Ok(BTreeSet::new()) };
-        let before = WholeText::unmerged(present.voted().clone()).merged_with(goes, &merged);
+        let before = ConsolidatedText::unmerged(present.voted().clone()).merged_with(goes, &merged);
         Ok(Amendment::new(before, new.clone()).ended_copies())
     }
 }

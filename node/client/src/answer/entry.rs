@@ -5,7 +5,7 @@ use comity_core::entry_graph::{End, EndStatus, Period, Relation, Tie};
 use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
-use comity_core::whole_text::{MergedDetail, Supplies, WholeText};
+use comity_core::whole_text::{ConsolidatedText, MergedDetail, Supplies};
 use comity_core::{MemberId, RecordId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -194,8 +194,8 @@ impl Entry {
     }
 
     /// The whole text. The voted one is checked by the rules for public parts.
-    pub fn text(&self) -> Result<WholeText, Violations> {
-        Ok(WholeText::new(PublicPart::from_json(&self.bytes)?, self.supplies.clone()))
+    pub fn text(&self) -> Result<ConsolidatedText, Violations> {
+        Ok(ConsolidatedText::new(PublicPart::from_json(&self.bytes)?, self.supplies.clone()))
     }
 
     /// Identifies the voted text that was read.
@@ -204,8 +204,8 @@ impl Entry {
     }
 
     /// The text, even if it breaks a rule. `None` if it is missing or has another form.
-    pub fn unchecked_text(&self) -> Option<WholeText> {
-        Some(WholeText::new(canonical::from_slice(&self.bytes).ok()?, self.supplies.clone()))
+    pub fn unchecked_text(&self) -> Option<ConsolidatedText> {
+        Some(ConsolidatedText::new(canonical::from_slice(&self.bytes).ok()?, self.supplies.clone()))
     }
 
     pub(crate) fn read(entry: v1::Entry) -> Result<Self, CallError> {
@@ -213,7 +213,7 @@ impl Entry {
             entry.measures.into_iter().map(super::measure::read).collect::<Result<_, _>>()?;
         let supplies = Supplies::from_bytes(&entry.supplies).ok_or(CallError::InvalidAnswer { field: "supplies" })?;
         let voted = (!supplies.is_empty()).then(|| canonical::from_slice(&entry.public_part).ok()).flatten();
-        let whole = voted.map(|voted| WholeText::new(voted, supplies.clone()));
+        let whole = voted.map(|voted| ConsolidatedText::new(voted, supplies.clone()));
         Ok(Self {
             id: parse("id", &entry.id)?,
             status: EntryStatus::from_word(&entry.status),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::{FollowedText, WholeText};
+use comity_core::whole_text::{ConsolidatedText, FollowedText};
 
 use crate::answer::publication::Publication;
 
@@ -47,14 +47,14 @@ impl TextHistory {
     }
 
     /// The whole text before and after the amendment in this leaf. `None` for other leaves, and if a text is erased.
-    pub fn around(&self, leaf: &Publication) -> Option<[WholeText; 2]> {
+    pub fn around(&self, leaf: &Publication) -> Option<[ConsolidatedText; 2]> {
         if !matches!(&leaf.publication.event, PublishedEvent::Amended { entry } if *entry == self.entry) {
             return None;
         }
         Some([self.before(leaf.number)?, self.before(leaf.number + 1)?])
     }
 
-    fn before(&self, leaf: u64) -> Option<WholeText> {
+    fn before(&self, leaf: u64) -> Option<ConsolidatedText> {
         let earlier = self.decisions.range(..leaf);
         FollowedText::after(&self.entry, earlier.map(|(_, (event, text))| (event, text.clone())))
     }

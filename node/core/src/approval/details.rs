@@ -16,7 +16,7 @@ use crate::proposal::PublicPart;
 use crate::record::{RecordId, RecordKind};
 use crate::release_preview::ReleasePreview;
 use crate::view::ViewName;
-use crate::whole_text::{Amendment, Supplies, WholeText};
+use crate::whole_text::{Amendment, ConsolidatedText, Supplies};
 
 /// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,14 +125,14 @@ impl Details {
     /// What it changes in an entry, if it tables an amendment or answers one.
     pub fn amendment(&self) -> Option<Amendment> {
         let (before, tabled) = self.change.as_ref()?.public_parts();
-        Some(Amendment::new(WholeText::new(before?, self.supplies.clone()), tabled?))
+        Some(Amendment::new(ConsolidatedText::new(before?, self.supplies.clone()), tabled?))
     }
 
     /// The text of the entry that it acts on without a ballot, as a measure or a review does.
-    pub fn entry_text(&self) -> Option<WholeText> {
+    pub fn entry_text(&self) -> Option<ConsolidatedText> {
         let about = self.action.about();
         let voted = self.public_part.clone().filter(|_| about.ballot.is_none() && about.records.is_empty())?;
-        Some(WholeText::new(voted, self.supplies.clone()))
+        Some(ConsolidatedText::new(voted, self.supplies.clone()))
     }
 
     /// The text that is tabled, or that of the ballot or entry that is acted on.

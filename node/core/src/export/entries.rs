@@ -13,7 +13,7 @@ use crate::list::{
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::timestamp::Timestamp;
-use crate::whole_text::{FollowedText, WholeText};
+use crate::whole_text::{ConsolidatedText, FollowedText};
 
 /// The status of an entry according to the public log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub struct PublicEntry {
 
 impl PublicEntry {
     /// The present text. `None` if an annulment or a motion has erased it.
-    pub const fn whole_text(&self) -> Option<&WholeText> {
+    pub const fn whole_text(&self) -> Option<&ConsolidatedText> {
         self.text.whole()
     }
 

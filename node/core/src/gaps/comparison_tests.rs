@@ -15,7 +15,7 @@ use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord};
 use crate::testing::member;
 use crate::timestamp::Timestamp;
-use crate::whole_text::WholeText;
+use crate::whole_text::ConsolidatedText;
 
 /// A detail that a version of a record can have.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -137,7 +137,7 @@ impl Scene {
             entry: &entry,
             cited: &part.subject.source_records.clone(),
             first_text: Some(self.first_text.as_ref().unwrap_or(&part.clone())),
-            part: &WholeText::unmerged(part),
+            part: &ConsolidatedText::unmerged(part),
             tabled: day(self.tabled),
             voted: &self.voted,
             histories: &self.histories,

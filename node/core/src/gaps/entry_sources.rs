@@ -13,13 +13,13 @@ use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
-use crate::whole_text::WholeText;
+use crate::whole_text::ConsolidatedText;
 
 /// An entry that is listed, or that has a measure in force, and what it is compared with.
 #[derive(Debug, Clone, Copy)]
 pub struct EntrySources<'a> {
     pub entry: &'a Entry,
-    pub part: &'a WholeText,
+    pub part: &'a ConsolidatedText,
     /// When the text that listed it was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
     /// The text that listed the entry. `None` if it is erased.

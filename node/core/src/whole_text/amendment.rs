@@ -4,27 +4,27 @@ use std::collections::BTreeSet;
 
 use crate::proposal::PublicPart;
 use crate::whole_text::detail::Detail;
-use crate::whole_text::text::WholeText;
+use crate::whole_text::text::ConsolidatedText;
 
 /// An entry's whole text before and after an amendment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Amendment {
-    before: WholeText,
-    after: WholeText,
+    before: ConsolidatedText,
+    after: ConsolidatedText,
 }
 
 impl Amendment {
-    pub fn new(before: WholeText, tabled: PublicPart) -> Self {
+    pub fn new(before: ConsolidatedText, tabled: PublicPart) -> Self {
         let mut supplies = before.supplies().clone();
         supplies.note_superseded(&before.voted().subject);
-        Self { before, after: WholeText::new(tabled, supplies) }
+        Self { before, after: ConsolidatedText::new(tabled, supplies) }
     }
 
-    pub const fn before(&self) -> &WholeText {
+    pub const fn before(&self) -> &ConsolidatedText {
         &self.before
     }
 
-    pub const fn after(&self) -> &WholeText {
+    pub const fn after(&self) -> &ConsolidatedText {
         &self.after
     }
 

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use crate::list::{EntryId, PublishedEvent};
 use crate::proposal::PublicPart;
 use crate::whole_text::supplies::Supplies;
-use crate::whole_text::text::WholeText;
+use crate::whole_text::text::ConsolidatedText;
 
 /// The text of one entry after some decisions. The default is that before its listing.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FollowedText {
     /// `None` while the voted text is erased or missing.
-    whole: Option<WholeText>,
+    whole: Option<ConsolidatedText>,
     supplies: Supplies,
 }
 
@@ -21,7 +21,7 @@ impl FollowedText {
     pub fn after<'a>(
         entry: &EntryId,
         decisions: impl IntoIterator<Item = (&'a PublishedEvent, Option<PublicPart>)>,
-    ) -> Option<WholeText> {
+    ) -> Option<ConsolidatedText> {
         let mut texts = BTreeMap::<&EntryId, Self>::new();
         for (event, text) in decisions {
             if let PublishedEvent::Listed { entry } | PublishedEvent::Amended { entry } = event {
@@ -35,7 +35,7 @@ impl FollowedText {
         texts.remove(entry)?.whole
     }
 
-    pub const fn whole(&self) -> Option<&WholeText> {
+    pub const fn whole(&self) -> Option<&ConsolidatedText> {
         self.whole.as_ref()
     }
 
@@ -44,10 +44,10 @@ impl FollowedText {
         if let Some(superseded) = &self.whole {
             self.supplies.note_superseded(&superseded.voted().subject);
         }
-        self.whole = voted.map(|voted| WholeText::new(voted, self.supplies.clone()));
+        self.whole = voted.map(|voted| ConsolidatedText::new(voted, self.supplies.clone()));
     }
 
-    pub(crate) fn merge(&mut self, entry: &EntryId, merged: &WholeText) {
+    pub(crate) fn merge(&mut self, entry: &EntryId, merged: &ConsolidatedText) {
         self.supplies.add(entry, &merged.voted().subject, merged.supplies());
         self.whole = self.whole.as_ref().map(|whole| whole.merged_with(entry, merged));
     }

@@ -7,7 +7,7 @@ use crate::canonical::Hex32;
 use crate::list::{Authority, Entry, EntryId, ListState, Mergers, Publication, PublishedEvent};
 use crate::proposal::PublicPart;
 use crate::whole_text::followed::FollowedText;
-use crate::whole_text::text::WholeText;
+use crate::whole_text::text::ConsolidatedText;
 
 /// The decisions on the text of an entry, and of all entries that were merged into it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl Lineage {
     }
 
     /// `None` if the entry's last text is missing.
-    pub fn whole_text(&self, text_of: impl Fn(Hex32) -> Option<PublicPart>) -> Option<WholeText> {
+    pub fn whole_text(&self, text_of: impl Fn(Hex32) -> Option<PublicPart>) -> Option<ConsolidatedText> {
         FollowedText::after(&self.entry, self.decisions.iter().map(|(event, text)| (event, text.and_then(&text_of))))
     }
 }

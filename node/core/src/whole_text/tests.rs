@@ -26,11 +26,11 @@ fn id(number: u32) -> EntryId {
     EntryId::new("CW", 2026, number)
 }
 
-fn merged(stays: &str, goes: &str) -> WholeText {
-    WholeText::unmerged(part(stays)).merged_with(&id(2), &WholeText::unmerged(part(goes)))
+fn merged(stays: &str, goes: &str) -> ConsolidatedText {
+    ConsolidatedText::unmerged(part(stays)).merged_with(&id(2), &ConsolidatedText::unmerged(part(goes)))
 }
 
-fn amended(text: WholeText, amendments: &[&str]) -> WholeText {
+fn amended(text: ConsolidatedText, amendments: &[&str]) -> ConsolidatedText {
     amendments.iter().fold(text, |text, words| Amendment::new(text, part(words)).after().clone())
 }
 
@@ -60,7 +60,7 @@ fn a_merged_copy_follows_only_what_amendments_after_the_merger_say() {
 #[test]
 fn a_doubt_goes_along_with_a_second_merger_except_in_the_ninth_edition() {
     let between = amended(merged("Ivo Olm 7", "Olm 7"), &["Ivo Olm? 7?"]);
-    let last = WholeText::unmerged(part("Ada")).merged_with(&id(1), &between);
+    let last = ConsolidatedText::unmerged(part("Ada")).merged_with(&id(1), &between);
     assert_eq!(*last, part("Ada Ivo Olm? 7?"));
     assert_eq!(last.in_ninth_edition(), part("Ada Ivo Olm? Olm 7? 7"));
     assert_eq!(*last.voted(), part("Ada"));
@@ -82,22 +82,22 @@ fn a_merged_number_with_other_fields_is_shown_to_stay_until_it_is_corrected() {
 
     let in_two_steps = Amendment::new(amended(merged("Ivo", "Ivo 7?"), &["Ivo 7?"]), part("Ivo 7"));
     assert!(in_two_steps.staying().is_empty() && in_two_steps.ended_copies().is_empty());
-    let merged_again = WholeText::unmerged(part("Ivo")).merged_with(&id(1), in_two_steps.after());
+    let merged_again = ConsolidatedText::unmerged(part("Ivo")).merged_with(&id(1), in_two_steps.after());
     assert_eq!(*merged_again, part("Ivo 7"));
     assert_eq!(merged_again.in_ninth_edition(), part("Ivo 7 7?"));
 }
 
 #[test]
 fn screening_keeps_the_form_from_which_released_versions_made_the_codes_of_alerts() {
-    let text = merged("Ivo", "Olm Ivo").merged_with(&id(1), &WholeText::unmerged(part("Ada")));
+    let text = merged("Ivo", "Olm Ivo").merged_with(&id(1), &ConsolidatedText::unmerged(part("Ada")));
     let names = ["Ivo", "Ada", "Olm Ivo"].map(|words| part(words).subject.names).concat();
     assert_eq!(text.screened_subject().names, names);
 }
 
 #[test]
 fn a_client_gets_the_same_text_from_the_voted_one_and_the_bytes_of_the_supplies() {
-    for text in [WholeText::unmerged(part("Ivo")), amended(merged("Ivo Olm", "Olm 7"), &["Ivo"])] {
+    for text in [ConsolidatedText::unmerged(part("Ivo")), amended(merged("Ivo Olm", "Olm 7"), &["Ivo"])] {
         let supplies = Supplies::from_bytes(&text.supplies().to_bytes()).unwrap();
-        assert_eq!(WholeText::new(text.voted().clone(), supplies), text);
+        assert_eq!(ConsolidatedText::new(text.voted().clone(), supplies), text);
     }
 }

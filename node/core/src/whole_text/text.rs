@@ -12,7 +12,7 @@ use crate::whole_text::supplies::Supplies;
 /// An entry's text with what mergers have added. Its fields are those of the whole text: whoever needs the voted one
 /// must ask for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct WholeText {
+pub struct ConsolidatedText {
     voted: PublicPart,
     supplies: Supplies,
     merged_details: Vec<MergedDetail>,
@@ -20,7 +20,7 @@ pub struct WholeText {
     whole: Option<Box<PublicPart>>,
 }
 
-impl WholeText {
+impl ConsolidatedText {
     pub fn new(voted: PublicPart, supplies: Supplies) -> Self {
         let mut whole: Option<Box<PublicPart>> = None;
         let mut merged_details = Vec::new();
@@ -96,7 +96,7 @@ impl WholeText {
     }
 }
 
-impl Deref for WholeText {
+impl Deref for ConsolidatedText {
     type Target = PublicPart;
 
     fn deref(&self) -> &PublicPart {

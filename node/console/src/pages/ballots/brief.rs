@@ -8,7 +8,7 @@ use comity_client::{Tabled, TabledText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Slug;
-use comity_core::whole_text::{Amendment, WholeText};
+use comity_core::whole_text::{Amendment, ConsolidatedText};
 
 use super::question::Question;
 use super::read::{read, title};
@@ -93,7 +93,7 @@ struct AgendaItem {
 }
 
 /// The present texts of entries.
-type Texts = HashMap<EntryId, WholeText>;
+type Texts = HashMap<EntryId, ConsolidatedText>;
 
 pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));

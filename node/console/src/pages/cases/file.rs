@@ -8,7 +8,7 @@ use comity_client::answer::{
 use comity_core::document::LinkTarget;
 use comity_core::list::CaseId;
 use comity_core::reason::Reason;
-use comity_core::whole_text::WholeText;
+use comity_core::whole_text::ConsolidatedText;
 use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 
@@ -149,7 +149,7 @@ impl CaseFile {
     }
 
     /// The entry that the opened proposal would amend, with its present text.
-    pub(super) fn amended(&self) -> Option<(&Entry, WholeText)> {
+    pub(super) fn amended(&self) -> Option<(&Entry, ConsolidatedText)> {
         let (_, status) = self.opened.as_ref()?;
         let entry = self.entry.as_ref().filter(|entry| entry.is_listed())?;
         let is_decided = matches!(status, ProposalStatus::Adopted { .. } | ProposalStatus::Annulled { .. });
