@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use comity_core::canonical::Hex32;
+use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::entry_graph::only_holder;
 use comity_core::export::{PublicEntry, PublicList};
 use comity_core::list::{EntryId, Mergers, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{Link, SourceRecord, SubjectKind};
-use comity_core::whole_text::ConsolidatedText;
 use comity_core::{ftm, sha256};
 
 use crate::edition::Edition;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use comity_core::canonical::Hex32;
+use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::contact::Contact;
 use comity_core::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
@@ -13,7 +14,6 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::{ConsolidatedText, FollowedText};
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
 

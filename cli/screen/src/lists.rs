@@ -8,12 +8,12 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::designation::{Designation, LostSource};
 use comity_core::edtf::PartialDate;
 use comity_core::export::{KnownAs, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
-use comity_core::whole_text::ConsolidatedText;
 use comity_core::{MemberId, Timestamp};
 use comity_import::text::{Encoding, UnknownEncoding};
 use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};

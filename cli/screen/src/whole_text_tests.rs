@@ -6,13 +6,13 @@ use std::fs;
 use std::rc::Rc;
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::consolidated_text::{Amendment, ConsolidatedText, Lineage};
 use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{ListExport, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground, ListState, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
-use comity_core::whole_text::{Amendment, ConsolidatedText, Lineage};
 use comity_core::{MemberId, Timestamp};
 use comity_dossier::{Change, Given, ListHistory};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};

@@ -1,5 +1,6 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
+use comity_core::consolidated_text::{ConsolidatedText, Detail, MergedDetail};
 use comity_core::entry_graph::{Period, Relation};
 use comity_core::proposal::{
     IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent, Translation,
@@ -7,7 +8,6 @@ use comity_core::proposal::{
 use comity_core::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
-use comity_core::whole_text::{ConsolidatedText, Detail, MergedDetail};
 use comity_core::word_runs::WordRuns;
 
 use crate::gist;

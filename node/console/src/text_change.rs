@@ -3,9 +3,9 @@
 
 use std::collections::HashSet;
 
+use comity_core::consolidated_text::Amendment;
 use comity_core::proposal::PublicPart;
 use comity_core::sentences::sentences;
-use comity_core::whole_text::Amendment;
 
 use crate::case::{self, Case};
 use crate::language::Language;
@@ -119,8 +119,8 @@ fn split_by<'a>(text: &'a str, other: &str) -> (Vec<&'a str>, Vec<&'a str>) {
 
 #[cfg(test)]
 mod tests {
+    use comity_core::consolidated_text::ConsolidatedText;
     use comity_core::list::EntryId;
-    use comity_core::whole_text::ConsolidatedText;
     use serde_json::json;
 
     use super::*;

@@ -21,6 +21,7 @@ pub mod clearance;
 pub mod code;
 pub mod common_words;
 pub mod conditions;
+pub mod consolidated_text;
 pub mod contact;
 mod count;
 pub mod csv;
@@ -87,7 +88,6 @@ pub mod usual_marking;
 pub mod view;
 pub mod violation;
 pub mod warning;
-pub mod whole_text;
 pub mod word_runs;
 pub mod words;
 

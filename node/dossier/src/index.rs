@@ -1,13 +1,13 @@
 //! `index.html` for reading and printing, and `exhibits.csv` for spreadsheets.
 
 use askama::Template;
+use comity_core::consolidated_text::MergedDetail;
 use comity_core::csv::{guarded, row};
 use comity_core::document::IntendedUse;
 use comity_core::entry_graph::Tie;
 use comity_core::export::ListDigest;
 use comity_core::genesis::Genesis;
 use comity_core::list::{AttachedMeasure, Publication};
-use comity_core::whole_text::MergedDetail;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::decisions;

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use comity_core::consolidated_text::MergedDetail;
 use comity_core::counted;
 use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{
@@ -11,7 +12,6 @@ use comity_core::export::{
 };
 use comity_core::genesis::Genesis;
 use comity_core::list::ShownMeasure;
-use comity_core::whole_text::MergedDetail;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};
 use comity_system::roster_files::read_genesis;

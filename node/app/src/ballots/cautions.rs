@@ -7,6 +7,7 @@ use comity_core::annulment::annulled_origins;
 use comity_core::approval::CautionCode;
 use comity_core::attack::KnownAttacks;
 use comity_core::common_words::{common_words, in_public};
+use comity_core::consolidated_text::Amendment;
 use comity_core::gaps::GapId;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
 use comity_core::proposal::lost::Parts;
@@ -14,7 +15,6 @@ use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::same_subject::Profile;
 use comity_core::subject::SourceRecord;
-use comity_core::whole_text::Amendment;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::batch_items::text_digests;

@@ -8,11 +8,11 @@ use comity_core::approval::CautionCode;
 use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details, LateEffect};
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
+use comity_core::consolidated_text::MergerInputs;
 use comity_core::entry_graph::are_numbered;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
 use comity_core::outcome::Outcome;
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::Supplies;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -337,7 +337,7 @@ impl TryFrom<v1::Approval> for Approval {
 }
 
 pub(super) fn read_details(json: &[u8], supplies: &[u8], obstacles: Vec<v1::ApprovalObstacles>) -> Option<Details> {
-    let mut details = Details { supplies: Supplies::from_bytes(supplies)?, ..Details::from_json(json)? };
+    let mut details = Details { supplies: MergerInputs::from_bytes(supplies)?, ..Details::from_json(json)? };
     for (reached, obstacles) in details.reaches.iter_mut().zip(obstacles) {
         let raw = |code: v1::Code| RawCode { code: code.code, arguments: code.arguments };
         reached.missing_codes = obstacles.codes.into_iter().map(raw).collect();

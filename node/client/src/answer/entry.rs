@@ -1,11 +1,11 @@
 //! A subject on the agreed list.
 
 use comity_core::approval::CautionCode;
+use comity_core::consolidated_text::{ConsolidatedText, MergedDetail, MergerInputs};
 use comity_core::entry_graph::{End, EndStatus, Period, Relation, Tie};
 use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
-use comity_core::whole_text::{ConsolidatedText, MergedDetail, Supplies};
 use comity_core::{MemberId, RecordId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -87,7 +87,7 @@ pub struct Entry {
     #[serde(skip)]
     bytes: Vec<u8>,
     #[serde(skip)]
-    supplies: Supplies,
+    supplies: MergerInputs,
 }
 
 states! {
@@ -211,7 +211,8 @@ impl Entry {
     pub(crate) fn read(entry: v1::Entry) -> Result<Self, CallError> {
         let measures: Vec<ShownMeasure> =
             entry.measures.into_iter().map(super::measure::read).collect::<Result<_, _>>()?;
-        let supplies = Supplies::from_bytes(&entry.supplies).ok_or(CallError::InvalidAnswer { field: "supplies" })?;
+        let supplies =
+            MergerInputs::from_bytes(&entry.supplies).ok_or(CallError::InvalidAnswer { field: "supplies" })?;
         let voted = (!supplies.is_empty()).then(|| canonical::from_slice(&entry.public_part).ok()).flatten();
         let whole = voted.map(|voted| ConsolidatedText::new(voted, supplies.clone()));
         Ok(Self {

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::{ConsolidatedText, FollowedText};
 
 use crate::answer::publication::Publication;
 

@@ -5,6 +5,7 @@ use serde_json::Value;
 
 use crate::action::Action;
 use crate::canonical::{self, Hex32};
+use crate::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::digest::sha256;
 use crate::document::{Document, Stance};
 use crate::dossier::Addressee;
@@ -16,7 +17,6 @@ use crate::proposal::PublicPart;
 use crate::record::{RecordId, RecordKind};
 use crate::release_preview::ReleasePreview;
 use crate::view::ViewName;
-use crate::whole_text::{Amendment, ConsolidatedText, Supplies};
 
 /// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,7 +72,7 @@ pub struct Details {
     /// What mergers have brought to the entry that it is about, while it waits. It travels beside the JSON, which
     /// released readers must still understand.
     #[serde(skip)]
-    pub supplies: Supplies,
+    pub supplies: MergerInputs,
 }
 
 impl Details {
@@ -95,7 +95,7 @@ impl Details {
             dossiers: Vec::new(),
             remains: Vec::new(),
             erasures: Vec::new(),
-            supplies: Supplies::default(),
+            supplies: MergerInputs::default(),
         }
     }
 

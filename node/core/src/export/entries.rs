@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::consolidated_text::{ConsolidatedText, FollowedText};
 use crate::edtf::PartialDate;
 use crate::export::format::ExportedText;
 use crate::export::unproven::UnprovenExport;
@@ -13,7 +14,6 @@ use crate::list::{
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::timestamp::Timestamp;
-use crate::whole_text::{ConsolidatedText, FollowedText};
 
 /// The status of an entry according to the public log.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::tests::listed_entry;
 use super::*;
+use crate::consolidated_text::ConsolidatedText;
 use crate::designation::Designation;
 use crate::entry_graph::EntryGraph;
 use crate::list::{AttachedMeasure, Measure};
@@ -15,7 +16,6 @@ use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord};
 use crate::testing::member;
 use crate::timestamp::Timestamp;
-use crate::whole_text::ConsolidatedText;
 
 /// A detail that a version of a record can have.
 #[derive(Debug, Clone, PartialEq, Eq)]

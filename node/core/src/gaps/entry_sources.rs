@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::consolidated_text::ConsolidatedText;
 use crate::edtf::PartialDate;
 use crate::entry_graph::EntryGraph;
 use crate::gaps::gap::Gap;
@@ -13,7 +14,6 @@ use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
-use crate::whole_text::ConsolidatedText;
 
 /// An entry that is listed, or that has a measure in force, and what it is compared with.
 #[derive(Debug, Clone, Copy)]

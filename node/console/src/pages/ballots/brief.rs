@@ -5,10 +5,10 @@ use std::collections::HashMap;
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{Tabled, TabledText};
+use comity_core::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Slug;
-use comity_core::whole_text::{Amendment, ConsolidatedText};
 
 use super::question::Question;
 use super::read::{read, title};

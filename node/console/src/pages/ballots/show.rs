@@ -3,9 +3,9 @@
 use askama::Template;
 use comity_client::answer::{Ballot, BallotState, Consequences, Entry};
 use comity_client::{Coded, TabledText};
+use comity_core::consolidated_text::Amendment;
 use comity_core::list::{Consequence, Motion};
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::Amendment;
 
 use super::answer::{self, AnswerForm};
 use super::read::{read, title};

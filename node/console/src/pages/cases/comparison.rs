@@ -2,9 +2,9 @@
 
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
+use comity_core::consolidated_text::Amendment;
 use comity_core::document::ReadBody;
 use comity_core::proposal::PublicPart;
-use comity_core::whole_text::Amendment;
 
 use super::file::CaseFile;
 use crate::entry_search;

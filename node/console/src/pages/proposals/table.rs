@@ -4,8 +4,8 @@ use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::approval::CautionCode;
 use comity_core::common_words::{common_words, in_public};
+use comity_core::consolidated_text::Amendment;
 use comity_core::list::{EntryId, Motion};
-use comity_core::whole_text::Amendment;
 use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};

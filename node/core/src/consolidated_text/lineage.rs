@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::canonical::Hex32;
+use crate::consolidated_text::followed::FollowedText;
+use crate::consolidated_text::text::ConsolidatedText;
 use crate::list::{Authority, Entry, EntryId, ListState, Mergers, Publication, PublishedEvent};
 use crate::proposal::PublicPart;
-use crate::whole_text::followed::FollowedText;
-use crate::whole_text::text::ConsolidatedText;
 
 /// The decisions on the text of an entry, and of all entries that were merged into it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,14 +3,14 @@
 use serde::{Deserialize, Serialize};
 
 use crate::canonical;
+use crate::consolidated_text::detail::{Detail, Stated};
 use crate::list::EntryId;
 use crate::subject::Subject;
-use crate::whole_text::detail::{Detail, Stated};
 
 /// All that is needed beside a voted text, present or proposed, to work out the whole one. In the order of the mergers.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Supplies(Vec<Supply>);
+pub struct MergerInputs(Vec<Supply>);
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Supply {
@@ -77,7 +77,7 @@ impl Supply {
     }
 }
 
-impl Supplies {
+impl MergerInputs {
     /// Whether nothing was merged.
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()

@@ -3,25 +3,25 @@
 use std::collections::BTreeSet;
 use std::ops::Deref;
 
+use crate::consolidated_text::detail::{Detail, MergedDetail};
+use crate::consolidated_text::merger_inputs::MergerInputs;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
 use crate::subject::Subject;
-use crate::whole_text::detail::{Detail, MergedDetail};
-use crate::whole_text::supplies::Supplies;
 
 /// An entry's text with what mergers have added. Its fields are those of the whole text: whoever needs the voted one
 /// must ask for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsolidatedText {
     voted: PublicPart,
-    supplies: Supplies,
+    supplies: MergerInputs,
     merged_details: Vec<MergedDetail>,
     /// `None` if it is the voted one.
     whole: Option<Box<PublicPart>>,
 }
 
 impl ConsolidatedText {
-    pub fn new(voted: PublicPart, supplies: Supplies) -> Self {
+    pub fn new(voted: PublicPart, supplies: MergerInputs) -> Self {
         let mut whole: Option<Box<PublicPart>> = None;
         let mut merged_details = Vec::new();
         for supply in supplies.iter() {
@@ -36,7 +36,7 @@ impl ConsolidatedText {
 
     /// That of an entry into which nothing was merged.
     pub fn unmerged(voted: PublicPart) -> Self {
-        Self::new(voted, Supplies::default())
+        Self::new(voted, MergerInputs::default())
     }
 
     /// The text of the entry's last ballot. Digests, dossiers and released JSON fields mean this one.
@@ -44,7 +44,7 @@ impl ConsolidatedText {
         &self.voted
     }
 
-    pub const fn supplies(&self) -> &Supplies {
+    pub const fn supplies(&self) -> &MergerInputs {
         &self.supplies
     }
 

@@ -10,14 +10,14 @@ mod amendment;
 mod detail;
 mod followed;
 mod lineage;
-mod supplies;
+mod merger_inputs;
 mod text;
 
 pub use self::amendment::Amendment;
 pub use self::detail::{Detail, MergedDetail};
 pub use self::followed::FollowedText;
 pub use self::lineage::Lineage;
-pub use self::supplies::Supplies;
+pub use self::merger_inputs::MergerInputs;
 pub use self::text::ConsolidatedText;
 
 #[cfg(test)]

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use crate::consolidated_text::detail::Detail;
+use crate::consolidated_text::text::ConsolidatedText;
 use crate::proposal::PublicPart;
-use crate::whole_text::detail::Detail;
-use crate::whole_text::text::ConsolidatedText;
 
 /// An entry's whole text before and after an amendment.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use crate::consolidated_text::merger_inputs::MergerInputs;
+use crate::consolidated_text::text::ConsolidatedText;
 use crate::list::{EntryId, PublishedEvent};
 use crate::proposal::PublicPart;
-use crate::whole_text::supplies::Supplies;
-use crate::whole_text::text::ConsolidatedText;
 
 /// The text of one entry after some decisions. The default is that before its listing.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FollowedText {
     /// `None` while the voted text is erased or missing.
     whole: Option<ConsolidatedText>,
-    supplies: Supplies,
+    supplies: MergerInputs,
 }
 
 impl FollowedText {

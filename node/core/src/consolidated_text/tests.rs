@@ -97,7 +97,7 @@ fn screening_keeps_the_form_from_which_released_versions_made_the_codes_of_alert
 #[test]
 fn a_client_gets_the_same_text_from_the_voted_one_and_the_bytes_of_the_supplies() {
     for text in [ConsolidatedText::unmerged(part("Ivo")), amended(merged("Ivo Olm", "Olm 7"), &["Ivo"])] {
-        let supplies = Supplies::from_bytes(&text.supplies().to_bytes()).unwrap();
+        let supplies = MergerInputs::from_bytes(&text.supplies().to_bytes()).unwrap();
         assert_eq!(ConsolidatedText::new(text.voted().clone(), supplies), text);
     }
 }
