@@ -1,6 +1,6 @@
 //! `PeerService`: calls between nodes.
 
-mod underway;
+mod in_flight;
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
-use self::underway::Underway;
+use self::in_flight::InFlightPages;
 use crate::caller::{Caller, context};
 use crate::convert;
 use crate::services::chunks::{Answers, within};
@@ -78,7 +78,7 @@ impl v1::peer_service_server::PeerService for Peers {
         self.node.exchange.note_refused(partner, first.refused_numbers).await.map_err(status::of)?;
         let (answers, outgoing) = mpsc::channel(1);
         let lifetime = caller.lifetime.clone();
-        let underway = Underway::new(open.paced, self.node.exchange.receipt_timeout());
+        let underway = InFlightPages::new(open.paced, self.node.exchange.receipt_timeout());
         let sender = Sender { node: std::sync::Arc::clone(&self.node), caller, partner, answers, underway };
         tokio::spawn(sender.run(sent, asked, permit));
         Ok(Response::new(within(lifetime, ReceiverStream::new(outgoing))))
@@ -114,7 +114,7 @@ struct Sender {
     caller: Caller,
     partner: MemberId,
     answers: mpsc::Sender<Result<v1::ExchangeResponse, Status>>,
-    underway: Underway,
+    underway: InFlightPages,
 }
 
 /// How far a round of sending came.

@@ -15,7 +15,7 @@ use tokio::time::Instant;
 /// keeps only their numbers; the bytes wait in the HTTP/2 windows.
 const PAGES_MAX: usize = 16;
 
-pub(super) struct Underway {
+pub(super) struct InFlightPages {
     state: Mutex<State>,
     receipt_timeout: Duration,
     pub(super) receipted: Notify,
@@ -41,7 +41,7 @@ impl State {
     }
 }
 
-impl Underway {
+impl InFlightPages {
     pub(super) fn new(is_paced: bool, receipt_timeout: Duration) -> Self {
         let state = State { pages: VecDeque::new(), window: is_paced.then(SendWindow::default) };
         Self { state: Mutex::new(state), receipt_timeout, receipted: Notify::new() }
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     /// Sends full pages while there is room. Returns how many.
-    fn fill(underway: &Underway) -> u64 {
+    fn fill(underway: &InFlightPages) -> u64 {
         let mut count = 0;
         while underway.has_room(None) {
             count += 1;
@@ -117,7 +117,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn pages_grow_only_if_their_receipts_come_quickly() {
         for (receipt_ms, page_bytes) in [(10, 16_384), (2_000, 4_096)] {
-            let underway = Underway::new(true, Duration::from_secs(60));
+            let underway = InFlightPages::new(true, Duration::from_secs(60));
             let last = fill(&underway);
             tokio::time::advance(Duration::from_millis(receipt_ms)).await;
             underway.arrived(last);
@@ -128,6 +128,6 @@ mod tests {
 
     #[test]
     fn a_partner_that_does_not_ask_for_pacing_gets_full_pages_at_once() {
-        assert_eq!(fill(&Underway::new(false, Duration::from_secs(60))), PAGES_MAX as u64);
+        assert_eq!(fill(&InFlightPages::new(false, Duration::from_secs(60))), PAGES_MAX as u64);
     }
 }
