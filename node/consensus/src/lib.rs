@@ -37,6 +37,7 @@ mod pages;
 mod peer_answer;
 mod peers;
 mod pending;
+mod pipeline;
 mod pool;
 mod proposals;
 mod proposer;
@@ -67,7 +68,6 @@ mod stored_states;
 mod submit;
 mod texts;
 mod types;
-mod underway;
 mod unheard;
 mod verify;
 #[cfg(feature = "simulation")]

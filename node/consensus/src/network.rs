@@ -20,10 +20,10 @@ use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
 use crate::peer_answer::{self, ImplausibleAnswer, SentEntries};
 use crate::peers::{CallError, Peers};
+use crate::pipeline::{self, Follower};
 use crate::random::jitter;
 use crate::snapshot::{Snapshot, SnapshotData};
 use crate::types::{NodeId, TypeConfig, Vote};
-use crate::underway::{self, Follower};
 use crate::wire::{
     self, AppendRequest, AppendResponse, InvalidMessage, SnapshotAnswer, SnapshotOffer, TransferRequest,
     TransferResponse, VoteRequest, VoteResponse,
@@ -179,7 +179,7 @@ impl NetStreamAppend<TypeConfig> for PeerNetwork {
         S: Stream<Item = AppendRequest> + OptionalSend + Unpin + 'static,
     {
         let follower = self.clone();
-        let answers: BoxStream<'s, _> = Box::pin(underway::answers(follower, &mut self.window, input, option));
+        let answers: BoxStream<'s, _> = Box::pin(pipeline::answers(follower, &mut self.window, input, option));
         Box::pin(std::future::ready(Ok(answers)))
     }
 }

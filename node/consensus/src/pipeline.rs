@@ -57,7 +57,7 @@ struct Answer {
 }
 
 /// The unanswered messages to one follower.
-struct Underway<'w, F, S> {
+struct Pipeline<'w, F, S> {
     follower: F,
     window: &'w mut SendWindow,
     option: RPCOption,
@@ -84,7 +84,7 @@ where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
-    let underway = Underway {
+    let underway = Pipeline {
         follower,
         window,
         option,
@@ -103,7 +103,7 @@ where
     })
 }
 
-impl<F, S> Underway<'_, F, S>
+impl<F, S> Pipeline<'_, F, S>
 where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
@@ -211,5 +211,5 @@ fn bytes_of(payload: &crate::types::Payload) -> usize {
 }
 
 #[cfg(test)]
-#[path = "underway_tests.rs"]
+#[path = "pipeline_tests.rs"]
 mod tests;
