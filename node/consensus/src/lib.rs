@@ -6,7 +6,6 @@
 //! This crate may use core, identity, proto, openraft, sqlx and tonic. It must not know records, policies, the access log or people. It
 //! accepts signed commands and shows the list that follows from them.
 
-mod ahead;
 mod annulled;
 mod applied;
 mod archiver;
@@ -49,6 +48,7 @@ mod rejection;
 pub mod relayed;
 mod replay;
 mod restart;
+mod roster_catch_up;
 mod roster_file;
 mod roster_standing;
 mod route;

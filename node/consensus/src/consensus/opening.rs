@@ -12,7 +12,6 @@ use openraft::errors::{InitializeError, RaftError};
 use tokio::sync::{Mutex, RwLock, Semaphore};
 
 use super::{Consensus, Inner};
-use crate::ahead;
 use crate::applied::Applied;
 use crate::archiver;
 use crate::boxed::boxed;
@@ -33,6 +32,7 @@ use crate::proposer::Proposer;
 use crate::pull::Puller;
 use crate::replay::ReplayError;
 use crate::restart;
+use crate::roster_catch_up;
 use crate::server::{self, PeerConsensus};
 use crate::state_machine::{Raft, StateMachine};
 use crate::state_upkeep;
@@ -246,7 +246,7 @@ impl Consensus {
         tokio::spawn(membership_steps::follow(part.downgrade()));
         tokio::spawn(lost_leader::run(part.downgrade()));
         tokio::spawn(texts::run(part.downgrade(), election_max));
-        tokio::spawn(ahead::run(part.downgrade(), election_max * QUIET_ELECTIONS));
+        tokio::spawn(roster_catch_up::run(part.downgrade(), election_max * QUIET_ELECTIONS));
         tokio::spawn(state_upkeep::run(part.downgrade()));
         tokio::spawn(archiver::run(part.downgrade(), election_max));
         if let Some(index) = part.overdue_purge() {
